@@ -22,6 +22,8 @@ export interface MachineState {
   readonly notes?: readonly string[];
   /** Classes that the drawing gives the state, such as `region` or `collapsed`. */
   readonly marks?: readonly string[];
+  /** Where it is written, as `FILE:LINE`. */
+  readonly place?: string;
 }
 
 /** One transition of a machine. */
@@ -46,6 +48,12 @@ export interface MachineTransition {
   readonly spec: string;
   /** The server never takes it. */
   readonly isForEmbedding?: true;
+  /** Where it is written, as `FILE:LINE`. */
+  readonly place?: string;
+  /** Its turn among several for one event, such as `2/3`. The first whose guard holds is taken. */
+  readonly branch?: string;
+  /** It leaves its state and enters it again, so that exit and entry actions run, and timers and actors start anew. */
+  readonly isReentering?: true;
 }
 
 /** A machine as data. */
@@ -58,6 +66,8 @@ export interface MachineModel {
   readonly transitions: readonly MachineTransition[];
   /** Whether siblings are instead in the order in which transitions reach them. */
   readonly isInOrderOfEntry?: boolean;
+  /** How a drawing fills its frame (diagram/arrangement.ts); without it, all runs downwards. */
+  readonly arrangement?: string;
 }
 
 /** Reads a machine of the catalogue.
@@ -82,12 +92,53 @@ export function modelOfMachine(name: string, machine: AnyStateMachine): MachineM
     ...(node === root && { name }),
     ...(hasBox && node.parent === root && { parent: rootId }),
     notes: notesOf(node),
-    marks: node.parent?.type === 'parallel' && node.type !== 'history' ? ['region'] : [],
+    marks: [
+      ...(node.parent?.type === 'parallel' && node.type !== 'history' ? ['region'] : []),
+      ...(unknownIn(node).length > 0 ? ['unknown'] : []),
+    ],
+    ...placeOf(node.meta),
   }));
   const about = root.description ?? '';
-  const transitions = nodes.flatMap(transitionsOf);
+  const transitions = nodes.flatMap(ownTransitionsOf);
   return { name, about, spec: sectionsOf(root.meta), states, transitions, isInOrderOfEntry: true };
 }
+
+/** What the reading of a user's file puts into `meta`. */
+type SourceMeta = { readonly place?: string; readonly unknown?: readonly string[] } | undefined;
+
+const placeOf = (meta: SourceMeta): { place?: string } => (meta?.place === undefined ? {} : { place: meta.place });
+const unknownIn = ({ meta }: AnyStateNode): readonly string[] => (meta as SourceMeta)?.unknown ?? [];
+
+/** The event by which XState goes to any state that has a `route`. */
+export const ROUTE_EVENT = 'xstate.route';
+
+/** A guard without what tells it from another that reads the same: its use, or an older reporter's number. */
+const guardText = (guard: string): string => guard.replaceAll(/ ‹[^›]*›| #\d+(?=$|\))/g, '');
+
+function ownTransitionsOf(node: AnyStateNode): MachineTransition[] {
+  const defined = definedIn(node);
+  const branches = Map.groupBy(defined, ({ eventType }) => eventType);
+  return transitionsOf(node).map((transition, index) => {
+    const definition = defined[index] as AnyTransitionDefinition;
+    const { type, guard, target, effects } = transition;
+    const shown = { ...transition, guard: guard && guardText(guard), ...placeOf(definition.meta as SourceMeta) };
+    // An edge from the machine's border to each such state would hide the others.
+    if (type === ROUTE_EVENT) return { ...shown, isListed: true, effects: [...effects, `→ ${target}`] };
+    const siblings = branches.get(type) ?? [];
+    const turn = siblings.indexOf(definition);
+    const isElse = guard === undefined && turn > 0 && siblings.slice(0, turn).every((each) => each.guard !== undefined);
+    const isInside = definition.target?.some((each) => node.path.every((key, depth) => each.path[depth] === key));
+    return {
+      ...shown,
+      ...(isElse && { guard: ELSE }),
+      ...(siblings.length > 1 && { branch: `${turn + 1}/${siblings.length}` }),
+      ...(definition.reenter && isInside === true && { isReentering: true as const }),
+    };
+  });
+}
+
+/** Stands for the guard of the branch that is taken when no earlier one is. */
+const ELSE = 'else';
 
 function below(node: AnyStateNode): AnyStateNode[] {
   return childrenOf(node).flatMap((child) => [child, ...below(child)]);
@@ -143,6 +194,7 @@ function notesOf(node: AnyStateNode): readonly string[] {
     ...named(node.entry).map((action) => `entry / ${action}`),
     ...named(node.exit).map((action) => `exit / ${action}`),
     ...node.invoke.map((invoke, index) => `invoke / ${actorName(node, index)}${sourceNote(invoke, index)}`),
+    ...unknownIn(node).map((text) => `not known: ${text}`),
   ];
 }
 
@@ -207,6 +259,7 @@ export function eventLabel(node: AnyStateNode, type: string): string {
   const delay = delayOf(node, type);
   if (delay !== undefined) return `after ${String(delay)}`;
   if (type === '') return 'always';
+  if (type === ROUTE_EVENT) return 'route';
   if (type === `xstate.done.state.${node.id}`) return 'done';
   const [, result, id] = /^xstate\.(done|error|snapshot)\.(?:actor\.)?(.*)$/s.exec(type) ?? [];
   const index = node.invoke.findIndex((invoke) => invoke.id === id);

@@ -56,6 +56,8 @@ class Connection {
   readonly #actors = new Map<string, WeakRef<Actor>>();
   /** The transitions of the step that each actor is in. */
   readonly #transitions = new WeakMap<object, string[]>();
+  /** The session id of the actor that has sent an event. */
+  readonly #senders = new WeakMap<object, string | undefined>();
   #socket: WebSocket;
   /** The messages of the time before the first attempt to connect has ended. */
   #early: string[] | undefined = [];
@@ -86,6 +88,7 @@ class Connection {
       if (this.#actors.size > this.#pruneAt) this.#prune();
       this.#send(() => announcementOf(actor));
     } else if (event.type === '@xstate.event') {
+      this.#senders.set(event.event, event.sourceRef?.sessionId);
       // XState reports no snapshot of a step that throws.
       queueMicrotask(() => harmless(() => statusOf(actor) === 'error' && this.#step(actor, event.event)));
     } else if (event.type === '@xstate.microstep') {
@@ -102,6 +105,7 @@ class Connection {
       type: '@xstate.snapshot',
       sessionId,
       event: bounded(event),
+      sourceId: this.#senders.get(event),
       snapshot: snapshotOf(actor),
       transitions,
     });

@@ -1,11 +1,12 @@
 /** A user's machines in the installed package: `waystate inspect FILE.ts`, its SVG files, and the code that `--listen`
  *  prints, judged in a real browser. @module */
 import { spawn } from 'node:child_process';
-import { readFileSync, readdirSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { nodesOf } from '../../machines/interpreter.ts';
+import { application } from '../cli/commands/application.ts';
 import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
 import * as shapes from '../inspector/own/shapes.ts';
 import { Project } from './installed.ts';
@@ -35,6 +36,8 @@ async function inspecting(...args: readonly string[]): Promise<{ address: string
 
 /** The texts that the browser has set over another text, or outside their box. */
 const illegible = `(() => {
+  // At a small scale the browser rounds the widths of letters.
+  document.querySelector('svg.machine').removeAttribute('style');
   const texts = [...document.querySelectorAll('svg.machine text')].map((text) => ({ text, box: text.getBBox() }));
   const overlap = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width
     && a.y + 1 < b.y + b.height && b.y + 1 < a.y + a.height;
@@ -55,8 +58,11 @@ describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: n
     const page = await open(address, { viewport: { width: 1440, height: 1000 } });
     expect(Object.keys(shapes)).toHaveLength(10);
     for (const [name, machine] of Object.entries(shapes)) {
+      await page.getByText('All machines').click();
       await page.getByRole('link', { name: new RegExp(`^${name}`) }).click();
       await page.locator(`.diagram svg[data-machine="${name}"]`).waitFor();
+      if ((await page.locator('.collapsed').count()) > 0) await page.getByText('Expand all').click();
+      await page.locator('.collapsed').first().waitFor({ state: 'detached' });
       await picture(page, `shape-${name}`);
       expect(await page.evaluate(illegible), name).toEqual([]);
       const drawn = await page.locator('.diagram [data-state]:not([data-state="(root)"])').count();
@@ -64,6 +70,25 @@ describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: n
     }
     expect(said()).toContain('mistakes: stuck is a dead end\nmistakes: forgotten is unreachable');
     expect([complaints, [...origins]]).toEqual([[], [new URL(address).origin]]);
+  });
+
+  test('a folder opens with all its machines, and a click names the file and the line', async () => {
+    mkdirSync(join(project.folder, 'app/src'), { recursive: true });
+    for (const [name, text] of Object.entries(application)) project.write(`app/${name}`, text);
+    const { address, said } = await inspecting('app');
+    expect(said()).toContain('Read timed, child, Lamp, makeWizard, pager, page, parent, order, hidden, lamp.');
+    expect(said()).toContain('By running the code: pager.');
+    const page = await open(`${address}/own/order`, { viewport: { width: 1440, height: 900 } });
+    await page.locator('.diagram [data-state="paid"] .name').click();
+    await page.locator('.details').getByText('app/src/types.ts:15').waitFor();
+    await page.locator('.diagram .transition', { hasText: 'reenters' }).click();
+    await page.locator('.details').getByText('app/src/types.ts:11').waitFor();
+    await picture(page, 'application-order');
+    await page.goto(`${address}/own/makeWizard`);
+    await page.getByText('Read from the source, because running the file does not create it.').waitFor();
+    await page.locator('.diagram .unknown').getByText('not known: extraSteps()').waitFor();
+    await picture(page, 'application-wizard');
+    expect(complaints).toEqual([]);
   });
 
   test('--svg writes a file for each, which a browser shows by itself', async () => {
@@ -121,14 +146,16 @@ describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: n
   });
 });
 
-test('only the thread that draws refers to the layout library', () => {
+test('only the thread that draws refers to the layout library, and only the reader of files to the loader', () => {
   const dist = join(project.folder, 'node_modules/waystate/dist');
   const files = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.js'));
   const naming = (pattern: RegExp): string[] =>
     files.filter((name) => pattern.test(readFileSync(join(dist, name), 'utf8')));
+  expect(naming(/from ['"]jiti/)).toEqual(['src/cli/modules/project.js']);
   expect(naming(/elkjs|org\.eclipse\.elk/)).toEqual(['src/export/diagram/layout.js']);
   expect(naming(/from "[^"]*\/(layout|draw)\.js"|from '[^']*\/(layout|draw)\.js'/).sort()).toEqual([
     'src/export/diagram/draw.js',
+    'src/export/diagram/fit.js',
     'src/export/diagram/thread.js',
   ]);
 });

@@ -20,6 +20,8 @@ export interface EngineParts {
   readonly isCounted: boolean;
   readonly log: Log;
   readonly servesOperators: boolean;
+  /** Asks the store, for the inspector. */
+  readonly isDisabled: (account: string) => Promise<boolean>;
   readonly phase: () => Phase;
   /** Registers a cleanup step for a stop or a failed start. Later steps run first. */
   readonly atStop: (end: () => unknown) => void;

@@ -23,7 +23,7 @@ export async function startAlone(config: Config, parts: EngineParts): Promise<En
   const inner = createCore(coreConfig, features);
   const watched = record === undefined ? inner : recorded(inner, record.write, { keepBodies: config.record.bodies });
   const monitors = isMonitored(config) ? await monitored(watched, log) : undefined;
-  const { core, inspector } = await inspected(config, monitors?.core ?? watched, monitors);
+  const { core, inspector } = await inspected(config, monitors?.core ?? watched, monitors, parts);
   atStop(() => inspector?.stop());
   const metrics = isCounted ? new (await import('../../runtime/driver/metrics.ts')).Metrics(core, monitors) : undefined;
   return {
@@ -61,6 +61,7 @@ async function inspected(
   { inspector: { host, port, bodies } }: Config,
   core: Core,
   monitors: Monitors | undefined,
+  { isDisabled }: EngineParts,
 ): Promise<{ readonly core: Core; readonly inspector?: Inspector }> {
   if (port === false) return { core };
   // Loaded only here: a server that nobody can look at needs no inspector, and most of it loads at the first visit.
@@ -69,6 +70,7 @@ async function inspected(
     import('../../inspector/http/port.ts'),
   ]);
   const recorder = new Recorder(core, { keepBodies: bodies });
+  recorder.askStore(isDisabled);
   const load = async (gate: Gate): Promise<SharedInspector> => {
     const [{ inspectorBehind }, { counterexamples }] = await Promise.all([
       import('../../inspector/server.ts'),

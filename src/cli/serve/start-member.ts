@@ -24,7 +24,7 @@ const inspectorTimeoutMs = 3_000;
 export async function startMember(
   config: Config,
   cluster: Cluster,
-  { coreConfig, features, isCounted, log, servesOperators, phase, atStop }: EngineParts,
+  { coreConfig, features, isCounted, log, servesOperators, isDisabled, phase, atStop }: EngineParts,
 ): Promise<Engine> {
   const { shards } = cluster;
   const monitors = isMonitored(config)
@@ -42,6 +42,7 @@ export async function startMember(
       shards,
       monitors === undefined || home.shard === PRE_AUTH ? core : monitors.watch(core, home.shard),
     );
+    recorder.askStore(isDisabled);
     inspectors.set(recorder.core, new HomeInspector(recorder, home, nodeOf(member.node.snapshot().name)));
     return recorder.core;
   };

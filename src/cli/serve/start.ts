@@ -29,6 +29,8 @@ import { coreConfigOf, featuresOf, recoveryOf } from './start-core.ts';
 import { addressesOf, runtimeOptionsOf } from './start-runtime.ts';
 import { openStore, type OpenedStore } from '../data/store.ts';
 import { collectAfterStart } from './young-generation.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 
 /** What a server is started with, beside its configuration. */
 export interface Surroundings {
@@ -89,7 +91,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const extensions = (program?.extensions ?? []) as readonly Feature[];
   const features = [...featuresOf(config, program?.authenticator !== undefined), ...extensions];
   const isCounted = hasHealthPort(config) || program?.isCounted === true;
-  const parts = { coreConfig, features, isCounted, log, servesOperators, phase, atStop };
+  const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));
+  const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, phase, atStop };
   const engine = watchingStore(await startEngine(config, cluster, parts), store);
   const health = servesOperators ? await startHealth(config, engine) : undefined;
   atStop(() => health?.close());

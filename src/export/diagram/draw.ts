@@ -19,6 +19,7 @@ export function draw({ model, width, height, states, edges, starts }: Layout): s
   return [
     tag('svg', {
       xmlns: 'http://www.w3.org/2000/svg', class: 'machine', 'data-machine': name, width, height, viewBox: `0 0 ${width} ${height}`,
+      ...(model.arrangement && { 'data-arrangement': model.arrangement }),
       role: 'graphics-document document', 'aria-roledescription': 'state diagram',
       'aria-labelledby': `machine-${id}-title`, 'aria-describedby': `machine-${id}-desc`,
     }),
@@ -74,8 +75,9 @@ function edgeOf({ source, target, points, label, block }: PlacedEdge): string {
 
 /** One transition's lines, on a row that can be lit and pointed at. */
 function transitionOf({ transition, y, height, spans }: Label, left: number, top: number, width: number): string {
+  const classes = transition.isReentering ? 'transition reentering' : 'transition';
   return [
-    tag('g', { class: 'transition', 'data-transition': transition.id, 'data-event': transition.type }),
+    tag('g', { class: classes, 'data-transition': transition.id, 'data-event': transition.type }),
     `<title>${escape(titleOf(transition))}</title>`,
     rect('row', { x: left - 4, y: top + y - 1, width: width + 8, height: height + 4 }, 4),
     ...(transition.isTimer ? [clock(left, top + y)] : []),
@@ -84,9 +86,10 @@ function transitionOf({ transition, y, height, spans }: Label, left: number, top
   ].join('\n');
 }
 
-function titleOf({ source, event, guard, target, effects, spec }: MachineTransition): string {
+function titleOf({ source, event, guard, target, effects, spec, isReentering }: MachineTransition): string {
+  const to = isReentering ? 'reenters' : 'to';
   const on = `${source} on ${event}${guard === undefined ? '' : ` when ${guard}`}`;
-  return `${on}: ${target === undefined ? 'stays' : `to ${target}`}${effects.length === 0 ? '' : `; ${effects.join(', ')}`}. `
+  return `${on}: ${target === undefined ? 'stays' : `${to} ${target}`}${effects.length === 0 ? '' : `; ${effects.join(', ')}`}. `
     + standardsIn(spec);
 }
 

@@ -68,7 +68,8 @@ export function blockOf(transitions: readonly MachineTransition[], most: number)
 /** Event and guard on a line, or on two when they are long; then the effects, broken between names. */
 function spansOf(transition: MachineTransition, most: number): readonly Span[] {
   const { isTimer, guard } = transition;
-  const [event, effects] = [shortened(transition.event), transition.effects.map(shortened)];
+  const event = [shortened(transition.event), ...[transition.branch ?? []].flat()].join(' ');
+  const effects = transition.effects.map(shortened);
   const start = isTimer ? CLOCK : 0;
   const spans: Span[] = [{ text: event, as: 'event', x: start, y: LINE - 4 }];
   const after = start + widthOf(event, faces.event) + SPACE;
@@ -81,6 +82,10 @@ function spansOf(transition: MachineTransition, most: number): readonly Span[] {
       y += LINE;
       spans.push({ text: line, as: 'guard', x: INDENT, y });
     }
+  }
+  if (transition.isReentering) {
+    y += LINE;
+    spans.push({ text: '↻ reenters', as: 'guard', x: INDENT, y });
   }
   if (transition.isForEmbedding) {
     y += LINE;

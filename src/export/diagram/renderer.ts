@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { MachineModel } from '../model.ts';
+import type { Frame } from './fit.ts';
 
 /** A machine can't be drawn; the message is for the user. */
 export class DiagramError extends Error {}
@@ -19,15 +20,16 @@ export class Renderer {
   #last: Promise<unknown> = Promise.resolve();
   #idle: NodeJS.Timeout | undefined;
 
-  /** @returns a whole SVG file
+  /** @param frame the drawing is to fit this, if need be with states collapsed
+   *  @returns a whole SVG file
    *  @throws (rejects) DiagramError if the layout fails or exceeds its limits */
-  svgOf(model: MachineModel): Promise<string> {
-    const drawn = this.#last.then(() => this.#draw(model));
+  svgOf(model: MachineModel, frame?: Frame): Promise<string> {
+    const drawn = this.#last.then(() => this.#draw(model, frame));
     this.#last = drawn.catch(() => {});
     return drawn;
   }
 
-  async #draw(model: MachineModel): Promise<string> {
+  async #draw(model: MachineModel, frame: Frame | undefined): Promise<string> {
     clearTimeout(this.#idle);
     const file = new URL(`./thread${extname(import.meta.url)}`, import.meta.url);
     // Without execArgv the thread would repeat the options of the process, such as --input-type or --import.
@@ -35,7 +37,7 @@ export class Renderer {
     const signal = AbortSignal.timeout(times.layoutMs);
     thread.ref();
     try {
-      thread.postMessage(model);
+      thread.postMessage([model, frame]);
       const [svg] = (await once(thread, 'message', { signal })) as [string];
       this.#idle = setTimeout(() => this.#stop(), times.idleMs).unref();
       return svg;

@@ -76,7 +76,9 @@ const furtherRules = `.machine .parallel>.box{fill:var(--hue);fill-opacity:.05;s
 .machine .collapsed.around>.tint{fill-opacity:.32}
 .machine .compound.around>.tint,.machine .parallel.around>.tint{fill-opacity:.2}
 .machine .unreachable,.machine .dead-end{--hue:${hues.orange.light}}
-.machine .unreachable>.box{stroke-dasharray:2 3}
+.machine .reentering>.row{fill-opacity:.07;stroke:var(--hue);stroke-width:1}
+.machine .unknown{--hue:${hues.purple.light}}
+.machine .unknown>.box,.machine .unreachable>.box{stroke-dasharray:2 3}
 `;
 
 const sheet = (lightHues: string, darkHues: string): string =>

@@ -15,6 +15,8 @@ export interface StateSheet {
   readonly spec: readonly string[];
   readonly isFinal: boolean;
   readonly isInitial: boolean;
+  /** `FILE:LINE`, of a user's machine. */
+  readonly place?: string;
 }
 
 /** One transition of a state. */
@@ -30,6 +32,10 @@ export interface TransitionSheet {
   readonly spec: readonly string[];
   /** The server never takes it. */
   readonly isForEmbedding?: true;
+  /** These three only of a user's machine: see `MachineTransition`. */
+  readonly place?: string;
+  readonly branch?: string;
+  readonly isReentering?: true;
 }
 
 /** One machine. */

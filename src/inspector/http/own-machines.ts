@@ -1,6 +1,7 @@
 /** What the page asks about the user's machines, and for drawings that are made while the inspector runs. @module */
 import type { AnyStateMachine } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
+import { isArrangement } from '../../export/diagram/arrangement.ts';
 import { collapse } from '../../export/diagram/collapse.ts';
 import { DiagramError, Renderer } from '../../export/diagram/renderer.ts';
 import { modelOf, rootId } from '../../export/model.ts';
@@ -15,10 +16,12 @@ const keptDrawings = 50;
 
 /** The machines that a program has handed to the inspector. */
 export function givenMachines(given: Readonly<Record<string, AnyStateMachine>>): MachineSource {
+  const children = Object.values(given).flatMap(({ implementations }) => Object.values(implementations.actors));
   const machines = new Map(
-    Object.entries(given).map(([key, { config, implementations }]) => {
+    Object.entries(given).map(([key, machine]) => {
+      const { config, implementations } = machine;
       const outline = outlineOf(() => definitionOf(config, implementations));
-      return [machineName(key), ownMachine(key, outline)];
+      return [machineName(key), ownMachine(key, outline, { isChild: children.includes(machine) })];
     }),
   );
   return { machines: () => machines };
@@ -44,18 +47,29 @@ export class OwnMachines {
   details(name: string): OwnDetails | undefined {
     const machine = this.#all().get(name);
     if (machine === undefined) return undefined;
-    const { outline, model, findings } = machine;
-    return { outline, findings, ...(model && { sheet: sheetOf(`own/${name}`, model) }) };
+    const { outline, model, findings, provenance } = machine;
+    return {
+      outline,
+      findings,
+      ...(provenance && { provenance }),
+      ...(model && { sheet: sheetOf(`own/${name}`, model) }),
+    };
   }
 
   /** Draws a machine.
    *  @param address the name of a machine of Waystate, or `own/` and that of the user's
-   *  @param collapsed ids of states
+   *  @param params `collapse`: ids of states; `arrangement`; or `fit=WIDTHxHEIGHT` in pixels, to have both chosen
    *  @throws (rejects) DiagramError if there is no such machine, or it can't be drawn */
-  async drawing(address: string, collapsed: readonly string[]): Promise<string> {
+  async drawing(address: string, params: URLSearchParams): Promise<string> {
     const [model, version] = this.#modelAt(address);
-    const key = JSON.stringify([address, version, collapsed.toSorted()]);
-    const drawing = this.#drawings.get(key) ?? this.#renderer.svgOf(collapse(model, new Set(collapsed)));
+    const collapsed = params.getAll('collapse').sort();
+    const arrangement = params.get('arrangement') ?? '';
+    const arranged = isArrangement(arrangement) && { arrangement };
+    const [, width, height] = /^([1-9]\d{1,4})x([1-9]\d{1,4})$/.exec(params.get('fit') ?? '') ?? [];
+    const frame = width === undefined ? undefined : { width: Number(width), height: Number(height) };
+    const key = JSON.stringify([address, version, collapsed, arranged, frame]);
+    const draw = () => this.#renderer.svgOf({ ...collapse(model, new Set(collapsed)), ...arranged }, frame);
+    const drawing = this.#drawings.get(key) ?? draw();
     this.#drawings.delete(key);
     this.#drawings.set(key, drawing);
     if (this.#drawings.size > keptDrawings) this.#drawings.delete(this.#drawings.keys().next().value ?? '');
@@ -81,9 +95,10 @@ export class OwnMachines {
   }
 }
 
-function summaryOf({ model, findings }: Pick<OwnMachine, 'model' | 'findings'>): string {
+function summaryOf({ model, findings, provenance }: Omit<OwnMachine, 'version'>): string {
   if (model === undefined) return "can't be shown";
   const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+  const place = [provenance?.place ?? []].flat();
   const warnings = findings.length === 0 ? [] : [counted(findings.length, 'warning')];
-  return [counted(model.states.filter(({ id }) => id !== rootId).length, 'state'), ...warnings].join(', ');
+  return [counted(model.states.filter(({ id }) => id !== rootId).length, 'state'), ...warnings, ...place].join(', ');
 }

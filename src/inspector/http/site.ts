@@ -82,7 +82,7 @@ export class Site {
 
   async #drawing(params: URLSearchParams): Promise<Found> {
     try {
-      return found(await this.#own.drawing(params.get('machine') ?? '', params.getAll('collapse')), 'image/svg+xml');
+      return found(await this.#own.drawing(params.get('machine') ?? '', params), 'image/svg+xml');
     } catch (error) {
       return { status: 422, sentence: error instanceof DiagramError ? error.message : "The server can't draw this." };
     }

@@ -2,6 +2,7 @@
  *  context stay in the user's program. Runs in browsers too. Not here: the way back to a machine (machine.ts).
  *  @module */
 import type { AnyStateMachine } from 'xstate';
+import { ROUTE_EVENT } from '../../export/model.ts';
 import { Names } from './names.ts';
 import type { BuiltInAction, GuardExpression, Implementations } from './names.ts';
 
@@ -48,7 +49,7 @@ export const fieldsOf = (value: unknown): Fields =>
  *  @throws DefinitionError if the machine exceeds `definitionLimits`, or is incomplete */
 export function definitionOf(config: unknown, implementations: Implementations = {}): Definition {
   const reader = new Reader(new Names(implementations));
-  const definition = { config: reader.state(config, 0), ...reader.names.builtIns() };
+  const definition = { config: reader.machine(config), ...reader.names.builtIns() };
   // The machine itself is not one of its states.
   checkSize('states', reader.states - 1);
   checkSize('transitions', reader.transitions);
@@ -86,12 +87,21 @@ class Reader {
   readonly names: Names;
   states = 0;
   transitions = 0;
+  /** The transitions that XState gives the machine for its states with a `route`. */
+  readonly #routes: Fields[] = [];
+  /** The key of the state that is being read. */
+  #state = '';
 
   constructor(names: Names) {
     this.names = names;
   }
 
-  state(config: unknown, depth: number): Fields {
+  machine(config: unknown): Fields {
+    const root = this.#stateOf(config, 0, '');
+    return this.#routes.length === 0 ? root : { ...root, on: { ...fieldsOf(root['on']), [ROUTE_EVENT]: this.#routes } };
+  }
+
+  #stateOf(config: unknown, depth: number, key: string): Fields {
     if (depth > definitionLimits.depth) {
       throw new DefinitionError(`The machine's states are nested more than ${definitionLimits.depth} levels deep.`);
     }
@@ -100,6 +110,9 @@ class Reader {
       whole(config),
     );
     const first = fieldsOf(initial);
+    this.#state = key;
+    const { route } = fieldsOf(config);
+    if (route && typeof id === 'string' && depth > 0) this.#addRoute(route, id);
     return present({
       id: textOf(id),
       type: textOf(type),
@@ -111,27 +124,36 @@ class Reader {
       entry: this.#actions(entry),
       exit: this.#actions(exit),
       invoke: listOf(invoke).map((each) => this.#invoke(each)),
-      on: this.#each(on, (each) => this.#transitions(each ?? {})),
-      after: this.#each(after, (each) => this.#transitions(each)),
-      always: this.#transitions(always),
-      onDone: this.#transitions(onDone),
-      states: this.#each(states, (each) => this.state(each, depth + 1)),
+      on: this.#each(on, (each, event) => this.#transitions(each ?? {}, event)),
+      after: this.#each(after, (each, delay) => this.#transitions(each, `after ${delay}`)),
+      always: this.#transitions(always, 'always'),
+      onDone: this.#transitions(onDone, 'done'),
+      states: this.#each(states, (each, name) => this.#stateOf(each, depth + 1, name)),
     });
   }
 
-  #each(map: unknown, copy: (value: unknown) => unknown): Fields | undefined {
-    const entries = Object.entries(fieldsOf(whole(map)));
-    return entries.length === 0 ? undefined : Object.fromEntries(entries.map(([key, value]) => [key, copy(value)]));
+  #addRoute(route: unknown, id: string): void {
+    const [transition = {}] = this.#transitions({ ...fieldsOf(route), target: `#${id}` }, 'route');
+    const guards = [`to ${id}`, ...listOf(transition['guard'])];
+    this.#routes.push({ ...transition, guard: guards.join(' and ') });
   }
 
-  #transitions(config: unknown): readonly Fields[] {
+  #each(map: unknown, copy: (value: unknown, key: string) => unknown): Fields | undefined {
+    const entries = Object.entries(fieldsOf(whole(map)));
+    return entries.length === 0
+      ? undefined
+      : Object.fromEntries(entries.map(([key, value]) => [key, copy(value, key)]));
+  }
+
+  #transitions(config: unknown, event: string): readonly Fields[] {
+    const use = this.#state === '' ? event : `${event} in ${this.#state}`;
     return listOf(config).map((each) => {
       this.transitions += 1;
       const { target, guard, actions, reenter } =
         typeof each === 'string' ? ({ target: each } as Fields) : fieldsOf(each);
       return present({
         target: this.#targets(target),
-        guard: guard === undefined ? undefined : this.names.guard(whole(guard)),
+        guard: guard === undefined ? undefined : this.names.guard(whole(guard), use),
         actions: this.#actions(actions),
         reenter: reenter === true ? true : undefined,
         ...this.#documentation(each),
@@ -154,9 +176,9 @@ class Reader {
     return present({
       id: textOf(id),
       src: this.names.actor(src),
-      onDone: this.#transitions(onDone),
-      onError: this.#transitions(onError),
-      onSnapshot: this.#transitions(onSnapshot),
+      onDone: this.#transitions(onDone, 'done'),
+      onError: this.#transitions(onError, 'error'),
+      onSnapshot: this.#transitions(onSnapshot, 'snapshot'),
     });
   }
 

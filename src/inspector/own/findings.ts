@@ -12,19 +12,20 @@ export interface Finding {
   readonly state: string;
 }
 
-/** The unreachable states, without those inside them; and the dead ends: states that are not final, and that no
- *  transition leaves. */
+/** The unreachable states, without those inside them; and the dead ends: states that are not final, invoke nothing,
+ *  and in which no event is handled. */
 export function findingsOf(machine: AnyStateMachine): readonly Finding[] {
   const root = machine.root as AnyStateNode;
   const reached = reachable(root);
-  const moves = [...reached].flatMap((node) => possibleIn(node, reached)).filter(({ target }) => target !== undefined);
+  const possible = [...reached].flatMap((node) => possibleIn(node, reached));
   return nodesOf(root).flatMap((node): Finding[] => {
     const { parent, type } = node;
     if (parent === undefined) return [];
     if (!reached.has(node)) return reached.has(parent) ? [{ kind: 'unreachable', state: pathOf(node) }] : [];
     // The only state of its level, and a region without states, have nowhere to go by design.
     const hasAlternatives = parent.type === 'compound' && childrenOf(parent).length > 1;
-    const isStuck = type === 'atomic' && hasAlternatives && !moves.some((move) => leaves(move, node));
+    const isIdle = type === 'atomic' && hasAlternatives && node.invoke.length === 0;
+    const isStuck = isIdle && !possible.some((transition) => concerns(transition, node));
     return isStuck ? [{ kind: 'dead end', state: pathOf(node) }] : [];
   });
 }
@@ -91,12 +92,12 @@ function canComplete(node: AnyStateNode, reached: ReadonlySet<AnyStateNode>): bo
   return node.type === 'final' || childrenOf(node).some((child) => child.type === 'final' && reached.has(child));
 }
 
-/** Whether a transition can be taken while the machine is in a state that is not final, and ends that state. */
-function leaves(transition: AnyTransitionDefinition, node: AnyStateNode): boolean {
+/** Whether a transition can be taken while the machine is in a state that is not final, and belongs to that
+ *  state or ends it. */
+function concerns(transition: AnyTransitionDefinition, node: AnyStateNode): boolean {
   const { source, target = [] } = transition;
   if (isWithin(node, source)) {
-    const isBlocked = isCompletion(transition) && (source === node.parent || source === node.parent?.parent);
-    return !isBlocked && target.some((each) => each !== node);
+    return !isCompletion(transition) || (source !== node.parent && source !== node.parent?.parent);
   }
   const shared = commonAncestor(source, node);
   return shared.type === 'parallel' && target.some((each) => isWithin(shared, commonAncestor(source, each)));

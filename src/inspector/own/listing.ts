@@ -13,6 +13,20 @@ export interface OwnMachine {
   /** Missing if the outline is a problem. */
   readonly model?: MachineModel;
   readonly findings: readonly Finding[];
+  /** Only of a machine from a file. */
+  readonly provenance?: Provenance;
+}
+
+/** How a machine was got from a file. */
+export interface Provenance {
+  /** The file has run and created it, or its definition was read from the source. */
+  readonly how: 'run' | 'source';
+  /** Why the source was read. */
+  readonly why?: string;
+  /** Where `createMachine` is called, as `FILE:LINE`. */
+  readonly place: string | undefined;
+  /** The expressions that the source leaves open, each with its place. */
+  readonly unknown: readonly string[];
 }
 
 /** Has machines of the user, which may change while the inspector runs. */
@@ -33,5 +47,6 @@ export interface OwnList {
 export interface OwnDetails {
   readonly outline: Outline;
   readonly sheet?: MachineSheet;
+  readonly provenance?: Provenance;
   readonly findings: readonly Finding[];
 }

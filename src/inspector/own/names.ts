@@ -36,7 +36,9 @@ interface Marked {
 const anonymous = /^(|guard|actions|entry|exit|params)$/;
 /** The same, and what is left of a combined guard in a report of `@statelyai/inspect`. */
 const anonymousGuard = /^(|guard|and|or|not|stateIn)$/;
-const longestSource = 60;
+const longestSource = 80;
+/** A function whose block has nothing but a `return`. */
+const returning = /^([^;(]*\((?:[^()]|\([^()]*\))*\)[^{;]*)\{ ?return ([^;]*);? ?\}$/;
 
 /** Names the parts of one machine. */
 export class Names {
@@ -45,7 +47,7 @@ export class Names {
   readonly #actions = new Map<string, BuiltInAction>();
   /** Guards without a name of their own. Two of them are different questions, even if they read the same. */
   readonly #inline = new Map<unknown, string>();
-  readonly #uses = new Map<string, number>();
+  readonly #taken = new Set<string>();
 
   constructor(implementations: Implementations) {
     this.#implementations = implementations;
@@ -56,8 +58,9 @@ export class Names {
     return { guards: Object.fromEntries(this.#guards), actions: Object.fromEntries(this.#actions) };
   }
 
-  guard(guard: unknown): string {
-    const expression = this.#expression(guard);
+  /** @param use its event and state, by which Play tells it from an earlier guard that reads the same */
+  guard(guard: unknown, use: string): string {
+    const expression = this.#expression(guard, use);
     if (typeof expression === 'string') return expression;
     const name = textOf(expression);
     this.#guards.set(name, expression);
@@ -81,29 +84,31 @@ export class Names {
     return typeof name === 'string' && !/^(\(machine\)|\[Object\])$/.test(name) ? name : 'actor';
   }
 
-  #expression(guard: unknown): GuardExpression {
+  #expression(guard: unknown, use: string): GuardExpression {
     if (typeof guard === 'string') return guard;
     const { type, name, check, guards, stateValue } = (guard ?? {}) as Marked;
     if (typeof guard !== 'function') {
       const key = String(type ?? '');
       if (!anonymousGuard.test(key)) return withDetails(key, fixedParameters(guard));
-      return this.#unique(guard, /^(|guard)$/.test(key) ? 'inline guard' : `${key}(…)`);
+      return this.#unique(guard, /^(|guard)$/.test(key) ? 'inline guard' : `${key}(…)`, use);
     }
-    if (check === undefined) return this.#unique(guard, anonymous.test(name ?? '') ? sourceOf(guard) : String(name));
+    if (check === undefined)
+      return this.#unique(guard, anonymous.test(name ?? '') ? sourceOf(guard) : String(name), use);
     if (guards === undefined) return { operator: 'in', state: stateValue };
     // A bundler may have renamed these functions, so the operator is known by its answers.
     const answer = (...given: boolean[]): boolean =>
       check({ machine: {} }, {}, { guards: given.map((each) => () => each) });
     const operator = !answer(true, true) ? 'not' : answer(false, true) ? 'or' : 'and';
-    return { operator, operands: guards.map((each) => this.#expression(each)) };
+    return { operator, operands: guards.map((each) => this.#expression(each, use)) };
   }
 
-  #unique(guard: unknown, name: string): string {
+  #unique(guard: unknown, name: string, use: string): string {
     const known = this.#inline.get(guard);
     if (known !== undefined) return known;
-    const count = (this.#uses.get(name) ?? 0) + 1;
-    const unique = count === 1 ? name : `${name} #${count}`;
-    this.#uses.set(name, count);
+    let unique = name;
+    for (let count = 1; this.#taken.has(unique); count += 1)
+      unique = `${name} ‹${use}${count > 1 ? `, ${count}` : ''}›`;
+    this.#taken.add(unique);
     this.#inline.set(guard, unique);
     return unique;
   }
@@ -124,12 +129,17 @@ function textOf(expression: GuardExpression): string {
     : `${expression.operator}(${operands.join('')})`;
 }
 
-/** The body of an arrow function that is one short expression. */
+/** The body of a function that is one expression, cut if it is long. */
 function sourceOf(guard: unknown): string {
   const source = String(guard).replaceAll(/\s+/g, ' ');
-  const body = source.slice(source.indexOf('=>') + 2).trim();
-  const isReadable = source.includes('=>') && !/^(function|\{)/.test(source) && !body.startsWith('{');
-  return isReadable && body.length <= longestSource ? body : 'inline guard';
+  const arrow = /^(?:\w+|\((?:[^()]|\([^()]*\))*\)(?::[^=]*)?) ?=> ?(?=[^{ ])/.exec(source);
+  const [, head, body] = arrow ? [source, arrow[0], source.slice(arrow[0].length)] : (returning.exec(source) ?? []);
+  if (head === undefined || body === undefined) return 'inline guard';
+  // A compiler to CommonJS writes an import `x` as `_module.x`, and its call as `(0, _module.x)()`.
+  const plain = body
+    .replaceAll(/\(0, ?[\w$]+\.([\w$]+)\)/g, '$1')
+    .replaceAll(/(?<![\w$.])(_[\w$]+)\.(?=\w)/g, (prefix, name: string) => (head.includes(name) ? prefix : ''));
+  return plain.length <= longestSource ? plain : `${plain.slice(0, longestSource - 1)}…`;
 }
 
 function builtInOf(action: unknown): BuiltInAction | undefined {

@@ -39,15 +39,16 @@ export class Registry {
 
   /** Keeps a machine, unless it is known.
    *  @param id the machine's own
+   *  @param options `isChild`: its first actor has a parent
    *  @returns its name */
-  add(id: unknown, outline: Outline, version = versionOf(outline)): string {
+  add(id: unknown, outline: Outline, { version = versionOf(outline), isChild = false } = {}): string {
     const wanted = machineName(id);
     const key = `${version} ${wanted}`;
     const known = this.#names.get(key);
     if (known !== undefined && (sheets.has(known) || this.#machines.get(known)?.version === version)) return known;
     const isOurs = sheets.has(wanted) && isSame(ownMachine(wanted, outline).model, wanted);
     const name = isOurs ? wanted : this.#freeName(this.nameOfOther(wanted));
-    if (!isOurs) this.#keep(name, ownMachine(name, outline));
+    if (!isOurs) this.#keep(name, ownMachine(name, outline, { isChild }));
     if (this.#names.size >= 2 * mostMachines) this.#forgetOldNames();
     this.#names.set(key, name);
     return name;

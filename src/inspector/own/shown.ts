@@ -14,14 +14,17 @@ import { machineOf } from './machine.ts';
 export const versionOf = (outline: Outline): string =>
   createHash('sha256').update(JSON.stringify(outline)).digest('base64url').slice(0, 16);
 
-/** Reads a machine, and never throws: an invalid definition becomes a problem. */
-export function ownMachine(name: string, outline: Outline): OwnMachine {
+/** Reads a machine, and never throws: an invalid definition becomes a problem.
+ *  @param options `isChild`: another machine starts and stops it, so it needs no way out of its last state */
+export function ownMachine(name: string, outline: Outline, { isChild = false } = {}): OwnMachine {
   const version = versionOf(outline);
   if ('problem' in outline) return { version, outline, findings: [] };
   try {
     const machine = machineOf(outline.definition);
-    const findings = findingsOf(machine);
-    return { version, outline, findings, model: marked(modelOfMachine(name, machine), findings) };
+    const model = modelOfMachine(name, machine);
+    const all = isWhole(model) ? findingsOf(machine) : [];
+    const findings = all.filter(({ kind }) => !isChild || kind !== 'dead end');
+    return { version, outline, findings, model: marked(model, findings) };
   } catch (error) {
     return {
       version,
@@ -30,6 +33,11 @@ export function ownMachine(name: string, outline: Outline): OwnMachine {
     };
   }
 }
+
+/** What the source has left unknown may be the very transition that a state seems to lack. */
+const isWhole = ({ states, transitions }: MachineModel): boolean =>
+  !states.some(({ marks }) => marks?.includes('unknown'))
+  && !transitions.some(({ effects }) => /^→ /.test(effects[0] ?? ''));
 
 function marked(model: MachineModel, findings: readonly Finding[]): MachineModel {
   const kinds = new Map(findings.map(({ state, kind }) => [state, kind]));
@@ -58,16 +66,22 @@ export function sheetOf(name: string, { about, spec, states, transitions }: Mach
     states: states.map((state) => ({
       ...stateSheetOf(state),
       description: [state.description, (state.notes ?? []).join('; ')].filter((text) => text !== '').join(' · '),
+      ...(state.place !== undefined && { place: state.place }),
     })),
-    transitions: transitions.map(({ id, source, event, target, guard, effects, spec: cited }) => ({
-      id,
-      source,
-      event,
-      ...(target !== undefined && { target }),
-      ...(guard !== undefined && { guard }),
-      effects,
-      spec: sections(cited),
-    })),
+    transitions: transitions.map(
+      ({ id, source, event, target, guard, effects, spec: cited, place, branch, isReentering }) => ({
+        id,
+        source,
+        event,
+        ...(target !== undefined && { target }),
+        ...(guard !== undefined && { guard }),
+        effects,
+        spec: sections(cited),
+        ...(place !== undefined && { place }),
+        ...(branch !== undefined && { branch }),
+        ...(isReentering && { isReentering }),
+      }),
+    ),
     wires: [],
   };
 }

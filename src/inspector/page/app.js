@@ -1,6 +1,7 @@
 /** Which view is shown: the part of the address behind `#` says it, so that each can be linked to. A view is loaded
  *  when it is first looked at. @module */
 import { h } from './shared/dom.js';
+import { onListKey } from './shared/keys.js';
 
 /** @import { Citation } from './shared/citation.js' */
 /** @import { Shown, Tell, View } from './shared/view.js' */
@@ -54,6 +55,7 @@ async function show() {
 }
 
 addEventListener('hashchange', show);
+addEventListener('keydown', (event) => onListKey(event, main));
 // A section that is cited opens at the side, whatever the view.
 addEventListener('cite', async (event) => (await import('./shared/sections.js')).openSection(/** @type {CustomEvent<Citation>} */ (event).detail));
 addEventListener('error', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.message}`)));

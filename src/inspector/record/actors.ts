@@ -57,6 +57,8 @@ export class Actors implements Source {
   #running = new WeakMap<ActorRefLike, Running>();
   /** The transitions of each actor's last step that took any. */
   #taken = new WeakMap<ActorRefLike, readonly string[]>();
+  /** The actor that has sent an event. */
+  readonly #senders = new WeakMap<object, Inner | undefined>();
   /** A machine can't change while its program runs, so none gives up its name. */
   readonly #registry = new Registry(() => true);
   /** The names that the registry gave, by the machine's config. */
@@ -130,8 +132,9 @@ export class Actors implements Source {
     const { logic } = actor;
     if (!isMachine(logic)) return this.#registry.nameOfOther(kindOf(actor));
     const config = logic.config as object;
+    const outline = () => outlineOf(() => definitionOf(config, logic.implementations));
     const name = ours.get(config) ?? this.#names.get(config)
-      ?? this.#registry.add(logic.id, outlineOf(() => definitionOf(config, logic.implementations)));
+      ?? this.#registry.add(logic.id, outline(), { isChild: actor._parent !== undefined });
     this.#names.set(config, name);
     return name;
   }
@@ -156,6 +159,7 @@ export class Actors implements Source {
     const actor = event.actorRef as Inner;
     const running = this.#running.get(actor) ?? { path: pathOf(actor.getSnapshot()), effects: [], transitions: [] };
     this.#running.set(actor, running);
+    if (event.type === '@xstate.event') this.#senders.set(event.event, event.sourceRef as Inner | undefined);
     // Of a step that fails there is no word: what has come of the event is looked at when all of it is over.
     if (event.type === '@xstate.event') return queueMicrotask(() => harmless(() => this.#noteFailure(actor, event.event)));
     if (event.type === '@xstate.action') {
@@ -186,7 +190,10 @@ export class Actors implements Source {
     const to = pathOf(snapshot);
     const begins = event.type === 'xstate.init';
     const ignored = isMachine(actor.logic) && !hasMoved && !begins && to === path && (snapshot as { readonly status: string }).status === 'active';
-    return { ...this.#told(this.#rootOf(actor), actor, to, snapshot), step: { event: bounded(event) as { type: string }, from: path, effects, ignored } };
+    const source = this.#senders.get(event);
+    const step = { event: bounded(event) as { type: string }, from: path, effects, ignored };
+    const told = this.#told(this.#rootOf(actor), actor, to, snapshot);
+    return { ...told, step: { ...step, sender: source && this.#slotOf(source) } };
   }
 
   #told({ id, name }: Guest, actor: Inner, to: string, snapshot: unknown = actor.getSnapshot()): Told {

@@ -50,7 +50,7 @@ export class Entries {
   }
 
   /** Keeps a step of a machine. */
-  keepStep(subject: Subject, part: string, { machine, event, from, to, effects, ignored }: Step): void {
+  keepStep(subject: Subject, part: string, { machine, event, from, to, effects, ignored, sender }: Step): void {
     const hide = subject.kind === 'actor' ? withoutSecrets : redacted;
     this.#keep(subject, (n) => ({
       n,
@@ -61,6 +61,7 @@ export class Entries {
       from,
       to,
       ignored,
+      ...(sender !== undefined && { sender }),
       // Most events and effects have only a name, which needs no redaction.
       event: isBare(event) ? event : (hide(event, this.#redaction) as Transition['event']),
       effects: effects.every(isBare) ? effects : (hide(effects, this.#redaction) as Transition['effects']),

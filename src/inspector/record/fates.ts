@@ -98,6 +98,14 @@ export class Fates {
     this.failures.push(() => ({ n: (this.#last += 1), at, ...kept, decision: undefined, followUps: none }));
   }
 
+  /** Takes a stanza that was too large to be read.
+   *  @param from the session that has sent it */
+  tooLarge(from: string, at: number): void {
+    const fate = { type: 'normal', id: undefined, from, to: '', fate: 'dropped' } as const;
+    const entry = { at, fate, decision: undefined, followUps: none, isTooLarge: true } as const;
+    this.failures.push(() => ({ n: (this.#last += 1), ...entry }));
+  }
+
   /** Adds an event to its message, or keeps it until the message has its fate. */
   followUp({ event, ...of }: FollowUp, at: number): void {
     const name = this.#nameOf(of);

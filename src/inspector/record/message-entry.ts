@@ -28,6 +28,10 @@ export interface FateEntry extends Entry {
   readonly request?: { readonly type: string; readonly namespace: string | undefined };
   /** Its fate has turned out to be wrong, and another entry replaces it. */
   isWithdrawn?: true;
+  /** It was stored for an account that is disabled. */
+  isForDisabled?: true;
+  /** It exceeded the limit on a stanza's size, so that nothing of it was read. */
+  readonly isTooLarge?: true;
 }
 
 /** A message without a fate. */

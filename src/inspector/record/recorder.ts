@@ -23,6 +23,8 @@ import { withoutSecrets } from '../data/guest-secrets.ts';
 import { statePath } from '../data/sheets.ts';
 import type { Described, Source, Told } from './source.ts';
 import type { Subject } from './subject.ts';
+import { TOO_LARGE } from '../../core/xml/reader.ts';
+import { DisabledAccounts } from './disabled-accounts.ts';
 
 /** How much is kept. */
 export interface RecorderLimits extends RollLimits, FateLimits, PaceLimits {
@@ -63,12 +65,16 @@ export class Recorder {
   /** Machines that are looked at beside those of the core.
    *  @internal */
   source: Source | undefined;
+  /** For each of `waiting`, the machine at which most of its stanzas wait.
+   *  @internal */
+  waitingFor: ReadonlyMap<Subject, string> = new Map();
   /** The last messages.
    *  @internal */
   readonly messages: Fates;
   /** Since when it has kept failures, and since when it has looked; in milliseconds since the epoch.
    *  @internal */
   readonly since = { made: Date.now(), looking: 0 };
+  #disabled: DisabledAccounts | undefined;
   readonly #inner: Core;
   readonly #redaction: Redaction;
   readonly #limits: RecorderLimits;
@@ -102,6 +108,7 @@ export class Recorder {
     this.core = {
       step: (input, at) => {
         this.#at = at;
+        if (input.type === 'stream.broken' && input.text === TOO_LARGE) this.#noteTooLarge(input.stream);
         return this.#leave === undefined ? core.step(input, at) : this.#step(input, at);
       },
       order: (order, at) => {
@@ -148,14 +155,23 @@ export class Recorder {
     this.#askDecisions(true);
   }
 
+  /** Lets it find out, while somebody looks, which stored messages are for disabled accounts.
+   *  @internal */
+  askStore(isDisabled: (account: string) => Promise<boolean>): void {
+    this.#disabled = new DisabledAccounts(isDisabled);
+  }
+
   /** Counts what waits, and for whom.
    *  @internal */
   count(): void {
     const before = this.waiting;
     const waiting = new Map<Subject, number>();
+    const waitingFor = new Map<Subject, string>();
     for (const { machine, of, waiting: number } of this.#inner.waiting()) {
       const subject = machine === 'stream' ? this.roll.session(of) : this.roll.ownerOf(machine, of, this.#entries.at)?.subject;
-      if (subject !== undefined) waiting.set(subject, (waiting.get(subject) ?? 0) + number);
+      if (subject === undefined) continue;
+      if (number > (waiting.get(subject) ?? 0)) waitingFor.set(subject, machine);
+      waiting.set(subject, (waiting.get(subject) ?? 0) + number);
     }
     this.#safely(() => this.#readInboxes());
     for (const { account, undelivered } of this.inboxes.values()) {
@@ -163,6 +179,8 @@ export class Recorder {
       if (subject !== undefined) waiting.set(subject, undelivered);
     }
     this.waiting = waiting;
+    this.waitingFor = waitingFor;
+    this.#disabled?.check(this.messages.stored.items, () => (this.version += 1));
     this.#safely(() => {
       if (this.messages.refresh(this.#inner.waitingMessages?.() ?? [], this.#at)) this.version += 1;
     });
@@ -178,6 +196,7 @@ export class Recorder {
     this.roll = new Roll(this.#limits);
     this.messages.rest();
     this.waiting = new Map();
+    this.waitingFor = new Map();
     this.inboxes = new Map();
     this.#readAt = -1;
     this.#listed = 0;
@@ -276,12 +295,24 @@ export class Recorder {
     this.#safely(note);
   }
 
+  #noteTooLarge(stream: string): void {
+    const from = this.#inner.standing(stream)[0]?.jid;
+    if (from !== undefined) this.#change(() => this.messages.tooLarge(from, this.#at));
+  }
+
+  /** An incoming link is known by its stream until its header has named the two domains. */
+  #nameLink(subject: Subject, stream: string): void {
+    for (const { machine, of, name } of this.#inner.places())
+      if (machine === 'peer' && of === stream) return void (subject.name = name ?? stream);
+  }
+
   #noteTransition(transition: Transition): void {
     if (transition.machine === 'inbox') return this.#noteInbox(transition);
     const { machine, of, event, from, to, effects, ignored } = transition;
     const owner = this.roll.ownerOf(machine, of, this.#entries.at);
     if (owner === undefined) return;
     if (machine === 'stream' && owner.subject.name === of) this.#nameOf(of);
+    if (machine === 'peer' && owner.subject.name === of) this.#nameLink(owner.subject, of);
     this.#noteStep(owner, { machine, event, from: statePath(from), to: statePath(to), effects, ignored });
   }
 

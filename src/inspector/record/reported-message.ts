@@ -19,6 +19,8 @@ export interface Said {
   /** From `@statelyai/inspect`: the machine's config, as JSON text. */
   readonly definition?: unknown;
   readonly event?: unknown;
+  /** The session id of the actor that has sent the event. */
+  readonly sourceId?: unknown;
   readonly snapshot?: unknown;
   /** The rest comes from `waystate/reporter` only. The machine's `id` and its `Outline`, as JSON text. */
   readonly outline?: unknown;

@@ -12,6 +12,7 @@ import type { OwnMachine } from '../own/listing.ts';
 import { isLast, machineIn, pathIn, read, transitionsBetween } from './reported-message.ts';
 import type { ReportedMachine, Said } from './reported-message.ts';
 import { Notices, reportLimits, statelyBuffer } from './reported-notices.ts';
+import { Senders } from './senders.ts';
 import { Rows, slotOf } from './reported-rows.ts';
 import type { RemoteActor } from './reported-rows.ts';
 import { notStarted, upToSlash } from './source.ts';
@@ -25,6 +26,7 @@ interface Program {
   readonly actors: Map<string, RemoteActor>;
   /** The children that were announced since their parent's last step, by the parent's session id. */
   readonly newChildren: Map<string, string[]>;
+  readonly senders: Senders;
   /** The last definition that it sent, which is usually that of the next actor too. */
   last?: { readonly text: unknown; readonly machine: ReportedMachine | undefined };
   /** How many of its messages were made before it was connected. */
@@ -76,7 +78,7 @@ export class Reported implements Source {
       // What was noticed of a program is outdated when it starts again.
       if (this.#programs.size === 0) this.#notices.clear();
       this.#joined += 1;
-      const known = { actors: new Map(), newChildren: new Map(), buffered: 0, isOurs: false };
+      const known = { actors: new Map(), newChildren: new Map(), senders: new Senders(), buffered: 0, isOurs: false };
       const program = { number: this.#joined, connectedAt: Date.now(), ...known };
       this.#programs.add(program);
       webSocket.on('message', (data) => this.#hearSafely(program, String(data)));
@@ -149,6 +151,7 @@ export class Reported implements Source {
     }
     if (typeof sessionId !== 'string') return this.#notices.add('invalid');
     if (Number(said.createdAt) <= program.connectedAt) program.buffered += 1;
+    if (type === '@xstate.event') return program.senders.noteSent(sessionId, said);
     if (type !== '@xstate.actor' && type !== '@xstate.snapshot') return;
     const known = program.actors.get(sessionId);
     const isAnnouncement = type === '@xstate.actor';
@@ -182,7 +185,8 @@ export class Reported implements Source {
     if (path !== notStarted && isLast(said.snapshot)) this.#end(program, sessionId, actor);
     // Without the transitions it is unknown whether an event that changed no state was ignored.
     const ignored = reported?.length === 0 && from === path && !actor.isOver;
-    this.#tell?.(() => ({ ...this.#told(actor), ...(isStep && { step: { event, from, effects: [], ignored } }) }));
+    const step = { event, from, effects: [], ignored, sender: program.senders.senderOf(sessionId, said) };
+    this.#tell?.(() => ({ ...this.#told(actor), ...(isStep && { step }) }));
   }
 
   /** Looks for what `@statelyai/inspect` leaves of data that it can't send. An empty context is no such sign. */
@@ -200,8 +204,9 @@ export class Reported implements Source {
     }
     const called = shortName(typeof said.name === 'string' && said.name !== '' ? said.name : sessionId);
     const { machine: reported } = program.last;
+    const isChild = typeof said.parentId === 'string';
     const machine = reported
-      ? this.#registry.add(reported.id ?? called, reported.outline, reported.version)
+      ? this.#registry.add(reported.id ?? called, reported.outline, { version: reported.version, isChild })
       : this.#registry.nameOfOther(called);
     const parent = typeof said.parentId === 'string' ? program.actors.get(said.parentId) : undefined;
     const group = parent === undefined ? this.#groupOf(typeof said.name === 'string' ? said.name : called) : undefined;
@@ -213,6 +218,7 @@ export class Reported implements Source {
     const name = parent === undefined ? called : `${parent.row.guest.name}/${part}`;
     const actor = this.#rows.add(row, name, machine, part);
     program.actors.set(sessionId, actor);
+    program.senders.meet(sessionId, actor);
     if (parent !== undefined) {
       const siblings = program.newChildren.get(String(said.parentId)) ?? [];
       program.newChildren.set(String(said.parentId), siblings);

@@ -66,16 +66,17 @@ export class Roll {
   }
 
   /** Takes in a stream as it stands. */
-  enter({ stream, jid, states }: Standing, at: number): void {
-    const subject = this.#take('session', stream, at);
+  enter({ stream, jid, states, openedAt }: Standing, at: number): void {
+    const subject = this.#take('session', stream, openedAt ?? at);
     if (subject === undefined) return;
     if (jid !== undefined) this.name(subject, jid);
     for (const [machine, state] of Object.entries(states)) if (state !== undefined) subject.place(machine, '', statePath(state));
   }
 
   /** Takes in another machine as it stands, with whomever it is of. */
-  place({ machine, of, state }: Pick<Place, 'machine' | 'of' | 'state'>, at: number): void {
+  place({ machine, of, state, name }: Pick<Place, 'machine' | 'of' | 'state' | 'name'>, at: number): void {
     const owner = this.ownerOf(machine, of, at);
+    if (owner !== undefined && name !== undefined) owner.subject.name = name;
     owner?.subject.place(machine, owner.part, statePath(state));
   }
 

@@ -21,6 +21,8 @@ export interface TransitionEntry {
   readonly to: string;
   readonly effects: readonly { readonly type: string }[];
   readonly ignored: boolean;
+  /** Of an actor's step: the machine and part of the actor that has sent the event. */
+  readonly sender?: string | undefined;
 }
 
 /** A stanza of a session that somebody has opened, redacted. */

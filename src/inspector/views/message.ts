@@ -56,6 +56,8 @@ export function headOf(entry: MessageEntry): MessageHead {
   const { fate, error, request } = entry;
   const { type, id = '', from = '', to } = fate;
   if (type === 'error') return { type: 'message', id, from: to, to: from, ...answeredBy(fate) };
+  if (entry.isTooLarge)
+    return { type: 'stanza', id, from, to: '(not read)', fate: 'dropped', reason: 'too-large', summary: 'too large' };
   const name = { type: request ? `iq ${request.type} ${request.namespace ?? ''}`.trim() : type, id, from, to };
   return { ...name, ...(error === undefined || fate.fate === 'bounced' ? statusOf(entry) : answeredBy(error)) };
 }
@@ -66,7 +68,7 @@ type Status = Pick<MessageHead, 'fate' | 'reason' | 'summary' | 'condition'>;
 export const answeredBy = ({ condition = 'undefined-condition' }: Fate): Status =>
   ({ fate: 'bounced', reason: 'answered', summary: 'answered with an error', condition });
 
-function statusOf({ fate: { fate, reason, condition, to }, followUps }: FateEntry): Status {
+function statusOf({ fate: { fate, reason, condition, to }, followUps, isForDisabled }: FateEntry): Status {
   const has = (code: string): boolean => followUps.some(({ event }) => event.code === code);
   if (fate === 'stored' && has('sent-from-store')) {
     return { fate: 'delivered', reason: 'sent-from-store', summary: 'from the store' };
@@ -74,6 +76,7 @@ function statusOf({ fate: { fate, reason, condition, to }, followUps }: FateEntr
   if (fate === 'stored' && has('blocked-in-store')) {
     return { fate: 'dropped', reason: 'blocked-in-store', summary: 'blocked while stored' };
   }
+  if (isForDisabled) return { fate, reason: 'account-disabled', summary: 'account is disabled' };
   const summary = reason === undefined ? '' : reasonWording(reason, to)[0];
   return { fate, reason: reason?.code ?? '', summary, ...(condition !== undefined && { condition }) };
 }

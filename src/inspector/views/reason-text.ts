@@ -1,6 +1,8 @@
 /** The reasons that the core reports, in words: one entry for each code, so that a new code doesn't compile without
  *  its sentence. Not here: the order of the steps (why.ts). @module */
 import type { FollowUpEvent } from '../../core/kernel/observer.ts';
+import { linkFailureText } from '../../core/kernel/link-cause.ts';
+import type { LinkCause } from '../../core/kernel/link-cause.ts';
 import type { DenyingItem, FateReason } from '../../core/kernel/reason.ts';
 import type { Wait } from '../../core/kernel/wait.ts';
 
@@ -31,6 +33,13 @@ const unstorable = {
   headline: 'a headline is never stored',
   'no-store': 'its sender has marked it with <no-store/>',
   transient: 'it has only a chat state or the like, which is not stored',
+};
+
+/** The keys that decide, which the sender's error doesn't name. */
+const linkKeys: Partial<Record<LinkCause['code'], string>> = {
+  'no-tls': ' See the key s2s.requireTls.',
+  'certificate-self-signed': ' See the keys s2s.dialback and s2s.ca.',
+  'certificate-untrusted': ' See the keys s2s.dialback and s2s.ca.',
 };
 
 /** The context is the address of the recipient. */
@@ -106,11 +115,15 @@ const reasons: Table<FateReason, string> = {
     'The queue of its detached session has overflowed, and keeps no messages of rooms and no headlines.',
     'XEP-0198 §5',
   ],
-  extension: ({ name, text }) => [
-    `extension ${name}`,
-    `The extension ${name} has stopped it${text === undefined ? '.' : `: "${text}"`}`,
-    '',
-  ],
+  extension: ({ name, text }, to) =>
+    name === 'strangers'
+      ? [
+          'limit on strangers',
+          `${bareOf(to)} has had as many messages from strangers in this hour as the key `
+            + 'accounts.strangerMessagesPerHour allows.',
+          '',
+        ]
+      : [`extension ${name}`, `The extension ${name} has stopped it${text === undefined ? '.' : `: "${text}"`}`, ''],
   'no-such-room': (_, to) => ['no such room', `There is no room ${bareOf(to)}.`, 'XEP-0045 §7.4'],
   'room-refused': ({ rule = '', text }, to) => {
     const [spec = '', why] = rule.split(': ');
@@ -138,9 +151,9 @@ const reasons: Table<FateReason, string> = {
     `As many stanzas wait for the link to ${domain} as the key s2s.queueLimit allows: ${limit}.`,
     '',
   ],
-  'link-failed': ({ domain, state, event }) => [
-    'other server is unreachable',
-    `The link to ${domain} could not be brought up: its machine got ${event} in the state ${state}.`,
+  'link-failed': ({ domain, cause }) => [
+    cause === undefined ? 'other server is unreachable' : `no link: ${cause.code.replaceAll('-', ' ')}`,
+    cause === undefined ? `No link to ${domain}.` : linkFailureText(domain, cause) + (linkKeys[cause.code] ?? ''),
     'RFC 6120 §10.4.3',
   ],
   'link-lost': ({ domain }) => [

@@ -15,6 +15,7 @@ import { takenOf } from '../data/sheets.ts';
 import type { Described } from '../record/source.ts';
 import { kinds } from '../record/subject.ts';
 import type { Entry, Kind, Subject, TransitionEntry } from '../record/subject.ts';
+import { isAway } from '../record/subject.ts';
 
 /** What a page asks for. */
 export interface Query {
@@ -45,6 +46,8 @@ export interface Row {
   readonly isOver: boolean;
   /** How many stanzas wait for it. */
   readonly waiting: number;
+  /** What they wait for, as the words after "waiting". */
+  readonly waitingFor?: string;
   /** In a cluster, its shard and node. */
   readonly place?: string;
 }
@@ -207,9 +210,23 @@ export function orderOf<T extends Pick<Row, 'last' | 'since' | 'transitions' | '
   return orders[sort];
 }
 
-function rowOf(subject: Subject, { waiting }: Recorder): Row {
+/** By the machine at which stanzas wait. */
+const waits: Readonly<Record<string, string>> = {
+  acknowledged: 'for the client to acknowledge',
+  stream: 'for the store or a full socket',
+  link: 'for the link to come up',
+};
+
+function waitOf({ kind, states }: Subject, machine = ''): string {
+  if (kind === 'account') return 'for a client';
+  return isAway(states.get('session')) ? 'for the client to resume' : (waits[machine] ?? 'for the store');
+}
+
+function rowOf(subject: Subject, recorder: Recorder): Row {
   const { key, name, states, since, last, transitions, messages, isOver } = subject;
-  return { key, name, states: Object.fromEntries(states), since, last, transitions, messages, isOver, waiting: waiting.get(subject) ?? 0 };
+  const waiting = recorder.waiting.get(subject) ?? 0;
+  const why = waiting > 0 && { waitingFor: waitOf(subject, recorder.waitingFor.get(subject)) };
+  return { key, name, states: Object.fromEntries(states), since, last, transitions, messages, isOver, waiting, ...why };
 }
 
 /** Whether a message is from a session or a room, to it, or for its account; or goes between the two domains of a link. */

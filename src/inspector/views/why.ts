@@ -11,12 +11,14 @@ import type { Reason } from './reason.ts';
 export function reasonsOf(entry: MessageEntry): readonly Reason[] {
   if ('waits' in entry) return [...decided(entry.decision), ...entry.waits.flatMap(waited), ...pushedFor(entry)];
   const { fate, decision, followUps, error } = entry;
+  if (entry.isTooLarge) return [{ step: 'reason', text: tooLarge, spec: 'RFC 6120 §13.12' }];
   if (fate.type === 'error') return [{ step: 'sent', text: unrecorded, spec: '' }, ...answerSteps(fate)];
   const earlier = followUps.filter(({ event }) => event.code === 'returned' && event.isFateWithdrawn);
   return [
     ...earlier.map(followed),
     ...decided(decision),
     ...reasonOf(fate),
+    ...(entry.isForDisabled ? [{ step: 'reason', text: disabled, spec: '' } as const] : []),
     outcome(entry),
     ...(error === undefined ? [] : fate.fate === 'bounced' ? [wayBack(error)] : answerSteps(error)),
     ...followUps.filter((each) => !earlier.includes(each)).map(followed),
@@ -24,6 +26,10 @@ export function reasonsOf(entry: MessageEntry): readonly Reason[] {
   ];
 }
 
+const tooLarge =
+  'The client has sent a stanza of more bytes than the key limits.maxStanzaBytes allows. The server has not read it, '
+  + 'so its kind and its recipient are unknown, and has ended the stream with policy-violation.';
+const disabled = 'The account is disabled: nobody can log in and fetch the message until it is enabled again.';
 const unrecorded = 'Only the error that answers this message is known here, not the message itself.';
 
 function reasonOf({ reason, to }: Fate): readonly Reason[] {

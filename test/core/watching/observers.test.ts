@@ -47,9 +47,9 @@ test('observers: while nobody watches nothing is set that the core would have to
   };
   const observe = observing(watched);
   const leave = observe({ onTransition: () => {} });
-  expect(Object.values(watched).map((told) => typeof told)).toEqual(['function', ...Array(8).fill('undefined')]);
+  expect(Object.values(watched).map((told) => typeof told)).toEqual(['function', ...Array(9).fill('undefined')]);
   leave();
-  expect(Object.values(watched)).toEqual(Array(9).fill(undefined));
+  expect(Object.values(watched)).toEqual(Array(10).fill(undefined));
 });
 
 test('a decision names every route and what was known of it, who is eligible, and who of them was chosen (DESIGN D2)', async () => {
@@ -75,7 +75,7 @@ test('a decision about somebody who is not there has no routes', async () => {
 
 test('standing: every stream with its full JID and the states of its machines', () => {
   expect(world.core.standing()).toEqual([{
-    stream: expect.any(String), jid: 'romeo@localhost/orchard',
+    stream: expect.any(String), jid: 'romeo@localhost/orchard', openedAt: expect.any(Number),
     states: { stream: 'bound', session: 'connected', presence: 'connected', roster: 'connected', route: 'open', delivery: 'live' },
   }]);
   expect(world.core.standing('nobody')).toEqual([]);

@@ -5,7 +5,7 @@ import { createWebSocketInspector } from '@statelyai/inspect';
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { createActor, createMachine } from 'xstate';
+import { createActor, createMachine, sendParent, sendTo } from 'xstate';
 import { routeMachine } from '../../../machines/route.ts';
 import { Reported } from '../../../src/inspector/record/reported.ts';
 import { createReporter } from '../../../src/inspector/reporter.ts';
@@ -57,6 +57,35 @@ describe.runIf(isInstalled)(`reported actors in a browser${isInstalled ? '' : ' 
       await page.getByRole('link', { name: 'Play', exact: true }).click();
       await page.getByRole('button', { name: 'RESUME', exact: true }).click();
       await page.locator('.play-board svg [data-state="on.radio"].lit').waitFor();
+      expect(complaints).toEqual([]);
+    });
+
+    test('the sequence diagram has the events between a parent and its child', async () => {
+      const cook = createMachine({ id: 'cook', on: { ORDER: { actions: sendParent({ type: 'READY' }) } } });
+      const order = { actions: sendTo('kitchen', { type: 'ORDER' }) };
+      const waiter = createMachine({
+        id: 'waiter',
+        invoke: { id: 'kitchen', src: cook },
+        on: { ASK: order, READY: {} },
+      });
+      const actor = createActor(waiter, connected(client)).start();
+      const page = await openRow('waiter');
+      await page.getByRole('button', { name: 'Sequence' }).click();
+      await page.locator('.card').nth(1).waitFor();
+      actor.send({ type: 'ASK' });
+      for (const [event, way] of [
+        ['ASK', 'program → waiter'],
+        ['ORDER', 'waiter → kitchen'],
+        ['READY', 'kitchen → waiter'],
+      ]) {
+        await page.locator('.sequence [role=listitem]', { hasText: event ?? '' }).focus();
+        await page.keyboard.press('Enter');
+        await page
+          .locator('aside.arrow')
+          .getByText(way ?? '')
+          .waitFor();
+      }
+      await picture(page, 'listen-sequence');
       expect(complaints).toEqual([]);
     });
 

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createMachine } from 'xstate';
 import { startInspector } from '../../../src/inspector/server.ts';
 import type { Inspector } from '../../../src/inspector/server.ts';
+import { call } from '../own/applications.ts';
 import * as shapes from '../own/shapes.ts';
 import { browsing, isInstalled } from './browsing.ts';
 
@@ -17,7 +18,7 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
   let inspector: Inspector;
   const { open, picture, complaints } = browsing();
   beforeAll(async () => {
-    inspector = await startInspector({ machines: { ...shapes, huge, slow } });
+    inspector = await startInspector({ machines: { ...shapes, huge, slow, call } });
   });
   afterAll(() => inspector.stop());
 
@@ -81,6 +82,17 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
     },
   );
 
+  test.each([1440, 390])('a machine opens whole, in the width of the window, with the focus: %i', async (wide) => {
+    const page = await opened('#/machines/own/call', { viewport: { width: wide, height: 850 } });
+    await page.locator('.diagram [data-state]:focus').waitFor();
+    const frame = page.locator('.diagram');
+    expect((await frame.boundingBox())?.width).toBeGreaterThan(wide - 40);
+    expect(
+      await frame.evaluate((each) => [each.scrollWidth - each.clientWidth, each.scrollHeight - each.clientHeight]),
+    ).toEqual([0, 0]);
+    expect(complaints).toEqual([]);
+  });
+
   test('names are text, never markup', async () => {
     const page = await opened('#/machines/own/names');
     await page.locator('.diagram .name', { hasText: '<script>alert("&")</script>' }).click();
@@ -101,9 +113,11 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
   test('200 states are laid out without a library in the page, and a machine over the limit says so', async () => {
     const page = await opened('#/machines/own/large');
     await page.locator('.states tbody tr').nth(199).waitFor();
+    await click(page, 'Expand all states');
     await state(page, 'stage19.step8').waitFor();
     const loaded = await page.evaluate<string[]>("performance.getEntriesByType('resource').map(({ name }) => name)");
     expect(loaded.filter((name) => /elk|\/code\//.test(name))).toEqual([]);
+    await page.getByText('All machines').click();
     await page.getByRole('link', { name: /^huge/ }).click();
     await page.getByText('The machine has 1,200 states; the inspector shows machines of up to 1,000.').waitFor();
     expect(complaints).toEqual([]);

@@ -6,6 +6,7 @@ import { routeMachine } from '../../../machines/route.ts';
 import { collapse } from '../../../src/export/diagram/collapse.ts';
 import { withoutSecrets } from '../../../src/inspector/data/guest-secrets.ts';
 import { definitionOf, outlineOf } from '../../../src/inspector/own/definition.ts';
+import { machineOf, questionsOf } from '../../../src/inspector/own/machine.ts';
 import { Registry } from '../../../src/inspector/own/registry.ts';
 import { ownMachine } from '../../../src/inspector/own/shown.ts';
 import * as shapes from './shapes.ts';
@@ -33,7 +34,17 @@ describe('names', () => {
   test('two guards that read the same are two questions', () => {
     const below = (limit: number) => () => limit < 3;
     const on = { A: { guard: below(1) }, B: { guard: below(5) } };
-    expect(labels(createMachine({ on }))).toEqual(['A [limit < 3]', 'B [limit < 3 #2]']);
+    const machine = createMachine({ initial: 's', states: { s: { on } } });
+    const definition = definitionOf(machine.config);
+    expect(labels(machine)).toEqual(['A [limit < 3]', 'B [limit < 3]']);
+    expect(questionsOf(machineOf(definition), definition)).toEqual(['limit < 3', 'limit < 3 ‹B in s›']);
+  });
+
+  test('a guard with a block that only returns is shown by its expression', () => {
+    const guard = ({ context }: { context: { n: number } }) => {
+      return context.n > 1;
+    };
+    expect(labels(createMachine({ on: { A: { guard } } } as never))).toEqual(['A [context.n > 1]']);
   });
 
   test('neither the context nor a secret parameter is in a definition', () => {
@@ -101,6 +112,18 @@ describe('findings', () => {
   test('a state behind a transition that an earlier one hides is unreachable', () => {
     const states = { a: { on: { GO: ['b', 'c'] } }, b: { type: 'final' }, c: { type: 'final' } };
     expect(findings({ initial: 'a', states })).toEqual(['unreachable: c']);
+  });
+
+  test('a state that handles events or invokes an actor is no dead end, nor is the last state of a child', () => {
+    const withLast = (last: object) => ({ initial: 'a', states: { a: { on: { GO: 'b' } }, b: last } });
+    expect(findings(withLast({ on: { TICK: { actions: 'count' } } }))).toEqual([]);
+    expect(findings(withLast({ invoke: { src: 'poll' } }))).toEqual([]);
+    expect(findings(withLast({}))).toEqual(['dead end: b']);
+    expect(ownMachine('m', outline(createMachine(withLast({}))), { isChild: true }).findings).toEqual([]);
+  });
+
+  test('a state with a route is reachable', () => {
+    expect(findings({ initial: 'home', states: { home: {}, about: { id: 'about', route: {} } } })).toEqual([]);
   });
 
   test('onDone of a state that never completes leads nowhere', () => {

@@ -93,9 +93,9 @@ test('another server: the link is awaited, fails, or is not allowed', async () =
   world.onConnect = (effect) => void (stream = effect.stream);
   romeo.send(chat('x@mantua.test', 'a') + chat('x@mantua.test', 'b') + chat('x@denied.test', 'c'));
   expect(await rows()).toEqual(['a waiting link', 'b bounced link-queue-full', 'c bounced server-denied']);
-  world.feed({ type: 'connect.failed', stream, condition: 'remote-server-not-found' });
+  world.feed({ type: 'connect.failed', stream, condition: 'remote-server-not-found', cause: 'dns' });
   expect((await rows())[0]).toBe('a bounced link-failed');
-  expect(await texts()).toContain('its machine got connection.refused in the state opening.connecting');
+  expect(await texts()).toContain('No link to mantua.test: the DNS has no address for it.');
 });
 
 test('a component that is away, and an extension that refuses', async () => {

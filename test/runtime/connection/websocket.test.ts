@@ -133,17 +133,17 @@ describe('websocket: framing', () => {
     expect(core.all('stream.element')).toEqual([]);
   });
 
-  it.each<[string, string | Buffer, boolean]>([
-    ['a binary message', Buffer.from('<presence/>'), true],
-    ['a message larger than any stanza', `<a>${'x'.repeat(300_000)}</a>`, false],
-    ['a message that is no UTF-8', Buffer.of(0x3c, 0xff), false],
-  ])('websocket: %s ends the stream at once, whether the peer answers or not (RFC 7395 §3.2, §3.6)', async (_, message, binary) => {
+  it.each<[string, string | Buffer, boolean, string]>([
+    ['a binary message', Buffer.from('<presence/>'), true, 'bad-format'],
+    ['a message larger than any stanza', `<a>${'x'.repeat(300_000)}</a>`, false, 'policy-violation'],
+    ['a message that is no UTF-8', Buffer.of(0x3c, 0xff), false, 'bad-format'],
+  ])('websocket: %s ends the stream at once, whether the peer answers or not (RFC 7395 §3.2, §3.6)', async (_, message, binary, condition) => {
     const { port, core } = await running(undefined, { limits: { closeTimeoutMs: 20 } }, ['http']);
     const peer = await WebPeer.connect(urlOf(port('http')));
     await peer.send(open).hears(1);
     peer.webSocket.pause();
     peer.webSocket.send(message, { binary });
-    expect((await core.next('stream.broken')).condition).toBe('bad-format');
+    expect((await core.next('stream.broken')).condition).toBe(condition);
     await core.next('stream.lost');
   });
 });

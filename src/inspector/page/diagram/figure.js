@@ -12,10 +12,14 @@ const help = 'Drag or Shift+arrows: pan. Ctrl+wheel, + or −: zoom. 0: fit. Arr
 
 /** Makes the figure.
  *  @param {string} machine the name of one of Waystate's, or `own/` and that of the user's
- *  @param {(id: string) => void} [choose] told of the state or transition that was clicked */
-export function diagramFigure(machine, choose = () => {}) {
+ *  @param {(id: string) => void} [choose] told of the state or transition that was clicked
+ *  @param {{ readonly isFitted?: boolean }} [options] `isFitted`: it opens with all of the machine in view, and with
+ *  the focus */
+export function diagramFigure(machine, choose = () => {}, { isFitted = false } = {}) {
   /** @type {Set<string>} */
   const collapsed = new Set();
+  /** What the server has chosen for the first drawing stays for the next. */
+  let arrangement = '';
   /** The drawing as a file, and in the page. @type {{ text: string, svg: SVGElement, walk: Walk } | undefined} */
   let drawn;
   /** @typedef {ReturnType<typeof walkable>} Walk */
@@ -29,12 +33,17 @@ export function diagramFigure(machine, choose = () => {}) {
   const status = h('p.hint', { role: 'status' }, 'Drawing…');
   const tool = (/** @type {string} */ text, /** @type {string} */ label, /** @type {() => void} */ click) =>
     h('button', { type: 'button', 'aria-label': label, title: label, click }, text);
+  const expand = tool('Expand all', 'Expand all states', () => {
+    collapsed.clear();
+    load().then(viewport.fit);
+  });
   const tools = h(
     'div.diagram-tools',
     { hidden: true },
     tool('−', 'Zoom out', viewport.zoomOut),
     tool('+', 'Zoom in', viewport.zoomIn),
     tool('Fit', 'Fit the whole diagram', viewport.fit),
+    expand,
     tool('Save SVG', 'Save SVG', saveFile),
     h('small', {}, help),
   );
@@ -73,7 +82,10 @@ export function diagramFigure(machine, choose = () => {}) {
   /** @param {string} [toggled] the state that was collapsed or expanded */
   async function load(toggled) {
     const mine = (turn += 1);
-    const text = await drawingText(machine, [...collapsed]).catch((/** @type {Error} */ error) => error);
+    const isFitting = isFitted && drawn === undefined;
+    if (isFitting) await isLaidOut(element);
+    const options = isFitting ? { fit: viewport.room() } : { arrangement };
+    const text = await drawingText(machine, [...collapsed], options).catch((/** @type {Error} */ error) => error);
     if (mine !== turn) return;
     status.hidden = typeof text === 'string';
     if (typeof text !== 'string') {
@@ -82,11 +94,16 @@ export function diagramFigure(machine, choose = () => {}) {
     }
     const svg = svgOf(text);
     drawn = { text, svg, walk: walkable(svg, choose) };
+    arrangement = svg.getAttribute('data-arrangement') ?? '';
+    for (const state of svg.querySelectorAll('.collapsed')) collapsed.add(state.getAttribute('data-state') ?? '');
+    expand.hidden = collapsed.size === 0;
     if (canShare()) for (const state of svg.querySelectorAll('.compound, .parallel')) addToggle(state);
     frame.replaceChildren(svg);
     tools.hidden = false;
     await isLaidOut(frame);
-    viewport.adopt();
+    if (isFitting) viewport.fit();
+    else viewport.adopt();
+    if (isFitting && document.activeElement === document.body) drawn.walk.focus();
     if (toggled === undefined) viewport.reveal(svg.querySelector('.initial'));
     mark(toggled === undefined);
     const state = toggled === undefined ? null : svg.querySelector(`[data-state="${CSS.escape(toggled)}"]`);

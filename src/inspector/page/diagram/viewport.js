@@ -70,6 +70,11 @@ export function viewportOf(frame) {
     zoomIn: () => zoomTo((scale ?? 1) * zoom.step),
     zoomOut: () => zoomTo((scale ?? 1) / zoom.step),
     fit: () => zoomTo(whole()),
+    /** The pixels that a drawing has, as `WIDTHxHEIGHT`. They are rounded, so that drawings can be used again. */
+    room() {
+      const pixels = [frame.parentElement?.offsetWidth ?? 0, parseFloat(getComputedStyle(frame).maxHeight) || 600];
+      return pixels.map((each) => Math.max(50, each - (each % 50))).join('x');
+    },
     /** Sizes a new drawing as the last one was, and the first so that it fits if it can be read then. */
     adopt() {
       const { scrollLeft, scrollTop } = frame;

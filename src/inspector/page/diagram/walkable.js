@@ -38,6 +38,7 @@ export function walkable(diagram, choose) {
   });
 
   return {
+    focus: () => all.find((part) => part.getAttribute('tabindex') === '0')?.focus({ preventScroll: true }),
     /** Lights what is chosen.
      *  @param {string} id
      *  @param {boolean} isShown whether the diagram is to be scrolled to it */

@@ -102,7 +102,7 @@ function ordersOf(sheets) {
 /** @param {Step} step
  *  @param {string} part which of several machines of the name
  *  @returns {Pick<Arrow, 'text' | 'kind' | 'machine' | 'state' | 'detail' | 'isIgnored'>} */
-function stepArrow({ machine, event: { type, ...facts }, from, to, effects, ignored, spec }, part) {
+export function stepArrow({ machine, event: { type, ...facts }, from, to, effects, ignored, spec }, part) {
   /** @type {readonly [string, string]} */
   const move = ignored ? ['means nothing in', from] : from === to ? ['stays', to] : ['state', `${from} → ${to}`];
   return {
@@ -161,7 +161,7 @@ function factsOf(facts) {
 }
 
 /** No diagram is wider: whoever comes later is one of the others. */
-const mostLifelines = 40;
+export const mostLifelines = 40;
 
 /** The diagram of a trace: each step is a note, followed by what the machines did and what came out.
  *  @param {readonly TraceStep[]} steps

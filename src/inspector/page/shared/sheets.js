@@ -24,10 +24,12 @@ const drawings = new Map();
 /** The drawing of a machine, as the text of an SVG file.
  *  @param {string} machine the name of one of Waystate's, or `own/` and that of the user's
  *  @param {readonly string[]} [collapsed] the states that are drawn without their inner states
- *  @returns {Promise<string>} rejects with the server's reason if there is none */
-export function drawingText(machine, collapsed = []) {
+ *  @returns {Promise<string>} rejects with the server's reason if there is none
+ *  @param {Readonly<Record<string, string>>} [options] `arrangement` or `fit` */
+export function drawingText(machine, collapsed = [], options = {}) {
   if (machine.startsWith('own/') || collapsed.length > 0) {
     const params = new URLSearchParams([['machine', machine], ...collapsed.map((id) => ['collapse', id])]);
+    for (const [name, value] of Object.entries(options)) params.set(name, value);
     return textAt(`/diagram.svg?${params}`);
   }
   const known = drawings.get(machine) ?? textAt(`/machines/${encodeURIComponent(machine)}.svg`);

@@ -8,7 +8,7 @@ import { horizonOf, messageItem } from './live/messages.js';
 
 const states = ['bounced', 'dropped', 'waiting', 'stored'].map((fate) => `fate:${fate}`);
 /** So many are shown. Live has the others. */
-const most = 8;
+const most = 100;
 
 /** Makes the section, which listens until it is left. */
 export function undeliveredSection() {

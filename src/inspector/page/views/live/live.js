@@ -206,19 +206,8 @@ export function showLive(main, part, tell) {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key === 'Escape' && key !== '') close();
     if (event.target instanceof Element && /^(input|select|textarea)$/i.test(event.target.tagName)) return;
-    if (event.key === '/') {
-      event.preventDefault();
-      search.focus();
-    } else if (event.key === 'p') setPaused(!isPaused);
-    else if (event.key === 'j' || event.key === 'k') step(event.key === 'j' ? 1 : -1);
+    if (event.key === 'p') setPaused(!isPaused);
   };
-
-  /** @param {number} by */
-  function step(by) {
-    const links = [.../** @type {NodeListOf<HTMLElement>} */ (rows.querySelectorAll('.row > a, summary'))];
-    const at = links.findIndex((link) => link === document.activeElement);
-    links[Math.min(links.length - 1, Math.max(0, at + by))]?.focus();
-  }
 
   const ticking = setInterval(() => {
     lastAt += 1000;

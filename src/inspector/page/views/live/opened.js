@@ -97,7 +97,7 @@ export function openedView({ close }) {
     waiting = undefined;
     setText(title, row.name);
     const status = described?.status ?? (row.isOver ? 'Ended.' : '');
-    const seen = `Seen for ${age(at - row.since)}, ${row.transitions} steps.`;
+    const seen = `${key.startsWith('session ') ? 'Open' : 'Seen'} for ${age(at - row.since)}, ${row.transitions} steps.`;
     setText(about, `${status && `${status} `}${seen}${row.place === undefined ? '' : ` At ${row.place}.`}`);
     closing.show(opened);
     inbox.show(opened.inbox);

@@ -1,5 +1,6 @@
 /** What somebody who is open has done, step by step: as a list with the newest first, or as a sequence diagram with the
  *  newest last; and what can be taken along of it. @module */
+import { arrowsOfActors } from '../../sequence/actor-arrows.js';
 import { arrowsOf } from '../../sequence/arrows.js';
 import { cites, clock, empty, h, hueOf, keyed, setText } from '../../shared/dom.js';
 import { eventName } from '../../shared/sheets.js';
@@ -25,6 +26,7 @@ export function stepsView() {
   /** @type {Steps | undefined} */
   let shown;
   let isSession = false;
+  let isActor = false;
   /** @type {Set<string>} */
   const hidden = new Set();
 
@@ -44,6 +46,7 @@ export function stepsView() {
     /** @param {string} key of who is shown from now on */
     clear(key) {
       isSession = key.startsWith('session ');
+      isActor = key.startsWith('actor ');
       shown = undefined;
       for (const list of [log, kinds]) empty(list);
       sequence.clear();
@@ -73,7 +76,8 @@ export function stepsView() {
     keyed(kinds, names, (each) => each, kindButton);
     setText(gone, missed > 0 ? `${missed} earlier steps dropped.` : entries.length === 0 ? 'No steps since you opened this.' : '');
     if (look === 'list') return keyed(log, entries.filter((entry) => !hidden.has(kindOf(entry))).slice(-listed).reverse(), ({ n }) => String(n), entryOf);
-    const { lifelines, arrows } = arrowsOf(entries, { sheets, name, isSession, messages });
+    const about = { sheets, name, isSession, messages };
+    const { lifelines, arrows } = isActor ? arrowsOfActors(entries) : arrowsOf(entries, about);
     sequence.show({
       lifelines: lifelines.filter(({ machine }) => machine === undefined || !hidden.has(machine)),
       arrows: arrows.filter(({ machine = 'stanza', from, to }) => ![machine, from, to].some((each) => hidden.has(each))),

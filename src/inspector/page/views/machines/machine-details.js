@@ -8,6 +8,12 @@ import { whatIf } from './what-if.js';
 
 /** @import { MachineSheet, StateSheet, TransitionSheet } from '../../../data/sheets.ts' */
 
+/** @param {string} guard */
+export const guardText = (guard) => (guard === 'else' ? ' else' : ` if ${guard}`);
+
+/** @param {string | undefined} place */
+const placeOf = (place) => place !== undefined && h('code.source-line', { title: 'File and line' }, place);
+
 /** Makes the place for it.
  *  @param {MachineSheet} sheet */
 export function detailsView(sheet) {
@@ -27,7 +33,7 @@ export function detailsView(sheet) {
 
 /** @param {MachineSheet} sheet */
 function machineDetails({ name, spec, states, transitions }) {
-  if (name.startsWith('own/')) return [h('p.hint', {}, 'Choose a state or a transition in the diagram.')];
+  if (name.startsWith('own/')) return [h('p.hint', {}, 'Choose a state or a transition in the diagram to read about it.')];
   return [
     h('p.hint', {}, `${states.length} states, ${transitions.length} transitions. Choose one in the diagram to read its meaning and its section, and at a transition what would go wrong without it. Keyboard: Tab, arrow keys, Enter.`),
     ...sectionsOf([spec], false),
@@ -36,13 +42,13 @@ function machineDetails({ name, spec, states, transitions }) {
 
 /** @param {MachineSheet} sheet
  *  @param {StateSheet} state */
-function stateDetails({ name, transitions }, { path, description, spec, isInitial, isFinal }) {
+function stateDetails({ name, transitions }, { path, description, spec, isInitial, isFinal, place }) {
   const answers = transitions.filter(({ source }) => source === path);
   return [
-    h('h2', {}, h('code.state', {}, path), isInitial && h('small', {}, ' initial'), isFinal && h('small', {}, ' final')),
+    h('h2', {}, h('code.state', {}, path), isInitial && h('small', {}, ' initial'), isFinal && h('small', {}, ' final'), placeOf(place)),
     h('p', {}, description),
     answers.length > 0 && h('ul.answers', { 'aria-label': 'Transitions' }, ...answers.map(({ id, event, guard, target }) => h('li', {},
-      h('a', { href: addressOf(name, id) }, h('code', {}, eventName(event))), guard && h('small', {}, ` if ${guard}`), ' ', target === undefined ? h('small', {}, 'stays') : h('span', {}, '→ ', h('code.state', {}, target))))),
+      h('a', { href: addressOf(name, id) }, h('code', {}, eventName(event))), guard && h('small', {}, guardText(guard)), ' ', target === undefined ? h('small', {}, 'stays') : h('span', {}, '→ ', h('code.state', {}, target))))),
     ...sectionsOf(spec, true),
   ].filter((part) => part !== false);
 }
@@ -51,15 +57,16 @@ function stateDetails({ name, transitions }, { path, description, spec, isInitia
  *  @param {TransitionSheet} transition */
 function transitionDetails(sheet, transition) {
   const { name, states, wires } = sheet;
-  const { source, event, guard, target, effects, spec, isForEmbedding } = transition;
+  const { source, event, guard, target, effects, spec, isForEmbedding, place, branch, isReentering } = transition;
   const link = (/** @type {string} */ path) => h('a', { href: addressOf(name, path) }, h('code.state', {}, path));
   const after = states.find(({ path }) => path === (target ?? source));
   return [
-    h('h2', {}, h('code', {}, eventName(event))),
+    h('h2', {}, h('code', {}, eventName(event)), branch && h('small', {}, ` branch ${branch}`), placeOf(place)),
+    ...(isReentering ? [h('p', {}, 'It reenters: exit and entry actions run, and timers and actors start anew.')] : []),
     ...(isForEmbedding ? [h('p', {}, 'Only for programs that embed the machine: the server never takes it.')] : []),
     h('dl.particulars', {},
       h('dt', {}, 'in'), h('dd', {}, link(source)),
-      ...(guard === undefined ? [] : [h('dt', {}, 'if'), h('dd', {}, h('code', {}, guard))]),
+      ...(guard === undefined ? [] : [h('dt', {}, 'if'), h('dd', {}, guard === 'else' ? 'no earlier branch is taken' : h('code', {}, guard))]),
       h('dt', {}, 'leads to'), h('dd', {}, target === undefined ? 'the same state' : link(target), target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`)),
       h('dt', {}, 'effects'), h('dd', {}, effects.length === 0 ? 'none' : h('ul', {}, ...effects.map((effect) => effectItem(effect, wires))))),
     ...(name.startsWith('own/') ? [] : [whatIf(sheet, transition)]),

@@ -1,7 +1,7 @@
 /** The page of a machine with its diagram: whatever is chosen, in the diagram or in the tables below it, is lit in both and
  *  explained beside it. @module */
 import { cites, h } from '../../shared/dom.js';
-import { detailsView } from './machine-details.js';
+import { detailsView, guardText } from './machine-details.js';
 import { diagramFigure } from '../../diagram/figure.js';
 import { addressOf, eventName } from '../../shared/sheets.js';
 
@@ -23,7 +23,7 @@ export function diagramPage(sheet) {
     isInSight = true;
     if (id === chosen) choose(id);
     else location.hash = addressOf(sheet.name, id);
-  });
+  }, { isFitted: sheet.name.startsWith('own/') });
   const element = h('div', {}, h('div.split', {}, diagram.element, details.element), tables);
 
   /** @param {string} id */
@@ -69,7 +69,7 @@ function eventsOf({ name, transitions }, state) {
     h('div.wide', {}, h('table', {},
       h('thead', {}, h('tr', {}, ...['Event', 'Leads to', 'Effects', 'Section'].map((text) => h('th', { scope: 'col' }, text)))),
       h('tbody', {}, ...own.map(({ id, event, guard, target, effects, spec }) => h('tr', { 'data-id': id },
-        h('td', {}, h('a', { href: addressOf(name, id) }, h('code', {}, eventName(event))), guard && h('small', {}, ` if ${guard}`)),
+        h('td', {}, h('a', { href: addressOf(name, id) }, h('code', {}, eventName(event))), guard && h('small', {}, guardText(guard))),
         h('td', {}, target === undefined ? h('small', {}, 'stays') : h('code.state', {}, target)),
         h('td', {}, ...effects.map((effect) => h('code.effect', {}, effect))),
         h('td', {}, cites(spec))))))));

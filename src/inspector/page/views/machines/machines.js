@@ -3,6 +3,7 @@
  *  and for a machine of the user `#/machines/own/door`. @module */
 import { cites, h, hueOf } from '../../shared/dom.js';
 import { diagramPage } from './machine-diagram.js';
+import { machineMenu } from './machine-menu.js';
 import { matrixPage } from './matrix.js';
 import { ownMachinePage } from './own-machine.js';
 import { onOwnChange, ownList } from '../../shared/own.js';
@@ -48,29 +49,21 @@ export function showMachines(main, part) {
  *  @param {ReadonlyMap<string, MachineSheet>} all
  *  @param {() => string} wanted */
 function machinesIn(main, all, wanted) {
-  const menu = h('ul.menu', {});
+  const { side, chooser, list, mark } = machineMenu(all);
   const place = h('article', {});
-  main.replaceChildren(h('div.machines', {}, h('nav', { 'aria-label': 'Machines' }, menu), place));
+  const view = h('div.machines', {}, side, place);
+  main.replaceChildren(view);
   /** @type {OwnList['machines']} */
   let own = [];
-  /** @type {ReadonlyMap<string, HTMLElement>} */
-  let links = new Map();
   let shown = '';
   /** @type {MachinePage | undefined} */
   let page;
   return { follow, setOwn };
 
-  /** Lists the user's machines before Waystate's.
-   *  @param {OwnList} list */
-  function setOwn(list) {
-    own = list.machines;
-    const theirs = own.map(({ name, summary }) => linkOf(`own/${name}`, 'own', name, summary));
-    const ours = [...all.values()].map(({ name, about }) => linkOf(name, hueOf(name), name, about));
-    links = new Map([...theirs, ...ours]);
-    const group = (/** @type {string} */ title, /** @type {typeof ours} */ members) => [
-      ...(own.length === 0 ? [] : [h('li', {}, h('h2', {}, title))]), ...members.map(([, link]) => h('li', {}, link)),
-    ];
-    menu.replaceChildren(...group('Your machines', theirs), ...group("Waystate's machines", ours));
+  /** @param {OwnList} listing */
+  function setOwn(listing) {
+    own = listing.machines;
+    list(own);
     follow();
   }
 
@@ -84,11 +77,12 @@ function machinesIn(main, all, wanted) {
       shown = `${sheet.name}/${kind}`;
       page = pageOf(sheet, kind);
       place.className = hueOf(sheet.name);
+      view.prepend(side);
       place.replaceChildren(...headOf(sheet, kind), page.element);
       scrollTo(0, 0);
       document.title = `${sheet.name} · Waystate inspector`;
     }
-    mark(links, sheet.name);
+    mark(sheet.name);
     page?.choose?.(rest.join('/'));
   }
 
@@ -98,23 +92,16 @@ function machinesIn(main, all, wanted) {
     if (shown !== `own/${name}/${version}`) {
       if (!shown.startsWith(`own/${name}/`)) scrollTo(0, 0);
       shown = `own/${name}/${version}`;
-      page = ownMachinePage(name);
+      chooser.append(side);
+      page = ownMachinePage(name, chooser);
       place.className = 'own';
       place.replaceChildren(page.element);
       document.title = `${name} · Waystate inspector`;
     }
-    mark(links, `own/${name}`);
+    mark(`own/${name}`);
     page?.choose?.(rest.join('/'));
   }
 }
-
-/** @param {string} address
- *  @param {string} hue
- *  @param {string} name
- *  @param {string} about
- *  @returns {readonly [string, HTMLElement]} */
-const linkOf = (address, hue, name, about) =>
-  [address, h('a', { class: hue, href: `#/machines/${encodeURI(address)}` }, name, h('small', {}, about))];
 
 /** @param {MachineSheet} sheet
  *  @param {string} kind
@@ -143,15 +130,4 @@ function theoremsAbout(machine) {
   return h('details.proved', {
     toggle: async () => list.replaceChildren(...(await (await import('./theorem-list.js')).theoremList(machine))),
   }, h('summary', {}, 'Theorems about this machine'), list);
-}
-
-/** @param {ReadonlyMap<string, HTMLElement>} links
- *  @param {string} current */
-function mark(links, current) {
-  if (links.get(current)?.hasAttribute('aria-current') === true) return;
-  for (const [name, link] of links) {
-    if (name === current) link.setAttribute('aria-current', 'true');
-    else link.removeAttribute('aria-current');
-  }
-  links.get(current)?.scrollIntoView({ block: 'nearest', inline: 'center' });
 }

@@ -5,18 +5,21 @@ import { addressOf } from '../../shared/sheets.js';
 import { diagramPage } from './machine-diagram.js';
 
 /** @import { Finding } from '../../../own/findings.ts' */
+/** @import { Provenance } from '../../../own/listing.ts' */
 /** @import { MachinePage } from './machine-diagram.js' */
 
 const meanings = {
   unreachable: 'is unreachable: no transition that can be taken leads to it.',
-  'dead end': 'is a dead end: it is not final, and no transition leaves it.',
+  'dead end': 'is a dead end: it is not final, and it handles no event.',
 };
 
 /** Makes the page.
  *  @param {string} name
+ *  @param {HTMLElement} chooser leads to the other machines
  *  @returns {MachinePage} */
-export function ownMachinePage(name) {
-  const element = h('div', {}, h('h1', {}, name));
+export function ownMachinePage(name, chooser) {
+  const head = h('header', {}, h('h1', {}, name), chooser);
+  const element = h('div', {}, head);
   /** @type {MachinePage | undefined} */
   let page;
   let chosen = '';
@@ -25,13 +28,17 @@ export function ownMachinePage(name) {
       const problem = details !== undefined && 'problem' in details.outline ? details.outline.problem : undefined;
       return element.append(h('p.fault', {}, problem ?? 'The inspector has no such machine.'));
     }
-    const { sheet, findings } = details;
+    const { sheet, findings, provenance } = details;
     page = diagramPage(sheet);
-    element.append(
-      h('p.lead', {}, sheet.about, ' ', h('a', { href: `#/play/${encodeURI(sheet.name)}` }, 'Play it')),
-      h('ul.findings', { 'aria-label': 'Warnings' }, ...findings.map((finding) => findingItem(sheet.name, finding))),
-      page.element,
+    const warnings = [
+      ...findings.map((finding) => findingItem(sheet.name, finding)),
+      ...(provenance?.unknown ?? []).map((text) => h('li', {}, 'Not known from the source: ', h('code', {}, text))),
+    ];
+    head.append(
+      h('a', { href: `#/play/${encodeURI(sheet.name)}` }, 'Play it'),
+      h('p.hint', {}, sheet.about, ' ', provenance && provenanceText(provenance)),
     );
+    element.append(h('ul.findings', { 'aria-label': 'Warnings' }, ...warnings), page.element);
     page.choose?.(chosen);
   });
   return {
@@ -42,6 +49,10 @@ export function ownMachinePage(name) {
     },
   };
 }
+
+/** @param {Provenance} provenance */
+const provenanceText = ({ how, why, place }) =>
+  (place ? `${place} · ` : '') + (how === 'run' ? 'Got by running the file.' : `Read from the source, because ${why}.`);
 
 /** @param {string} machine
  *  @param {Finding} finding */

@@ -26,33 +26,15 @@ export function showTheorems(main, part) {
     follow = fill(main, sheet);
     follow(wanted);
   });
-  const onKey = (/** @type {KeyboardEvent} */ event) => pressed(event, main);
-  addEventListener('keydown', onKey);
   return {
     leave: () => {
       isGone = true;
-      removeEventListener('keydown', onKey);
     },
     follow: (/** @type {string} */ next) => {
       wanted = next;
       follow?.(next);
     },
   };
-}
-
-/** `/` searches, `j` and `k` go down and up what is listed.
- *  @param {KeyboardEvent} event
- *  @param {HTMLElement} main */
-function pressed(event, main) {
-  if (event.ctrlKey || event.metaKey || event.altKey || /^(input|select|textarea)$/i.test(/** @type {Element} */ (event.target).tagName)) return;
-  if (event.key === '/') {
-    event.preventDefault();
-    /** @type {HTMLElement | null} */ (main.querySelector('article input[type=search]') ?? main.querySelector('input[type=search]'))?.focus();
-  } else if (event.key === 'j' || event.key === 'k') {
-    const items = /** @type {HTMLElement[]} */ ([...main.querySelectorAll('.theorem > summary, .opening a')]);
-    const at = items.indexOf(/** @type {HTMLElement} */ (document.activeElement));
-    items[Math.min(items.length - 1, Math.max(0, at + (event.key === 'j' ? 1 : -1)))]?.focus();
-  }
 }
 
 /** Puts the menu and the search there once; what is beside them follows the address.

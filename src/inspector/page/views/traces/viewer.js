@@ -107,6 +107,7 @@ export function viewerOf(story, { sheets, linkOf, compare }) {
   }
   /** @type {Readonly<Record<string, () => void>>} */
   const keys = {
+    j: () => move(1), k: () => move(-1),
     ArrowLeft: () => move(-1), ArrowRight: () => move(1), Home: () => go(list.first()), End: () => go(list.last()), ' ': () => setPlaying(playing === undefined),
   };
 

@@ -1,0 +1,63 @@
+/** The list of all machines, with a field that searches it. @module */
+import { h, hueOf } from '../../shared/dom.js';
+
+/** @import { MachineSheet } from '../../../data/sheets.ts' */
+/** @import { OwnList } from '../../../own/listing.ts' */
+
+/** @param {ReadonlyMap<string, MachineSheet>} all Waystate's machines */
+export function machineMenu(all) {
+  const menu = h('ul.menu', {});
+  const named = { 'aria-label': 'Find a machine', placeholder: 'Find a machine' };
+  const search = h('input', { type: 'search', ...named, input: filter });
+  const side = h('nav', { 'aria-label': 'Machines' }, search, menu);
+  /** A machine of the user gets the whole window, so the list folds away. */
+  const chooser = h('details.chooser', { click: fold, keydown: fold }, h('summary', {}, 'All machines'));
+  /** @type {ReadonlyMap<string, HTMLElement>} */
+  let links = new Map();
+  return { side, chooser, list, mark };
+
+  function filter() {
+    const words = search.value.trim().toLowerCase();
+    for (const link of links.values()) link.hidden = !link.textContent.toLowerCase().includes(words);
+  }
+
+  /** @param {Event} event */
+  function fold(event) {
+    const isDone = event instanceof KeyboardEvent ? event.key === 'Escape' : event.composedPath().includes(menu);
+    if (isDone) chooser.removeAttribute('open');
+  }
+
+  /** Lists the user's machines before Waystate's.
+   *  @param {OwnList['machines']} own */
+  function list(own) {
+    const theirs = own.map(({ name, summary }) => linkOf(`own/${name}`, 'own', name, summary));
+    const ours = [...all.values()].map(({ name, about }) => linkOf(name, hueOf(name), name, about));
+    links = new Map([...theirs, ...ours]);
+    const group = (/** @type {string} */ title, /** @type {typeof ours} */ members) => [
+      ...(own.length === 0 ? [] : [h('li', {}, h('h2', {}, title))]),
+      ...members.map(([, link]) => h('li', {}, link)),
+    ];
+    menu.replaceChildren(...group('Your machines', theirs), ...group("Waystate's machines", ours));
+    filter();
+  }
+
+  /** @param {string} current */
+  function mark(current) {
+    if (links.get(current)?.hasAttribute('aria-current') === true) return;
+    for (const [name, link] of links) {
+      if (name === current) link.setAttribute('aria-current', 'true');
+      else link.removeAttribute('aria-current');
+    }
+    links.get(current)?.scrollIntoView({ block: 'nearest', inline: 'center' });
+  }
+}
+
+/** @param {string} address
+ *  @param {string} hue
+ *  @param {string} name
+ *  @param {string} about
+ *  @returns {readonly [string, HTMLElement]} */
+const linkOf = (address, hue, name, about) => [
+  address,
+  h('a', { class: hue, href: `#/machines/${encodeURI(address)}` }, name, h('small', {}, about)),
+];
