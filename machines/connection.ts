@@ -2,8 +2,8 @@
  *  wires. It outlives the sockets that it uses. Spec: DESIGN D1, D4, D6. Not here: sockets, people, what a message is
  *  (the program), the rules (the machines). @module */
 import type { ActorOptions, AnyActorLogic } from 'xstate';
-import { Lifecycle } from './embedding/lifecycle.ts';
-import { report, systemClock } from './embedding/platform.ts';
+import { Lifecycle } from './hub/lifecycle.ts';
+import { report, systemClock } from './hub/platform.ts';
 
 /** What your program does for a connection. */
 export interface ConnectionCalls<Message, Status> {

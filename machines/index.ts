@@ -7,15 +7,15 @@ export { stepOf } from './step.ts';
 export type { CancelTimer, Cite, EffectOf, Section, StartTimer, Step, Stepper, TimerEvent } from './step.ts';
 export { createConnection } from './connection.ts';
 export type { Connection, ConnectionCalls, ConnectionOptions } from './connection.ts';
-export { createHub } from './embedding/hub.ts';
-export { HubError } from './embedding/hub-api.ts';
-export type { Hub, HubOptions, HubServerEvent, HubSnapshot } from './embedding/hub-api.ts';
-export type { HubClock } from './embedding/platform.ts';
+export { createHub } from './hub/hub.ts';
+export { HubError } from './hub/hub-api.ts';
+export type { Hub, HubOptions, HubServerEvent, HubSnapshot } from './hub/hub-api.ts';
+export type { HubClock } from './hub/platform.ts';
 export type {
   HubAddress, HubChange, HubErrorCode, HubLink, HubMessage, HubRequest, HubSender, HubSocket,
-} from './embedding/protocol.ts';
-export { createMemoryHubStore } from './embedding/store.ts';
-export type { HubStore, HubStoredMessage, HubStoredUser, MemoryHubStore } from './embedding/store.ts';
+} from './hub/protocol.ts';
+export { createMemoryHubStore } from './hub/store.ts';
+export type { HubStore, HubStoredMessage, HubStoredUser, MemoryHubStore } from './hub/store.ts';
 export { routeStaysOpen, routeWaitsForRoom, watch } from './watch.ts';
 export type { ActorStep, ActorTheorem, ActorViolation, WatchedActors } from './watch.ts';
 export { wires } from './wires.ts';

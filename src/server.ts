@@ -15,18 +15,18 @@ export type { RoomSettings } from './embedded/room-settings.ts';
 export type { RoomDescription, RoomSummary, ServerRooms } from './embedded/rooms.ts';
 
 // The configuration.
-export { loadConfig, parseConfig } from './cli/config/config.ts';
-export type { CallsSettings, Config, ConfigArguments, LogLevel, Port } from './cli/config/config.ts';
-export { ConfigError, configErrorCodes } from './cli/config/config-error.ts';
-export type { ConfigErrorCode } from './cli/config/config-error.ts';
+export { loadConfig, parseConfig } from './config/config.ts';
+export type { CallsSettings, Config, ConfigArguments, LogLevel, Port } from './config/config.ts';
+export { ConfigError, configErrorCodes } from './config/config-error.ts';
+export type { ConfigErrorCode } from './config/config-error.ts';
 export type {
   ComponentSettings, FilesSettings, OtherDomains, PubsubSettings, S2sConfig,
-} from './cli/config/config-federation.ts';
-export type { InvitationSettings, LdapSettings } from './cli/config/config-logins.ts';
-export type { NodesSettings } from './cli/config/config-nodes.ts';
-export type { JsonObject } from './cli/config/config-source.ts';
-export type { ServerSettings } from './cli/config/settings.ts';
-export type { Reloaded } from './cli/serve/reload.ts';
+} from './config/config-federation.ts';
+export type { InvitationSettings, LdapSettings } from './config/config-logins.ts';
+export type { NodesSettings } from './config/config-nodes.ts';
+export type { JsonObject } from './config/config-source.ts';
+export type { ServerSettings } from './config/settings.ts';
+export type { Reloaded } from './server/reload.ts';
 
 // The parts, for a server that a program puts together itself.
 export { memoryStore } from './stores/memory/memory.ts';

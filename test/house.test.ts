@@ -4,20 +4,25 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
-import { baseOfCore, folders, importsOf, isIn, mayImport, pageModules, partsOfCore, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/tools/layers.ts';
+import { baseOfCore, folders, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/tools/layers.ts';
 import { catalogue } from '../machines/catalogue.ts';
 
 const modules = [...files, ...pageModules];
 
 /** What is run from the command line, and may look at it. */
 const commands = ['properties/explore.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts',
-  'properties/mutants/code', 'properties/command-line.ts'];
+  'properties/mutants/code', 'properties/command-line.ts', 'properties/verify'];
 
 describe('imports', () => {
   test.each(mayImport.map(([folder, ...others]) => ({ folder, others })))('$folder imports nothing but itself and $others', ({ folder, others }) => {
-    const strays = modules.filter((file) => isIn(file, folder) && !isIn(file, ...simulation))
+    const strays = modules.filter((file) => layerOf(file) === folder)
       .flatMap((file) => importsOf(file).filter((target) => isIn(target, ...folders) && !isIn(target, folder, ...others)).map((target) => `${file} → ${target}`));
     expect(strays).toEqual([]);
+  });
+
+  test('nothing imports the command line', () => {
+    const others = modules.filter((file) => isIn(file, 'machines', 'src', 'properties') && !isIn(file, 'src/cli'));
+    expect(others.filter((file) => importsOf(file).some((target) => isIn(target, 'src/cli')))).toEqual([]);
   });
 
   test('nothing that is published imports the simulation of the whole server', () => {
@@ -46,7 +51,7 @@ describe('imports', () => {
 
   test('only interpreter.ts calls XState\'s interpreter, and lifecycle.ts, which has actors for the inspector', () => {
     // inspect.ts prints, for people, how a program calls it; libraries.ts knows its name in a source that is read.
-    const allowed = ['machines/interpreter.ts', 'machines/embedding/lifecycle.ts', 'src/cli/commands/inspect.ts', 'src/cli/modules/libraries.ts'];
+    const allowed = ['machines/interpreter.ts', 'machines/hub/lifecycle.ts', 'src/cli/commands/inspect.ts', 'src/cli/modules/libraries.ts'];
     const strays = files.filter((file) => isIn(file, 'machines', 'src') && !allowed.includes(file) && /\b(createActor|getNextSnapshot|initialTransition)\b|\btransition\(/.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });
@@ -80,14 +85,14 @@ describe('imports', () => {
 describe('purity', () => {
   const impure = /\bDate\.now\b|new Date\(\)|\bMath\.random\b|\bconsole\.|\bprocess\.|\bset(Timeout|Interval|Immediate)\b|\bperformance\.|\bcrypto\b|\bfetch\(/;
   test('machines, core and properties touch no clock, entropy, log or process', () => {
-    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges') && !isIn(file, 'machines/embedding')).filter((file) => impure.test(withoutComments(sourceOf(file))));
+    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges') && !isIn(file, 'machines/hub')).filter((file) => impure.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });
 
   test('the hub has them only through its options, whose defaults are in one file, and in its client', () => {
     const codeOf = (file: string): string => withoutComments(sourceOf(file)).replaceAll('clock.setTimeout', '');
-    const users = files.filter((file) => isIn(file, 'machines/embedding') && impure.test(codeOf(file)));
-    expect(users.sort()).toEqual(['machines/embedding/client.ts', 'machines/embedding/platform.ts']);
+    const users = files.filter((file) => isIn(file, 'machines/hub') && impure.test(codeOf(file)));
+    expect(users.sort()).toEqual(['machines/hub/client.ts', 'machines/hub/platform.ts']);
   });
 });
 
@@ -113,7 +118,7 @@ describe('machines', () => {
   test('every machine is in the catalogue, under its file\'s name', () => {
     const others = ['index', 'vocabulary', 'step', 'interpreter', 'compiled', 'catalogue', 'closing', 'connection', 'watch', 'wires', 'view', 'whether', 'which'];
     others.push('probe');
-    const names = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/embedding')).map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));
+    const names = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/hub')).map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));
     expect(catalogue.map(({ name }) => name).sort()).toEqual(names.sort());
   });
 

@@ -2,27 +2,28 @@
  *  builds on. An arrow that follows from others is left out. Written by `node docs/tools/generate.ts`. @module */
 import { writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { importsOf, isIn, mayImport, sourceFiles } from './layers.ts';
+import { importsOf, isIn, layerOf, mayImport, sourceFiles } from './layers.ts';
 
 const file = join(import.meta.dirname, '..', 'pictures', 'architecture.svg');
 
 /** What each is, in a line, from the top to the bottom. */
 const rows: readonly (readonly (readonly [folder: string, about: string])[])[] = [
-  [['src/embedded', 'createServer, and the API for backend code']],
-  [['src/cli', 'command line, configuration, log']],
-  [['src/runtime', 'sockets, TLS, SASL'], ['src/stores', 'memory, SQL'], ['src/inspector', 'the page'], ['src/export', 'other languages'], ['properties', 'what must hold']],
+  [['src/embedded', 'createServer, and the API for backend code'], ['src/cli', 'the command line']],
+  [['src/server', 'assembles a server from its configuration, and runs it']],
+  [['src/runtime', 'sockets, TLS, SASL'], ['src/stores', 'memory, SQL'], ['src/inspector', 'the page'], ['src/machine-formats', 'diagrams, SCXML'], ['properties', 'what must hold']],
   [['src/core', 'a whole server without I/O: step(input, at) → effects']],
   [['machines', 'the lifecycles as statecharts, and the tables of delivery']],
 ];
 
 /** Without a box: the build scripts; the server for tests of clients, which builds on runtime and stores as the command line does; the few theorems that are held against a
- *  running core; the import and export of accounts; and what only a cluster loads. */
+ *  running core; the import and export of accounts; the configuration; the client of `waystate verify`; and what only
+ *  a cluster loads. */
 const aside: readonly string[] = [
-  'src/build', 'src/testing', 'src/migration', 'src/judges',
+  'src/build', 'src/testing', 'src/import-export', 'src/judges', 'src/config', 'properties/verify',
   'src/monitors', 'src/cluster/node', 'src/cluster/workers', 'src/cluster/network',
 ];
 
-const width = 900;
+const width = 1020;
 const box = { height: 62, gap: 16, between: 46, margin: 20 };
 
 interface Box {
@@ -37,8 +38,8 @@ interface Box {
 /** Which layers each really imports. */
 export function importedBy(folder: string): readonly string[] {
   const layers = mayImport.map(([name]) => name).filter((name) => name !== folder);
-  const targets = sourceFiles.filter((each) => isIn(each, folder)).flatMap(importsOf);
-  return layers.filter((layer) => targets.some((target) => isIn(target, layer)));
+  const targets = sourceFiles.filter((each) => layerOf(each) === folder).flatMap(importsOf);
+  return layers.filter((layer) => targets.some((target) => layerOf(target) === layer));
 }
 
 /** The picture. */

@@ -4,10 +4,10 @@ import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { catalogue } from '../../machines/catalogue.ts';
 import { matrixOf } from '../../src/inspector/data/matrix.ts';
-import { draw } from '../../src/export/diagram/draw.ts';
-import { layoutOf } from '../../src/export/diagram/layout.ts';
-import { modelOf } from '../../src/export/model.ts';
-import { styleSheet } from '../../src/export/diagram/style.ts';
+import { draw } from '../../src/machine-formats/diagram/draw.ts';
+import { layoutOf } from '../../src/machine-formats/diagram/layout.ts';
+import { modelOf } from '../../src/machine-formats/model.ts';
+import { styleSheet } from '../../src/machine-formats/diagram/style.ts';
 
 const directory = join(import.meta.dirname, '..', '..', 'src', 'inspector', 'page', 'machines');
 

@@ -31,17 +31,20 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/monitors', 'src/judges', 'src/core', 'machines'],
   ['src/inspector', 'src/core', 'src/cluster/node/admin-queries.ts', 'src/cluster/node/status.ts',
     'src/stores/memory/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts',
-    'src/export/model.ts', 'src/export/diagram'],
-  ['src/export', 'src/core', 'machines'],
+    'src/machine-formats/model.ts', 'src/machine-formats/diagram'],
+  ['src/machine-formats', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
-  ['src/migration', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],
-  ['src/build', 'src/cli/built.ts'],
-  ['src/cli', 'src', 'machines', 'properties'],
+  ['src/import-export', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],
+  ['src/build', 'src/server/built.ts'],
+  ['src/config', 'src/core', 'src/stores', 'src/runtime', 'machines', 'src/printable.ts'],
   [
-    'src/embedded', 'src/cli/config', 'src/cli/serve', 'src/cli/data', 'src/cli/control',
-    'src/core', 'src/runtime', 'machines',
+    'src/server', 'src/config', 'src/core', 'src/stores', 'src/runtime', 'src/cluster', 'src/monitors', 'src/inspector',
+    'src/version.ts', 'src/node-version.ts', 'src/node-http.ts', 'machines', 'properties/checker', 'properties/mutants/list.ts',
   ],
-  ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster/node', 'src/export'],
+  ['src/cli', 'src', 'machines', 'properties'],
+  ['src/embedded', 'src/config', 'src/server', 'src/core', 'src/runtime', 'machines'],
+  ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster/node', 'src/machine-formats'],
+  ['properties/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime', 'src/printable.ts'],
 ];
 
 /** The simulation of the whole server and its commands. They run the real runtime, stores and configuration, so they may
@@ -76,3 +79,7 @@ export function importsOf(file: string): string[] {
 
 /** Whether a path is, or is below, one of some others. */
 export const isIn = (file: string, ...where: string[]): boolean => where.some((folder) => file === folder || file.startsWith(`${folder}/`));
+
+/** The innermost folder of `mayImport` that has a file; undefined for the simulation, which lies above all. */
+export const layerOf = (file: string): string | undefined =>
+  mayImport.findLast(([folder]) => isIn(file, folder) && !isIn(file, ...simulation))?.[0];

@@ -1,12 +1,12 @@
-/** Writes src/cli/config/settings.ts: the keys of the configuration file as a type, so that an editor completes and
+/** Writes src/config/settings.ts: the keys of the configuration file as a type, so that an editor completes and
  *  explains the options of `createServer`. `node docs/tools/generate.ts` runs it; so does running this file. @module */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format } from 'prettier';
 import packageFile from '../../package.json' with { type: 'json' };
-import { configSchema, resolved, type SchemaNode } from '../../src/cli/config/config-schema.ts';
+import { configSchema, resolved, type SchemaNode } from '../../src/config/config-schema.ts';
 
-const file = join(import.meta.dirname, '../../src/cli/config/settings.ts');
+const file = join(import.meta.dirname, '../../src/config/settings.ts');
 
 function typeOf(written: SchemaNode, depth: number): string {
   const node = resolved(written);

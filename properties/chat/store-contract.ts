@@ -1,5 +1,5 @@
 /** The contract of a hub's store, as rules that a program can run on a store of its own. @module */
-import type { HubStore, HubStoredMessage } from '../../machines/embedding/store.ts';
+import type { HubStore, HubStoredMessage } from '../../machines/hub/store.ts';
 import type { Awaitable } from '../server/tested-server.ts';
 
 /** A rule of the contract that a store breaks. */

@@ -1,11 +1,11 @@
 /** A machine's table whose states needn't be known: it stands where the explorer has a table of numbers
  *  (checker/machine-table.ts), and answers with formulas. It is made from the machine's definition
- *  (src/export/table.ts). Not here: how machines work together. @module */
+ *  (src/machine-formats/table.ts). Not here: how machines work together. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { Stepper, TimerEvent } from '../../machines/step.ts';
-import { tableOf } from '../../src/export/table.ts';
-import type { Branch, Deed, Table } from '../../src/export/table.ts';
+import { tableOf } from '../../src/machine-formats/table.ts';
+import type { Branch, Deed, Table } from '../../src/machine-formats/table.ts';
 import { MachineTable } from '../checker/machine-table.ts';
 import type { Cell } from '../checker/machine-table.ts';
 import type { Choices } from './choices.ts';

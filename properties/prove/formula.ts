@@ -1,8 +1,8 @@
-/** The expressions of the machines (src/export/expression.ts) as formulas over numbers without bounds, written in
+/** The expressions of the machines (src/machine-formats/expression.ts) as formulas over numbers without bounds, written in
  *  SMT-LIB. What is known already is worked out, so a formula holds only what is open. Not here: which machine says
- *  what (src/export/portable.ts). @module */
-import { evaluate } from '../../src/export/expression.ts';
-import type { Expression } from '../../src/export/expression.ts';
+ *  what (src/machine-formats/portable.ts). @module */
+import { evaluate } from '../../src/machine-formats/expression.ts';
+import type { Expression } from '../../src/machine-formats/expression.ts';
 
 /** A formula: a text in SMT-LIB, of a number or of a truth. */
 export class Formula {

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
-import { digest, dist, filesIn, folders, isBuilt, mark } from '../cli/built.ts';
+import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/built.ts';
 
 export { dist, isBuilt };
 
@@ -19,7 +19,7 @@ const isPublished = (file: string): boolean => !file.startsWith('src/build/');
 const isAsset = (file: string): boolean => file.startsWith('src/inspector/page/') && !file.endsWith('tsconfig.json');
 /** Declarations of packages that have none, which TypeScript does not copy. */
 const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
-/** Large data of the inspector's page. src/inspector/http/files.ts and src/cli/traces/counterexamples.ts unpack it. */
+/** Large data of the inspector's page. src/inspector/http/files.ts and src/server/counterexamples.ts unpack it. */
 const isCompressed = (file: string): boolean =>
   /\/page\/(.*\/)?(requirements|theorems|mutants|sections\/.+)\.json$|\/page\/machines\/.+\.(svg|json)$/.test(file);
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
@@ -35,6 +35,8 @@ export function build(out = dist): void {
   rmSync(out, { recursive: true, force: true });
   compile(files.filter(isRoot).map((file) => join(root, file)), out);
   for (const file of files.filter((name) => isAmbient(name) || (isAsset(name) && /\.[a-z]+$/.test(name)))) cpSync(join(root, file), join(out, file));
+  // Configuration files of 0.3.0 and before name the schema at this place.
+  cpSync(join(out, 'src/config/config.schema.json'), join(out, 'src/cli/config.schema.json'));
   const built = readdirSync(out, { recursive: true, encoding: 'utf8' }).map((name) => join(out, name));
   const declarations = built.filter((file) => file.endsWith('.d.ts'));
   for (const file of declarations) change(file, (text) => withTabs(nameModules(text)));

@@ -1,17 +1,18 @@
 /** The command line: it puts the commands together, and has those of the server itself. Not here: the others (syntax/),
  *  which Node runs it (main.ts). @module */
 import { Command, CommanderError } from 'commander';
-import { banner, invocationOf } from './serve/banner.ts';
-import { commandFor } from './built.ts';
-import { ConfigError } from './config/config-error.ts';
-import { loadConfig, type ConfigArguments } from './config/config.ts';
+import { banner, invocationOf } from '../server/banner.ts';
+import { commandFor } from '../server/built.ts';
+import { ConfigError } from '../config/config-error.ts';
+import { loadConfig, type ConfigArguments } from '../config/config.ts';
 import { checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
-import { LogFile } from './serve/log-file.ts';
-import { createLog } from './serve/log.ts';
-import { addConfigOptions, configArguments } from './config/options.ts';
+import { LogFile } from '../server/log-file.ts';
+import { createLog } from '../server/log.ts';
+import { addConfigOptions, configArguments } from '../config/options.ts';
 import { failed, misused, type Outcome } from './terminal/outcome.ts';
-import { isWorker, startProcesses } from './serve/processes.ts';
-import { serve, type Addresses } from './serve/serve.ts';
+import { isWorker, startProcesses } from '../server/processes.ts';
+import { serve } from './commands/serve.ts';
+import type { Addresses } from '../server/running-server.ts';
 import { showStatus } from './commands/status.ts';
 import { version } from '../version.ts';
 import { print, report, warn } from './terminal/output.ts';
@@ -99,7 +100,7 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
 
 /** Runs the command that the arguments of this process name. */
 export async function run(): Promise<void> {
-  if (isWorker) return (await import('./serve/worker.ts')).runWorker();
+  if (isWorker) return (await import('../server/worker.ts')).runWorker();
   try {
     await program.parseAsync();
   } catch (error) {

@@ -1,8 +1,8 @@
-/** Accounts, for backend code. The operations are those of `waystate account` (src/cli/control/accounts.ts). @module */
+/** Accounts, for backend code. The operations are those of `waystate account` (src/server/control/accounts.ts). @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { accountsOf, audited } from '../cli/control/accounts.ts';
-import type { ServerParts } from '../cli/serve/program-parts.ts';
+import { accountsOf, audited } from '../server/control/accounts.ts';
+import type { ServerParts } from '../server/program-parts.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';
 import type { Log } from '../runtime/log.ts';

@@ -1,7 +1,7 @@
 /** Archives, for backend code. Not here: how a page is found (src/core/backend/archive.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Config } from '../cli/config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { ReadMessage } from '../core/backend/archive.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
 import { messageTypeOf, ownChildren } from '../core/stanzas/stanza.ts';

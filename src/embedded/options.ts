@@ -1,13 +1,13 @@
 /** The options of `createServer`: the keys of the configuration file, and what only a program can give. Not here: the
- *  checks of the keys (src/cli/config). @module */
+ *  checks of the keys (src/config). @module */
 import { Server as NetServer } from 'node:net';
 import type { Server } from 'node:http';
-import { conflict } from '../cli/config/config-check.ts';
-import { ConfigError } from '../cli/config/config-error.ts';
-import { storeIn } from '../cli/config/config-store.ts';
-import { combine, sourcesIn, type Config } from '../cli/config/config.ts';
-import { programSource } from '../cli/config/program-source.ts';
-import type { ServerSettings } from '../cli/config/settings.ts';
+import { conflict } from '../config/config-check.ts';
+import { ConfigError } from '../config/config-error.ts';
+import { storeIn } from '../config/config-store.ts';
+import { combine, sourcesIn, type Config } from '../config/config.ts';
+import { programSource } from '../config/program-source.ts';
+import type { ServerSettings } from '../config/settings.ts';
 import type { AsyncFeature } from '../core/kernel/feature.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';

@@ -2,7 +2,7 @@
  *  its occupants. Not here: what the room does (src/core/rooms/use-cases). @module */
 import { Element, parse } from 'ltx';
 import type { Affiliation, BareJid } from '../../machines/vocabulary.ts';
-import type { Config } from '../cli/config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { RoomListing } from '../core/store/store.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { serialize } from '../core/xml/writer.ts';

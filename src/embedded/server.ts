@@ -1,7 +1,7 @@
 /** The server that `createServer` gives a program. Not here: how it is made (start.ts). @module */
 import type { Element } from 'ltx';
-import type { ServerSettings } from '../cli/config/settings.ts';
-import type { Reloaded } from '../cli/serve/reload.ts';
+import type { ServerSettings } from '../config/settings.ts';
+import type { Reloaded } from '../server/reload.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { ListenerKind } from '../runtime/listeners/listener.ts';
 import type { ServerAccounts } from './accounts.ts';

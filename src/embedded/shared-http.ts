@@ -3,7 +3,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
-import type { SharedHttp } from '../cli/data/files.ts';
+import type { SharedHttp } from '../server/data/files.ts';
 import { declineUpgrade } from '../runtime/listeners/declined-upgrade.ts';
 import type { RunningServer } from '../runtime/server.ts';
 

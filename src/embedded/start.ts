@@ -1,16 +1,16 @@
 /** Starts the server of `waystate serve` with what a program adds, and puts the API for backend code around it.
  *  @module */
-import type { Config } from '../cli/config/config.ts';
-import type { ServerSettings } from '../cli/config/settings.ts';
-import { explainError } from '../cli/data/server-error.ts';
-import { cleanUp } from '../cli/serve/cleanup.ts';
-import { hasHealthPort } from '../cli/serve/engine.ts';
-import { LogFile } from '../cli/serve/log-file.ts';
-import { createLog, type LeveledLog } from '../cli/serve/log.ts';
-import { startHere } from '../cli/serve/processes.ts';
-import type { Program, ServerParts } from '../cli/serve/program-parts.ts';
-import { Reloader, type Reloaded } from '../cli/serve/reload.ts';
-import type { RunningServer } from '../cli/serve/serve.ts';
+import type { Config } from '../config/config.ts';
+import type { ServerSettings } from '../config/settings.ts';
+import { explainError } from '../server/data/server-error.ts';
+import { cleanUp } from '../server/cleanup.ts';
+import { hasHealthPort } from '../server/engine.ts';
+import { LogFile } from '../server/log-file.ts';
+import { createLog, type LeveledLog } from '../server/log.ts';
+import { startHere } from '../server/processes.ts';
+import type { Program, ServerParts } from '../server/program-parts.ts';
+import { Reloader, type Reloaded } from '../server/reload.ts';
+import type { RunningServer } from '../server/running-server.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
 import { textOfMetrics } from '../runtime/driver/metrics.ts';
 import type { Log } from '../runtime/log.ts';

@@ -2,7 +2,7 @@
  *  React Native. It extends the messages of `@statelyai/inspect`, whose client drops actors at the start, doesn't
  *  reconnect, and loses errors, maps, sets and combined guards. @module waystate/reporter */
 import type { AnyActorLogic, AnyActorRef, InspectionEvent } from 'xstate';
-import { transitionId } from '../export/model.ts';
+import { transitionId } from '../machine-formats/model.ts';
 import { bounded } from './data/bounded.ts';
 import { definitionOf, fieldsOf, isMachine, outlineOf } from './own/definition.ts';
 

@@ -7,8 +7,8 @@ import { request as requestPlainly } from 'node:http';
 import { request as requestSecurely } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startServer } from '../../src/cli/serve/start.ts';
-import type { Addresses } from '../../src/cli/serve/serve.ts';
+import { startServer } from '../../src/server/start.ts';
+import type { Addresses } from '../../src/server/running-server.ts';
 import { Connection } from '../world/connection.ts';
 import { quiet, settingsOf } from '../world/sockets.ts';
 

@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { io } from 'socket.io-client';
-import { createHubClient } from '../../machines/embedding/client.ts';
+import { createHubClient } from '../../machines/hub/client.ts';
 import { createHub } from '../../machines/index.ts';
 import { released } from '../released/hub.ts';
 import { startProxy } from './hub/proxy.ts';

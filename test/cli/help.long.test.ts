@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
-import { configTable } from '../../src/cli/config/config-reference.ts';
-import { configOptions } from '../../src/cli/config/options.ts';
+import { configTable } from '../../src/config/config-reference.ts';
+import { configOptions } from '../../src/config/options.ts';
 import { waystate } from './command-line.ts';
 
 const pageOf = (name: string): URL => new URL(`../../docs/reference/${name}`, import.meta.url);

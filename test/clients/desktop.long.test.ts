@@ -3,8 +3,8 @@
  *  is a failure. Not here: clients in a terminal (debian.long.test.ts). @module */
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { RunningServer } from '../../src/cli/serve/serve.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import type { RunningServer } from '../../src/server/running-server.ts';
+import { startServer } from '../../src/server/start.ts';
 import type { Fate, Transition } from '../../src/core/kernel/observer.ts';
 import { Line } from '../network/line.ts';
 import { Connection } from '../world/connection.ts';

@@ -1,7 +1,7 @@
 /** A server refuses what is not made from its secrets; only a replay takes what a trace has in their place. @module */
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { parseConfig } from '../../src/cli/config/config.ts';
+import { parseConfig } from '../../src/config/config.ts';
 import { ArchiveIds } from '../../src/core/archive/ids.ts';
 import { defaultFederation } from '../../src/core/config.ts';
 import { dialbackKey } from '../../src/core/federation/dialback.ts';

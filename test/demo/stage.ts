@@ -4,9 +4,9 @@
 import { once } from 'node:events';
 import { client } from '@xmpp/client';
 import type { XmppClient } from '@xmpp/client';
-import { parseConfig } from '../../src/cli/config/config.ts';
-import { createLog } from '../../src/cli/serve/log.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import { parseConfig } from '../../src/config/config.ts';
+import { createLog } from '../../src/server/log.ts';
+import { startServer } from '../../src/server/start.ts';
 import type { Observer } from '../../src/core/kernel/observer.ts';
 import { freePorts } from '../network/free-port.ts';
 

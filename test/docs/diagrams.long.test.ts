@@ -2,9 +2,9 @@
 import { SaxesParser } from 'saxes';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
-import { crosses, layoutOf } from '../../src/export/diagram/layout.ts';
-import type { Box, Layout } from '../../src/export/diagram/layout.ts';
-import { modelOf } from '../../src/export/model.ts';
+import { crosses, layoutOf } from '../../src/machine-formats/diagram/layout.ts';
+import type { Box, Layout } from '../../src/machine-formats/diagram/layout.ts';
+import { modelOf } from '../../src/machine-formats/model.ts';
 import { drawings, staleDrawings } from '../../docs/tools/diagrams.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { configErrorCodes } from '../../src/cli/config/config-error.ts';
+import { configErrorCodes } from '../../src/config/config-error.ts';
 import { exitCodesText } from '../../src/cli/help.ts';
 import { pages, root } from './pages.ts';
 

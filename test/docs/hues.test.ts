@@ -1,7 +1,7 @@
 /** The hues of the machines can be seen, and be told apart by colour-blind eyes too. @module */
 import { describe, expect, test } from 'vitest';
-import { hueOf, hues, paper } from '../../src/export/diagram/style.ts';
-import type { Hue } from '../../src/export/diagram/style.ts';
+import { hueOf, hues, paper } from '../../src/machine-formats/diagram/style.ts';
+import type { Hue } from '../../src/machine-formats/diagram/style.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 
 type Triple = readonly [number, number, number];

@@ -7,7 +7,7 @@ import { countsOf, isNamed, isStrict } from '../../docs/tools/requirements/page.
 import { keysOf, obliged, readClaims, traceOf } from '../../docs/tools/requirements/trace.ts';
 import { pages, readStatements, requirements } from '../../docs/tools/requirements.ts';
 import { catalogue } from '../../machines/catalogue.ts';
-import { modelOf } from '../../src/export/model.ts';
+import { modelOf } from '../../src/machine-formats/model.ts';
 import { root } from './pages.ts';
 
 const statements = readStatements();

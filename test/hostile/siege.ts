@@ -2,10 +2,10 @@
  *  each test they must still be talking, and the server must have found no fault in itself. @module */
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import type { StreamErrorCondition } from '../../machines/vocabulary.ts';
-import type { JsonObject } from '../../src/cli/config/config-source.ts';
-import { parseConfig } from '../../src/cli/config/config.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
-import type { Addresses, RunningServer } from '../../src/cli/serve/serve.ts';
+import type { JsonObject } from '../../src/config/config-source.ts';
+import { parseConfig } from '../../src/config/config.ts';
+import { startServer } from '../../src/server/start.ts';
+import type { Addresses, RunningServer } from '../../src/server/running-server.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import type { Log } from '../../src/runtime/log.ts';
 import { Conversation } from './conversation.ts';

@@ -1,10 +1,10 @@
 /** A real server with an inspector, people who are connected to it, and a browser's way in. @module */
 import { request } from 'node:http';
 import type { IncomingHttpHeaders } from 'node:http';
-import { loadConfig } from '../../src/cli/config/config.ts';
-import type { JsonObject } from '../../src/cli/config/config-source.ts';
-import type { RunningServer } from '../../src/cli/serve/serve.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import { loadConfig } from '../../src/config/config.ts';
+import type { JsonObject } from '../../src/config/config-source.ts';
+import type { RunningServer } from '../../src/server/running-server.ts';
+import { startServer } from '../../src/server/start.ts';
 import { header, Peer } from '../runtime/peer.ts';
 import { KeptLog } from '../runtime/running.ts';
 

@@ -1,8 +1,8 @@
 /** The server as people run it, on a port with TLS, and clients that have no account yet. @module */
 import type { Element } from 'ltx';
 import { onTestFinished } from 'vitest';
-import type { Config } from '../../src/cli/config/config.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import type { Config } from '../../src/config/config.ts';
+import { startServer } from '../../src/server/start.ts';
 import { configIn } from '../operators/pair.ts';
 import { KeptLog } from '../runtime/running.ts';
 import { encode } from '../runtime/sasl/client.ts';

@@ -7,7 +7,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import { listLackingKeys } from '../../src/cli/commands/account.ts';
 import { replay } from '../../src/cli/commands/replay.ts';
 import { showStatus } from '../../src/cli/commands/status.ts';
-import { withAccounts } from '../../src/cli/control/account-access.ts';
+import { withAccounts } from '../../src/server/control/account-access.ts';
 import { credentialsFrom } from '../../src/core/store/keys.ts';
 import { Visitor } from '../released/visitor.ts';
 import { KeptLog } from '../runtime/running.ts';

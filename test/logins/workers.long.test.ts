@@ -1,7 +1,7 @@
 /** Imported keys and invitations with real processes: two workers, and the command line. @module */
 import { expect, onTestFinished, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { withAccounts } from '../../src/cli/control/account-access.ts';
+import { withAccounts } from '../../src/server/control/account-access.ts';
 import { credentialsFrom } from '../../src/core/store/keys.ts';
 import { waystate } from '../cli/command-line.ts';
 import { patience, Served } from '../cluster/workers/serving.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { createConnection } from '../../machines/connection.ts';
 import type { ConnectionOptions } from '../../machines/connection.ts';
-import { Clock } from './embedding/network.ts';
+import { Clock } from './hub/network.ts';
 
 const acts = [
   'deliver',

@@ -2,11 +2,11 @@
  *  @module */
 import { expect, onTestFinished, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Accounts } from '../../src/cli/control/accounts.ts';
-import { accountsAt } from '../../src/cli/control/control.ts';
-import { openHealth } from '../../src/cli/serve/health.ts';
-import type { RunningServer } from '../../src/cli/serve/serve.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import type { Accounts } from '../../src/server/control/accounts.ts';
+import { accountsAt } from '../../src/server/control/control.ts';
+import { openHealth } from '../../src/server/health.ts';
+import type { RunningServer } from '../../src/server/running-server.ts';
+import { startServer } from '../../src/server/start.ts';
 import { showStatus } from '../../src/cli/commands/status.ts';
 import type { Status } from '../../src/cluster/node/status.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';

@@ -152,10 +152,10 @@ test('only the thread that draws refers to the layout library, and only the read
   const naming = (pattern: RegExp): string[] =>
     files.filter((name) => pattern.test(readFileSync(join(dist, name), 'utf8')));
   expect(naming(/from ['"]jiti/)).toEqual(['src/cli/modules/project.js']);
-  expect(naming(/elkjs|org\.eclipse\.elk/)).toEqual(['src/export/diagram/layout.js']);
+  expect(naming(/elkjs|org\.eclipse\.elk/)).toEqual(['src/machine-formats/diagram/layout.js']);
   expect(naming(/from "[^"]*\/(layout|draw)\.js"|from '[^']*\/(layout|draw)\.js'/).sort()).toEqual([
-    'src/export/diagram/draw.js',
-    'src/export/diagram/fit.js',
-    'src/export/diagram/thread.js',
+    'src/machine-formats/diagram/draw.js',
+    'src/machine-formats/diagram/fit.js',
+    'src/machine-formats/diagram/thread.js',
   ]);
 });

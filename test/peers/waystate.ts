@@ -3,8 +3,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseConfig } from '../../src/cli/config/config.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import { parseConfig } from '../../src/config/config.ts';
+import { startServer } from '../../src/server/start.ts';
 import { signCertificate } from '../../src/runtime/tls/self-signed.ts';
 import { Connection } from '../world/connection.ts';
 import { quiet } from '../world/sockets.ts';

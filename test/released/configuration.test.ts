@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'jsonc-parser';
 import { describe, expect, test } from 'vitest';
-import { parseConfig } from '../../src/cli/config/config.ts';
-import today from '../../src/cli/config.schema.json' with { type: 'json' };
+import { parseConfig } from '../../src/config/config.ts';
+import today from '../../src/config/config.schema.json' with { type: 'json' };
 import released from './configuration/config.schema.json' with { type: 'json' };
 
 interface Node {

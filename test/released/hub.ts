@@ -1,8 +1,8 @@
-/** The hub and its client as they were released in 0.3.0 (46862e80), bundled from `machines/embedding`. @module */
+/** The hub and its client as they were released in 0.3.0 (46862e80), bundled from their sources. @module */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { gunzipSync } from 'node:zlib';
-import type { createHubClient } from '../../machines/embedding/client.ts';
+import type { createHubClient } from '../../machines/hub/client.ts';
 import type { createHub, createMemoryHubStore } from '../../machines/index.ts';
 
 const code = gunzipSync(readFileSync(new URL('hub-0.3.0.js.gz', import.meta.url)))

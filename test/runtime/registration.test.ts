@@ -1,8 +1,8 @@
 /** In-band registration over a real socket, where it is on. XEP-0077. @module */
 import type { Element } from 'ltx';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { RunningServer } from '../../src/cli/serve/serve.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import type { RunningServer } from '../../src/server/running-server.ts';
+import { startServer } from '../../src/server/start.ts';
 import { Connection } from '../world/connection.ts';
 import { quiet, settingsOf } from '../world/sockets.ts';
 

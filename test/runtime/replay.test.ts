@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import { startServer } from '../../src/server/start.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { Connection } from '../world/connection.ts';

@@ -9,9 +9,9 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { webSocketServer } from '../../properties/server/web-socket.ts';
 import { verifyServer } from '../../src/cli/commands/verify.ts';
 import type { VerifyOptions } from '../../src/cli/commands/verify.ts';
-import { accountsByName } from '../../src/cli/verify/accounts.ts';
-import { RemoteServer } from '../../src/cli/verify/remote-server.ts';
-import { readVerifyTarget } from '../../src/cli/verify/target.ts';
+import { accountsByName } from '../../properties/verify/accounts.ts';
+import { RemoteServer } from '../../properties/verify/remote-server.ts';
+import { readVerifyTarget } from '../../properties/verify/target.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 
 type Answer = string | ((question: string) => string);

@@ -1,9 +1,9 @@
 /** A whole server behind real sockets: direct TLS on loopback, its data in memory, accounts by in-band
  *  registration, SASL PLAIN inside TLS. @module */
-import { parseConfig } from '../../src/cli/config/config.ts';
-import type { Config } from '../../src/cli/config/config.ts';
-import type { RunningServer } from '../../src/cli/serve/serve.ts';
-import { startServer } from '../../src/cli/serve/start.ts';
+import { parseConfig } from '../../src/config/config.ts';
+import type { Config } from '../../src/config/config.ts';
+import type { RunningServer } from '../../src/server/running-server.ts';
+import { startServer } from '../../src/server/start.ts';
 import { Connection } from './connection.ts';
 import { DOMAIN } from './world.ts';
 import type { Client, World } from './world.ts';

@@ -4,7 +4,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { catalogue } from '../../../machines/catalogue.ts';
-import { modelOf } from '../../../src/export/model.ts';
+import { modelOf } from '../../../src/machine-formats/model.ts';
 import { citationsOf } from '../../../src/inspector/page/shared/citation.js';
 import type { Requirement } from '../../../src/inspector/data/requirement.ts';
 import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';

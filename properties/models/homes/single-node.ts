@@ -2,7 +2,7 @@
  *  Spec: src/cluster/node/cluster.ts. Not here: several nodes, frames and leases (../../cluster). @module */
 import { Node } from '../../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
-import { featuresOf } from '../../../src/cli/serve/start-core.ts';
+import { featuresOf } from '../../../src/server/start-core.ts';
 import type { Input } from '../../../src/core/input.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';

@@ -5,7 +5,7 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { inputTypes, tell } from '../../../src/core/traces/recording.ts';
-import { EMBEDDING_ONLY, embeddingOf } from '../../../src/export/model.ts';
+import { EMBEDDING_ONLY, embeddingOf } from '../../../src/machine-formats/model.ts';
 import type { CoreWrapper } from '../environment/server.ts';
 import type { Outcome } from '../obligations.ts';
 import type { Statement } from '../theorem.ts';

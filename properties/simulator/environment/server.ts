@@ -3,10 +3,10 @@
  *  sockets, the TLS handshake and the store's disk and thread. @module */
 import type { IncomingMessage } from 'node:http';
 import { WebSocketServer } from 'ws';
-import type { Config } from '../../../src/cli/config/config.ts';
-import { Files } from '../../../src/cli/data/files.ts';
-import { coreConfigWith, featuresOf, recoveryOf } from '../../../src/cli/serve/start-core.ts';
-import { saslOptionsOf, stopTimeoutOf } from '../../../src/cli/serve/start-runtime.ts';
+import type { Config } from '../../../src/config/config.ts';
+import { Files } from '../../../src/server/data/files.ts';
+import { coreConfigWith, featuresOf, recoveryOf } from '../../../src/server/start-core.ts';
+import { saslOptionsOf, stopTimeoutOf } from '../../../src/server/start-runtime.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, PeerKind, StreamId } from '../../../src/core/input.ts';

@@ -1,7 +1,7 @@
 /** One domain: its configuration, its store, and the process that serves it at the moment. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { parseConfig } from '../../../src/cli/config/config.ts';
-import type { Config } from '../../../src/cli/config/config.ts';
+import { parseConfig } from '../../../src/config/config.ts';
+import type { Config } from '../../../src/config/config.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
 import type { Disk } from './disk.ts';
 import { Server } from './server.ts';

@@ -2,7 +2,7 @@
  *  histories have the default configuration. The others change keys that are read from the configuration's schema, so
  *  a new switch or limit is covered without an entry here. @module */
 import fc from 'fast-check';
-import { configKeys } from '../../../src/cli/config/config-schema.ts';
+import { configKeys } from '../../../src/config/config-schema.ts';
 import type { DiskOptions } from '../environment/disk.ts';
 import type { LineOptions } from '../environment/line.ts';
 import type { Transport } from '../environment/server.ts';

@@ -1,7 +1,7 @@
 /** What `store backup` and `store restore` say of their work. @module */
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
-import type { Config } from '../config/config.ts';
-import { explainStore, troubleOf } from '../data/server-error.ts';
+import type { Config } from '../../config/config.ts';
+import { explainStore, troubleOf } from '../../server/data/server-error.ts';
 import { counted, misused } from '../terminal/outcome.ts';
 import { uploadsEntry } from './contents.ts';
 

@@ -1,9 +1,9 @@
 /** Checks the server's certificate: that it can be read, fits its key, names the domains and has time left. @module */
 import { X509Certificate } from 'node:crypto';
 import { loadCertificate } from '../../runtime/tls/certificate.ts';
-import { isLoopbackOnly } from '../config/addresses.ts';
-import type { Config } from '../config/config.ts';
-import { domainsOf } from '../serve/certificates.ts';
+import { isLoopbackOnly } from '../../config/addresses.ts';
+import type { Config } from '../../config/config.ts';
+import { domainsOf } from '../../server/certificates.ts';
 import { error, ok, warning, type Finding } from './finding.ts';
 import { accessFix } from './named-files.ts';
 

@@ -3,7 +3,7 @@ import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { isLoopback } from '../../runtime/address.ts';
-import type { Config } from '../config/config.ts';
+import type { Config } from '../../config/config.ts';
 import { causeOf, error, ok, orOk, warning, type Finding } from './finding.ts';
 
 /** Asks name servers, and never /etc/hosts: what only this machine knows is of no use to clients. */

@@ -2,12 +2,12 @@
  *  certificate (certificate.ts). @module */
 import { accessSync, constants, statSync } from 'node:fs';
 import type { Groups } from '../../core/groups.ts';
-import { pathText, type KeyPath } from '../config/config-schema.ts';
-import { settingsText } from '../config/config-source.ts';
-import type { Config } from '../config/config.ts';
-import { readSecret } from '../data/secret.ts';
-import { authoritiesOf } from '../serve/certificates.ts';
-import { groupsIn } from '../serve/groups.ts';
+import { pathText, type KeyPath } from '../../config/config-schema.ts';
+import { settingsText } from '../../config/config-source.ts';
+import type { Config } from '../../config/config.ts';
+import { readSecret } from '../../config/secret.ts';
+import { authoritiesOf } from '../../server/certificates.ts';
+import { groupsIn } from '../../server/groups.ts';
 import { causeOf, error, warning, type Finding } from './finding.ts';
 
 /** The fix for a file that can't be read. */

@@ -4,8 +4,8 @@ import { randomBytes } from 'node:crypto';
 import { request as plainRequest, type OutgoingHttpHeaders } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { isLoopback } from '../../runtime/address.ts';
-import { httpHostOf } from '../config/addresses.ts';
-import type { Config } from '../config/config.ts';
+import { httpHostOf } from '../../config/addresses.ts';
+import type { Config } from '../../config/config.ts';
 import { isDnsName, type PublicDns } from './dns.ts';
 import { causeOf, error, ok, orOk, warning, type Finding } from './finding.ts';
 

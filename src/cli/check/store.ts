@@ -4,11 +4,11 @@ import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs
 import { dirname } from 'node:path';
 import { peekAccounts } from '../../stores/sqlite/peek.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
-import type { Config } from '../config/config.ts';
-import { isExposed } from '../data/secret.ts';
-import { explainStore } from '../data/server-error.ts';
-import { placeOf } from '../data/store.ts';
-import { unknownMembersText } from '../serve/groups.ts';
+import type { Config } from '../../config/config.ts';
+import { isExposed } from '../../config/secret.ts';
+import { explainStore } from '../../server/data/server-error.ts';
+import { placeOf } from '../../server/data/store.ts';
+import { unknownMembersText } from '../../server/groups.ts';
 import { counted } from '../terminal/outcome.ts';
 import { causeOf, error, ok, warning, type Finding } from './finding.ts';
 import { groupsOf } from './named-files.ts';
@@ -66,7 +66,7 @@ async function checkDirectory(data: string): Promise<readonly Finding[]> {
 async function read({ data, store }: Config): Promise<Record<'accounts' | 'risks', readonly string[]>> {
   if (store.url === undefined) return { accounts: peekAccounts(data), risks: [] };
   // Loaded only here: the modules bring the PostgreSQL driver with them.
-  const { databaseOptions } = await import('../data/postgres.ts');
+  const { databaseOptions } = await import('../../server/data/postgres.ts');
   const { accountsIn, risksOf } = await import('../../stores/postgres/diagnostics.ts');
   const options = await databaseOptions(store.url, store);
   return { accounts: await accountsIn(options), risks: await risksOf(options) };

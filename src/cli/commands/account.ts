@@ -6,15 +6,15 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
 import { deriveCredentials, familiesFor } from '../../runtime/sasl/credentials.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
-import type { Accounts } from '../control/accounts.ts';
-import type { Config } from '../config/config.ts';
-import { localServers } from '../control/local-servers.ts';
+import type { Accounts } from '../../server/control/accounts.ts';
+import type { Config } from '../../config/config.ts';
+import { localServers } from '../../server/control/local-servers.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { choosePassword, type PasswordOptions, type PasswordSources } from '../terminal/password.ts';
 import { ask } from '../terminal/prompt.ts';
-import { withAccounts } from '../control/account-access.ts';
-import { explainStore } from '../data/server-error.ts';
-import { placeOf } from '../data/store.ts';
+import { withAccounts } from '../../server/control/account-access.ts';
+import { explainStore } from '../../server/data/server-error.ts';
+import { placeOf } from '../../server/data/store.ts';
 
 /** What every account command works on. */
 export interface AccountContext {

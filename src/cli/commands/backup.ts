@@ -12,7 +12,7 @@ import { checkDatabase, snapshotSqlite, snapshotTables } from '../backup/databas
 import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
 import { Progress, sizeText, type ProgressOutput } from '../backup/progress.ts';
 import { transfer, transferChecked } from '../backup/transfer.ts';
-import type { Config } from '../config/config.ts';
+import type { Config } from '../../config/config.ts';
 import { done, failed, type Outcome } from '../terminal/outcome.ts';
 
 /** Makes a backup.
@@ -96,7 +96,7 @@ async function snapshot({ data, store }: Config, file: string, progress: Progres
   if (store.url === undefined) return snapshotSqlite(databaseFile(data), file, progress);
   // Loaded only here: these modules bring the PostgreSQL driver with them.
   const [{ databaseOptions }, { postgresSnapshot }] = await Promise.all([
-    import('../data/postgres.ts'),
+    import('../../server/data/postgres.ts'),
     import('../../stores/postgres/tables.ts'),
   ]);
   const tables = await postgresSnapshot(await databaseOptions(store.url, store));

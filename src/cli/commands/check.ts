@@ -9,10 +9,10 @@ import { checkNamedFiles } from '../check/named-files.ts';
 import { checkPorts } from '../check/ports.ts';
 import { checkProxy } from '../check/proxy.ts';
 import { checkStore } from '../check/store.ts';
-import { loadConfig, type Config, type ConfigArguments } from '../config/config.ts';
-import { statusAt } from '../control/control.ts';
+import { loadConfig, type Config, type ConfigArguments } from '../../config/config.ts';
+import { statusAt } from '../../server/control/control.ts';
 import { counted, misused, type Outcome } from '../terminal/outcome.ts';
-import { printable } from '../terminal/printable.ts';
+import { printable } from '../../printable.ts';
 
 /** Runs all checks.
  *  @param resolver the name server to ask in place of the system's

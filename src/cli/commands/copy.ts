@@ -9,7 +9,7 @@ import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import { sqliteTables } from '../../stores/sqlite/sqlite-tables.ts';
 import { copyTables, type Table, type Tables } from '../../stores/tables.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
-import { databaseOptions } from '../data/postgres.ts';
+import { databaseOptions } from '../../server/data/postgres.ts';
 
 /** The options of the command. */
 export interface CopyOptions {

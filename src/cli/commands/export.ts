@@ -1,12 +1,12 @@
 /** `waystate export`: writes the machines into files for other languages and tools. Not here: the formats of one machine
- *  (src/export/formats.ts), how the composed system is written in Promela (properties/checker/promela). @module */
+ *  (src/machine-formats/formats.ts), how the composed system is written in Promela (properties/checker/promela). @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
-import { Renderer } from '../../export/diagram/renderer.ts';
-import { formats } from '../../export/formats.ts';
-import { modelOf } from '../../export/model.ts';
+import { Renderer } from '../../machine-formats/diagram/renderer.ts';
+import { formats } from '../../machine-formats/formats.ts';
+import { modelOf } from '../../machine-formats/model.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 
 /** Every format that there is; `promela` is one file for the composed system. */

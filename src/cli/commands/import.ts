@@ -1,19 +1,19 @@
 /** `waystate import`: brings the accounts and rooms of another server into the store, and reports on that. Not here:
- *  reading and writing them (src/migration). @module */
+ *  reading and writing them (src/import-export). @module */
 import { existsSync } from 'node:fs';
 import type { FullStore } from '../../core/store/operations.ts';
-import { formats } from '../../migration/formats/detect.ts';
-import { importFrom, type Imported } from '../../migration/import.ts';
-import { configurationOf } from '../../migration/settings.ts';
-import { InputError } from '../../migration/syntax/input.ts';
-import { nouns } from '../../migration/tally.ts';
+import { formats } from '../../import-export/formats/detect.ts';
+import { importFrom, type Imported } from '../../import-export/import.ts';
+import { configurationOf } from '../../import-export/settings.ts';
+import { InputError } from '../../import-export/syntax/input.ts';
+import { nouns } from '../../import-export/tally.ts';
 import { memoryStore } from '../../stores/memory/memory.ts';
 import type { ProgressOutput } from '../backup/progress.ts';
-import type { Config } from '../config/config.ts';
-import { explainStopped, hasStore, openStopped, secretOfServer } from '../data/stopped.ts';
-import { placeOf } from '../data/store.ts';
+import type { Config } from '../../config/config.ts';
+import { explainStopped, hasStore, openStopped, secretOfServer } from '../../server/data/stopped.ts';
+import { placeOf } from '../../server/data/store.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
-import { printable } from '../terminal/printable.ts';
+import { printable } from '../../printable.ts';
 import { progressOn } from '../terminal/progress.ts';
 
 /** Imports a file or a folder, or with `isDryRun` reports what that would do. */

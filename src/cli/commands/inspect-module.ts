@@ -1,10 +1,10 @@
 /** What `waystate inspect FILE.ts` prints about a module's machines, and its option `--svg`. @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DiagramError, Renderer } from '../../export/diagram/renderer.ts';
+import { DiagramError, Renderer } from '../../machine-formats/diagram/renderer.ts';
 import type { OwnMachine } from '../../inspector/own/listing.ts';
 import { done, failed, type Outcome } from '../terminal/outcome.ts';
-import { printable } from '../terminal/printable.ts';
+import { printable } from '../../printable.ts';
 
 type Machines = ReadonlyMap<string, OwnMachine>;
 

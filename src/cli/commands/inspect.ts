@@ -7,11 +7,11 @@ import { TraceError, decodeTrace } from '../../core/traces/trace.ts';
 import { bundleOf } from '../../inspector/http/bundle.ts';
 import { Reported } from '../../inspector/record/reported.ts';
 import { startInspector } from '../../inspector/server.ts';
-import { counterexamples } from '../traces/counterexamples.ts';
+import { counterexamples } from '../../server/counterexamples.ts';
 import { ModuleFile } from '../modules/module-file.ts';
 import { isModuleFile } from '../modules/source-files.ts';
 import { readingOf, writeDiagrams } from './inspect-module.ts';
-import { printable } from '../terminal/printable.ts';
+import { printable } from '../../printable.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { traceTextOf } from '../traces/trace-file.ts';
 

@@ -6,7 +6,7 @@ import { landingUrlOf, tokenIn, uriOf } from '../../core/features/invitations/li
 import { idOf } from '../../core/features/invitations/records.ts';
 import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';
-import type { Config } from '../config/config.ts';
+import type { Config } from '../../config/config.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { existing, within } from './account.ts';
 

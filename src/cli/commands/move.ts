@@ -5,10 +5,10 @@ import { prepareDomainpart } from '../../core/stanzas/jid.ts';
 import { moveDomain, type Moved } from '../../stores/sqlite/move.ts';
 import { own } from '../../stores/sqlite/owner.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
-import type { Config } from '../config/config.ts';
+import type { Config } from '../../config/config.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
-import { explainStore } from '../data/server-error.ts';
-import { placeOf } from '../data/store.ts';
+import { explainStore } from '../../server/data/server-error.ts';
+import { placeOf } from '../../server/data/store.ts';
 
 /** Moves the accounts, or reports how much a move would change. */
 export async function moveAccounts(
@@ -44,7 +44,7 @@ async function moveIn({ data, store }: Config, from: string, to: string, isTrial
     return moveDomain({ directory: data, synchronous: store.synchronous }, from, to, isTrial);
   // Loaded only here: these modules bring the PostgreSQL driver with them.
   const [{ databaseOptions }, { moveInPostgres }] = await Promise.all([
-    import('../data/postgres.ts'),
+    import('../../server/data/postgres.ts'),
     import('../../stores/postgres/move.ts'),
   ]);
   const options = await databaseOptions(store.url, store);

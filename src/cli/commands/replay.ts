@@ -6,7 +6,7 @@ import { replayers } from '../../../properties/replay.ts';
 import { TraceError, decodeTrace, encodeLine } from '../../core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../core/traces/trace.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
-import { printable } from '../terminal/printable.ts';
+import { printable } from '../../printable.ts';
 import { traceTextOf } from '../traces/trace-file.ts';
 import { headerText, stepText } from '../traces/trace-text.ts';
 

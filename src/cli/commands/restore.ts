@@ -26,8 +26,8 @@ import { checkDatabase, snapshotSqlite, snapshotTables } from '../backup/databas
 import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
 import { Progress, type ProgressOutput } from '../backup/progress.ts';
 import { makePrivateFolder, transfer, transferChecked } from '../backup/transfer.ts';
-import type { Config } from '../config/config.ts';
-import { placeOf } from '../data/store.ts';
+import type { Config } from '../../config/config.ts';
+import { placeOf } from '../../server/data/store.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 
 /** A backup that is being read. */
@@ -106,7 +106,7 @@ async function claimStore({ data, store }: Config): Promise<Tables | undefined> 
   if (store.url === undefined) return void refuseIfOpen(databaseFile(data));
   // Loaded only here: these modules bring the PostgreSQL driver with them.
   const [{ databaseOptions }, { postgresTables }] = await Promise.all([
-    import('../data/postgres.ts'),
+    import('../../server/data/postgres.ts'),
     import('../../stores/postgres/tables.ts'),
   ]);
   return postgresTables(await databaseOptions(store.url, store), { mustExist: false });

@@ -2,8 +2,8 @@
  *  server collects it (overview.ts). @module */
 import type { Status } from '../../cluster/node/status.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';
-import type { Config } from '../config/config.ts';
-import { statusAt } from '../control/control.ts';
+import type { Config } from '../../config/config.ts';
+import { statusAt } from '../../server/control/control.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 
 export async function showStatus({ memory, data }: Config, json: boolean): Promise<Outcome> {

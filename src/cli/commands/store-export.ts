@@ -1,5 +1,5 @@
 /** `waystate store export`: writes accounts into files of XEP-0227. Not here: the content of a file
- *  (src/migration/export.ts). @module */
+ *  (src/import-export/export.ts). @module */
 import { createWriteStream, existsSync, readdirSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -8,12 +8,12 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import { NS } from '../../core/xml/namespaces.ts';
-import { exportAccount } from '../../migration/export.ts';
+import { exportAccount } from '../../import-export/export.ts';
 import { makeDirectory } from '../../stores/directory.ts';
 import type { ProgressOutput } from '../backup/progress.ts';
-import type { Config } from '../config/config.ts';
-import { explainStopped, hasStore, openStopped, openTables, secretOfServer } from '../data/stopped.ts';
-import { placeOf } from '../data/store.ts';
+import type { Config } from '../../config/config.ts';
+import { explainStopped, hasStore, openStopped, openTables, secretOfServer } from '../../server/data/stopped.ts';
+import { placeOf } from '../../server/data/store.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { progressOn } from '../terminal/progress.ts';
 

@@ -11,19 +11,26 @@ import type { ProfileName } from '../../../properties/server/profile.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 import { loadCertificate } from '../../runtime/tls/certificate.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
-import { accountsByName, contactsOf, forgetEachOther, readAccounts, register, unregister } from '../verify/accounts.ts';
-import type { WantedAccounts } from '../verify/accounts.ts';
-import { verify } from '../verify/campaign.ts';
-import type { Campaign, Outcomes } from '../verify/campaign.ts';
-import { OtherServer } from '../verify/other-server.ts';
-import type { OtherServerOptions } from '../verify/other-server.ts';
-import { junitOf, textOf, traceOf } from '../verify/report.ts';
-import { scenarioElsewhere } from '../verify/scenario-elsewhere.ts';
-import { scenarioOf } from '../verify/scenario.ts';
-import { ServerFault } from '../verify/stream.ts';
-import type { Access } from '../verify/stream.ts';
-import { readOtherTarget, readVerifyTarget, refusalOf } from '../verify/target.ts';
-import type { OtherServerText } from '../verify/target.ts';
+import {
+  accountsByName,
+  contactsOf,
+  forgetEachOther,
+  readAccounts,
+  register,
+  unregister,
+} from '../../../properties/verify/accounts.ts';
+import type { WantedAccounts } from '../../../properties/verify/accounts.ts';
+import { verify } from '../../../properties/verify/campaign.ts';
+import type { Campaign, Outcomes } from '../../../properties/verify/campaign.ts';
+import { OtherServer } from '../../../properties/verify/other-server.ts';
+import type { OtherServerOptions } from '../../../properties/verify/other-server.ts';
+import { junitOf, textOf, traceOf } from '../../../properties/verify/report.ts';
+import { scenarioElsewhere } from '../../../properties/verify/scenario-elsewhere.ts';
+import { scenarioOf } from '../../../properties/verify/scenario.ts';
+import { ServerFault } from '../../../properties/verify/stream.ts';
+import type { Access } from '../../../properties/verify/stream.ts';
+import { readOtherTarget, readVerifyTarget, refusalOf } from '../../../properties/verify/target.ts';
+import type { OtherServerText } from '../../../properties/verify/target.ts';
 
 /** The options of the command. */
 export interface VerifyOptions extends OtherServerText {

@@ -11,11 +11,11 @@ import {
   type AccountContext,
   type AccountOptions,
 } from '../commands/account.ts';
-import { loadConfig, type ConfigArguments } from '../config/config.ts';
+import { loadConfig, type ConfigArguments } from '../../config/config.ts';
 import { inviteText, moveText, passwordText } from '../help.ts';
 import type { InviteOptions } from '../commands/invite.ts';
 import type { moveAccounts } from '../commands/move.ts';
-import { addConfigOptions, configArguments, storeKeys } from '../config/options.ts';
+import { addConfigOptions, configArguments, storeKeys } from '../../config/options.ts';
 import { type Outcome } from '../terminal/outcome.ts';
 import { report, warn } from '../terminal/output.ts';
 

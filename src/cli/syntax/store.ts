@@ -1,11 +1,11 @@
 /** The arguments and options of the commands about stored data. Not here: what they do (../commands).
  *  @module */
 import { Command } from 'commander';
-import { loadConfig } from '../config/config.ts';
+import { loadConfig } from '../../config/config.ts';
 import type { CopyOptions } from '../commands/copy.ts';
 import { backupText, copyText, importText, restoreText, storeExportText } from '../help.ts';
-import { secretFileWarning } from '../data/secret.ts';
-import { addConfigOptions, configArguments, storeKeys } from '../config/options.ts';
+import { secretFileWarning } from '../../config/secret.ts';
+import { addConfigOptions, configArguments, storeKeys } from '../../config/options.ts';
 import { type Outcome } from '../terminal/outcome.ts';
 import { report, warn } from '../terminal/output.ts';
 

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import type { Readable } from 'node:stream';
 import { isDamaged, savedText } from '../../runtime/saved-text.ts';
-import { whiteSpaceFault } from '../data/secret.ts';
+import { whiteSpaceFault } from '../../config/secret.ts';
 import { ask, type Terminal } from './prompt.ts';
 
 /** The options that choose a source; with neither it is the environment, or else the terminal. */

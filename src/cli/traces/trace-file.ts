@@ -1,6 +1,6 @@
 /** The file of a trace, as commands read it. @module */
 import { TraceError } from '../../core/traces/trace.ts';
-import { readLimitedText } from '../data/limited-file.ts';
+import { readLimitedText } from '../../config/limited-file.ts';
 
 /** docs/reference/trace.md states these. The size is twice the default of `record.maxBytes`. */
 const limits = { mebibytes: 128, lineMebibytes: 32, depth: 1_000 } as const;

@@ -1,5 +1,5 @@
 /** The creation of an account, whoever asks for it over a stream: its user, or an administrator. Not here: the
- *  operator's (src/cli/control/accounts.ts). @module */
+ *  operator's (src/server/control/accounts.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Host } from '../kernel/feature.ts';
 import { Kernel } from '../kernel/kernel.ts';

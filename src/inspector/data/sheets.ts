@@ -5,7 +5,7 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
-import { embeddingOf, escapeKey, pathOf } from '../../export/model.ts';
+import { embeddingOf, escapeKey, pathOf } from '../../machine-formats/model.ts';
 
 /** One state of a machine. */
 export interface StateSheet {

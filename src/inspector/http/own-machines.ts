@@ -1,11 +1,11 @@
 /** What the page asks about the user's machines, and for drawings that are made while the inspector runs. @module */
 import type { AnyStateMachine } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
-import { isArrangement } from '../../export/diagram/arrangement.ts';
-import { collapse } from '../../export/diagram/collapse.ts';
-import { DiagramError, Renderer } from '../../export/diagram/renderer.ts';
-import { modelOf, rootId } from '../../export/model.ts';
-import type { MachineModel } from '../../export/model.ts';
+import { isArrangement } from '../../machine-formats/diagram/arrangement.ts';
+import { collapse } from '../../machine-formats/diagram/collapse.ts';
+import { DiagramError, Renderer } from '../../machine-formats/diagram/renderer.ts';
+import { modelOf, rootId } from '../../machine-formats/model.ts';
+import type { MachineModel } from '../../machine-formats/model.ts';
 import { definitionOf, outlineOf } from '../own/definition.ts';
 import { machineName } from '../own/registry.ts';
 import { ownMachine, sheetOf } from '../own/shown.ts';

@@ -1,7 +1,7 @@
 /** What stands at each address of the inspector: the page's files, the machines, traces, and answers about the server that is
  *  looked at. It reads and drives nothing. Not here: sockets, who may look (server.ts, gate.ts). @module */
 import { TraceError } from '../../core/traces/trace.ts';
-import { DiagramError } from '../../export/diagram/renderer.ts';
+import { DiagramError } from '../../machine-formats/diagram/renderer.ts';
 import { bundleWithout } from './bundle.ts';
 import { playCode } from './code.ts';
 import { pageFiles } from './files.ts';

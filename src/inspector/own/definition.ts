@@ -2,7 +2,7 @@
  *  context stay in the user's program. Runs in browsers too. Not here: the way back to a machine (machine.ts).
  *  @module */
 import type { AnyStateMachine } from 'xstate';
-import { ROUTE_EVENT } from '../../export/model.ts';
+import { ROUTE_EVENT } from '../../machine-formats/model.ts';
 import { Names } from './names.ts';
 import type { BuiltInAction, GuardExpression, Implementations } from './names.ts';
 

@@ -3,7 +3,7 @@
  *  that only a guard's code makes unreachable is not found. @module */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { nodesOf } from '../../../machines/interpreter.ts';
-import { definedIn, pathOf } from '../../export/model.ts';
+import { definedIn, pathOf } from '../../machine-formats/model.ts';
 
 /** A probable mistake in a machine. */
 export interface Finding {

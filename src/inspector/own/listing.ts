@@ -1,6 +1,6 @@
 /** The user's machines as the inspector keeps them and as its page is told of them. Types only, which the page's
  *  modules share. @module */
-import type { MachineModel } from '../../export/model.ts';
+import type { MachineModel } from '../../machine-formats/model.ts';
 import type { MachineSheet } from '../data/sheets.ts';
 import type { Outline } from './definition.ts';
 import type { Finding } from './findings.ts';

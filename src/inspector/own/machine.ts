@@ -2,7 +2,7 @@
 import { and, cancel, createMachine, fromCallback, not, or, raise, stateIn } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { nodesOf } from '../../../machines/interpreter.ts';
-import { definedIn } from '../../export/model.ts';
+import { definedIn } from '../../machine-formats/model.ts';
 import type { Definition } from './definition.ts';
 import type { BuiltInAction, GuardExpression } from './names.ts';
 

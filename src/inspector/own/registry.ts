@@ -1,8 +1,8 @@
 /** Names the machines of running actors. Equal machines share a name; different ones with the same id get a number;
  *  and one that equals a machine of Waystate is that machine. @module */
 import { catalogue } from '../../../machines/catalogue.ts';
-import { rootId } from '../../export/model.ts';
-import type { MachineModel } from '../../export/model.ts';
+import { rootId } from '../../machine-formats/model.ts';
+import type { MachineModel } from '../../machine-formats/model.ts';
 import { shortName } from '../data/bounded.ts';
 import { sheets } from '../data/sheets.ts';
 import type { MachineSheet } from '../data/sheets.ts';

@@ -1,8 +1,8 @@
 /** What the page and the command line show of a user's machine: its model for the drawing, its tables, its probable
  *  mistakes, or the reason why it can't be shown. @module */
 import { createHash } from 'node:crypto';
-import { modelOfMachine } from '../../export/model.ts';
-import type { MachineModel, MachineState } from '../../export/model.ts';
+import { modelOfMachine } from '../../machine-formats/model.ts';
+import type { MachineModel, MachineState } from '../../machine-formats/model.ts';
 import type { MachineSheet, StateSheet } from '../data/sheets.ts';
 import type { Outline } from './definition.ts';
 import { findingsOf } from './findings.ts';

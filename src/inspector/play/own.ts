@@ -3,7 +3,7 @@
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { begin, macrostep, nodesOf, surroundings } from '../../../machines/interpreter.ts';
 import type { Snapshot } from '../../../machines/interpreter.ts';
-import { definedIn, eventLabel, pathOf, transitionId } from '../../export/model.ts';
+import { definedIn, eventLabel, pathOf, transitionId } from '../../machine-formats/model.ts';
 import { statesOf } from '../data/sheets.ts';
 import type { Definition } from '../own/definition.ts';
 import { machineOf, questionsOf } from '../own/machine.ts';

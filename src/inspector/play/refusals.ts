@@ -1,7 +1,7 @@
 /** Which guards have refused an event that a machine has ignored: all that were asked. @module */
 import type { AnyStateNode, EventObject } from 'xstate';
 import type { Snapshot } from '../../../machines/interpreter.ts';
-import { definedIn, guardOf } from '../../export/model.ts';
+import { definedIn, guardOf } from '../../machine-formats/model.ts';
 import { recheck } from './running.ts';
 
 /** The guards of the transitions that the active states have for an event. */

@@ -4,7 +4,7 @@
  *  Spec: XState 5, `InspectionEvent`. Not here: how it is kept and redacted (recorder.ts). @module */
 import type { ActorRefLike, AnyActorLogic, AnyActorRef, InspectionEvent } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
-import { transitionId } from '../../export/model.ts';
+import { transitionId } from '../../machine-formats/model.ts';
 import { bounded, shortName } from '../data/bounded.ts';
 import { statePath } from '../data/sheets.ts';
 import { definitionOf, isMachine, outlineOf } from '../own/definition.ts';

@@ -1,7 +1,7 @@
 /** Reads the messages in which other programs report their actors: those of `@statelyai/inspect` 0.7, and the further
  *  fields that `waystate/reporter` adds. Nothing in them is trusted. @module */
-import { rootId } from '../../export/model.ts';
-import type { MachineModel } from '../../export/model.ts';
+import { rootId } from '../../machine-formats/model.ts';
+import type { MachineModel } from '../../machine-formats/model.ts';
 import { shortName } from '../data/bounded.ts';
 import { statePath } from '../data/sheets.ts';
 import { definitionLimits, definitionOf, DefinitionError, fieldsOf, outlineOf } from '../own/definition.ts';

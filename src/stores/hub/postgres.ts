@@ -1,7 +1,7 @@
 /** `waystate/hub-postgres`: the store of a hub in PostgreSQL.
  *  @module waystate/hub-postgres */
 import pg from 'pg';
-import type { HubStore } from '../../../machines/embedding/store.ts';
+import type { HubStore } from '../../../machines/hub/store.ts';
 import { keyOf, textOf } from './keys.ts';
 
 /** What the store uses of a `Pool` of the package `pg`.

@@ -3,7 +3,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { setImmediate } from 'node:timers';
-import type { HubStore } from '../../../machines/embedding/store.ts';
+import type { HubStore } from '../../../machines/hub/store.ts';
 import { undo } from '../sqlite/transaction.ts';
 import { keyOf, textOf } from './keys.ts';
 

@@ -23,7 +23,7 @@ export interface Owner {
   /** The domain that the owner serves and its client address, once it listens. */
   readonly domain?: string;
   readonly address?: string;
-  /** The owner's control socket (src/cli/control/control.ts). */
+  /** The owner's control socket (src/server/control/control.ts). */
   readonly control?: string;
   /** What the owner's store is called, where that is not in the directory. */
   readonly database?: string;

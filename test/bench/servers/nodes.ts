@@ -2,7 +2,7 @@
  *  @module */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { makeSecret } from '../../../src/cli/data/secret.ts';
+import { makeSecret } from '../../../src/config/secret.ts';
 import { isInstalled as hasNats, Nats } from '../../cluster/network/nats.ts';
 import { Cluster, isInstalled as hasPostgres } from '../../stores/postgres/cluster.ts';
 import { childrenOf } from '../load/process.ts';

@@ -50,7 +50,8 @@ export function waystate({ memory, profiles, flags = [], inspector, name = 'Ways
 }
 
 /** Whether a checkout has that section in its configuration: one of before a change may be older. */
-const knowsArchives = (root: string): boolean => readFileSync(join(root, 'src/cli/config.schema.json'), 'utf8').includes('"archive"');
+const knowsArchives = (root: string): boolean => existsSync(join(root, 'src/config')) ||
+  readFileSync(join(root, 'src/cli/config.schema.json'), 'utf8').includes('"archive"');
 
 function secured(port: number, directory: string, { key, cert }: KeyAndCertificate): object {
   const [keyFile, certFile] = [join(directory, 'key.pem'), join(directory, 'cert.pem')];

@@ -1,4 +1,4 @@
-/** `waystate export`: which files it writes, and how it refuses. Not here: what is in the files (test/export). @module */
+/** `waystate export`: which files it writes, and how it refuses. Not here: what is in the files (test/machine-formats). @module */
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { loadConfig } from '../../../src/cli/config/config.ts';
+import { loadConfig } from '../../../src/config/config.ts';
 import { moveAccounts } from '../../../src/cli/commands/move.ts';
 import type { Outcome } from '../../../src/cli/terminal/outcome.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';

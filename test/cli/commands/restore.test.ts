@@ -19,7 +19,7 @@ import { expect, test, vi } from 'vitest';
 import { Progress } from '../../../src/cli/backup/progress.ts';
 import { backUp } from '../../../src/cli/commands/backup.ts';
 import { restore } from '../../../src/cli/commands/restore.ts';
-import { loadConfig } from '../../../src/cli/config/config.ts';
+import { loadConfig } from '../../../src/config/config.ts';
 import { own } from '../../../src/stores/sqlite/owner.ts';
 import { openDatabase } from '../../../src/stores/sqlite/sqlite-database.ts';
 import { site } from '../server-process.ts';

@@ -4,8 +4,8 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { ConfigError } from '../../../src/cli/config/config-error.ts';
-import { loadConfig, parseConfig } from '../../../src/cli/config/config.ts';
+import { ConfigError } from '../../../src/config/config-error.ts';
+import { loadConfig, parseConfig } from '../../../src/config/config.ts';
 import { choosePassword } from '../../../src/cli/terminal/password.ts';
 
 let folder: string;

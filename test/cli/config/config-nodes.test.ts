@@ -1,6 +1,6 @@
 /** The keys of a server with several processes. Nothing is connected to. @module */
 import { expect, test } from 'vitest';
-import { parseConfig } from '../../../src/cli/config/config.ts';
+import { parseConfig } from '../../../src/config/config.ts';
 
 const store = 'postgres://localhost/waystate';
 const nodes = { nats: 'nats://me:hush@localhost:4222', name: 'one', secretFile: 'secret' };

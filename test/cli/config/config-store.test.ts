@@ -1,6 +1,6 @@
 /** The key `store` in its two forms, and where a password may stand. Nothing is connected to. @module */
 import { expect, test } from 'vitest';
-import { loadConfig, parseConfig } from '../../../src/cli/config/config.ts';
+import { loadConfig, parseConfig } from '../../../src/config/config.ts';
 
 const url = 'postgres://waystate:hush@localhost/waystate';
 const inFile = (settings: object) => parseConfig(JSON.stringify(settings), '/etc/waystate/config.json');

@@ -3,8 +3,8 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { configKeys, configSchema, type SchemaNode } from '../../../src/cli/config/config-schema.ts';
-import { faultsOf, formats } from '../../../src/cli/config/schema-check.ts';
+import { configKeys, configSchema, type SchemaNode } from '../../../src/config/config-schema.ts';
+import { faultsOf, formats } from '../../../src/config/schema-check.ts';
 
 const validate = new Ajv2020({ formats: { ...formats }, allowUnionTypes: true }).compile(configSchema);
 

@@ -15,13 +15,13 @@ import {
   removeAccount,
   type AccountContext,
 } from '../../../src/cli/commands/account.ts';
-import type { Accounts } from '../../../src/cli/control/accounts.ts';
-import { accountsAt, openControl } from '../../../src/cli/control/control.ts';
-import { localServers } from '../../../src/cli/control/local-servers.ts';
-import { withAccounts } from '../../../src/cli/control/account-access.ts';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
-import { explainError } from '../../../src/cli/data/server-error.ts';
-import { startServer } from '../../../src/cli/serve/start.ts';
+import type { Accounts } from '../../../src/server/control/accounts.ts';
+import { accountsAt, openControl } from '../../../src/server/control/control.ts';
+import { localServers } from '../../../src/server/control/local-servers.ts';
+import { withAccounts } from '../../../src/server/control/account-access.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
+import { explainError } from '../../../src/server/data/server-error.ts';
+import { startServer } from '../../../src/server/start.ts';
 import type { Log } from '../../../src/runtime/log.ts';
 import { ownerOf } from '../../../src/stores/sqlite/owner.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';

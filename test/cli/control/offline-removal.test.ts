@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { BareJid, SubscriptionState } from '../../../machines/vocabulary.ts';
-import { removeOffline, sendUnsent } from '../../../src/cli/control/offline-removal.ts';
+import { removeOffline, sendUnsent } from '../../../src/server/control/offline-removal.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
 import { credentials } from '../../stores/fixtures.ts';

@@ -4,11 +4,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { parseConfig } from '../../../src/cli/config/config.ts';
-import { Files } from '../../../src/cli/data/files.ts';
-import { withAccounts } from '../../../src/cli/control/account-access.ts';
+import { parseConfig } from '../../../src/config/config.ts';
+import { Files } from '../../../src/server/data/files.ts';
+import { withAccounts } from '../../../src/server/control/account-access.ts';
 import { replay } from '../../../src/cli/commands/replay.ts';
-import { startServer } from '../../../src/cli/serve/start.ts';
+import { startServer } from '../../../src/server/start.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';
 import { KeptLog } from '../../runtime/running.ts';
 import { Connection } from '../../world/connection.ts';

@@ -1,6 +1,6 @@
 /** With `archive.days: false`, messages and files outlast any number of days. @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { startServer } from '../../../src/cli/serve/start.ts';
+import { startServer } from '../../../src/server/start.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { until } from '../../cluster/workers/serving.ts';
 import { Connection } from '../../world/connection.ts';

@@ -4,9 +4,9 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { loadConfig } from '../../../src/cli/config/config.ts';
-import { isExposed, keptSecret, makeSecret, readSecret } from '../../../src/cli/data/secret.ts';
-import { startServer } from '../../../src/cli/serve/start.ts';
+import { loadConfig } from '../../../src/config/config.ts';
+import { isExposed, keptSecret, makeSecret, readSecret } from '../../../src/config/secret.ts';
+import { startServer } from '../../../src/server/start.ts';
 import { selfSignedCertificate } from '../../../src/runtime/tls/certificate.ts';
 import { KeptLog } from '../../runtime/running.ts';
 

@@ -6,7 +6,7 @@ import { closeSync, constants, existsSync, mkdtempSync, openSync, readFileSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { LogFile } from '../../../src/cli/serve/log-file.ts';
+import { LogFile } from '../../../src/server/log-file.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'waystate-log-'));
 afterAll(() => rmSync(directory, { recursive: true }));

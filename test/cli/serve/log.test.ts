@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { createDriver } from '../../../src/runtime/driver/driver.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
 import { emptyStore, politeAuthenticator } from '../../runtime/running.ts';
-import { createLog, type LogOptions } from '../../../src/cli/serve/log.ts';
+import { createLog, type LogOptions } from '../../../src/server/log.ts';
 
 const secret = 'sesame-open-4711';
 

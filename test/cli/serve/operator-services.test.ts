@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { parseConfig } from '../../../src/cli/config/config.ts';
-import { startServer } from '../../../src/cli/serve/start.ts';
-import { openStore } from '../../../src/cli/data/store.ts';
+import { parseConfig } from '../../../src/config/config.ts';
+import { startServer } from '../../../src/server/start.ts';
+import { openStore } from '../../../src/server/data/store.ts';
 
 test('a node starts although its store refuses to name the domains, as it does between two leases', async () => {
   const data = mkdtempSync(join(tmpdir(), 'waystate-attendance-'));

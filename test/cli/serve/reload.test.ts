@@ -4,11 +4,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { loadConfig, type Config } from '../../../src/cli/config/config.ts';
-import { createLog } from '../../../src/cli/serve/log.ts';
-import { reloadableKeys } from '../../../src/cli/serve/reload.ts';
-import { serve, type Addresses } from '../../../src/cli/serve/serve.ts';
-import { startServer } from '../../../src/cli/serve/start.ts';
+import { loadConfig, type Config } from '../../../src/config/config.ts';
+import { createLog } from '../../../src/server/log.ts';
+import { reloadableKeys } from '../../../src/server/reload.ts';
+import { serve } from '../../../src/cli/commands/serve.ts';
+import type { Addresses } from '../../../src/server/running-server.ts';
+import { startServer } from '../../../src/server/start.ts';
 import { Connection } from '../../world/connection.ts';
 
 const ports = { c2s: 0, c2sTls: false, http: false, https: false };

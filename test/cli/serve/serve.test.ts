@@ -3,12 +3,12 @@ import { EventEmitter } from 'node:events';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { banner, invocationOf } from '../../../src/cli/serve/banner.ts';
-import { loadConfig, parseConfig } from '../../../src/cli/config/config.ts';
-import type { JsonObject } from '../../../src/cli/config/config-source.ts';
+import { banner, invocationOf } from '../../../src/server/banner.ts';
+import { loadConfig, parseConfig } from '../../../src/config/config.ts';
+import type { JsonObject } from '../../../src/config/config-source.ts';
 import type { Outcome } from '../../../src/cli/terminal/outcome.ts';
-import { serve, type ServeContext } from '../../../src/cli/serve/serve.ts';
-import { explainError } from '../../../src/cli/data/server-error.ts';
+import { serve, type ServeContext } from '../../../src/cli/commands/serve.ts';
+import { explainError } from '../../../src/server/data/server-error.ts';
 
 const configOf = (options: JsonObject = {}): ReturnType<typeof loadConfig> => loadConfig({ options, flags: new Map() });
 const config = configOf();

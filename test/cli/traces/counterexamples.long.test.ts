@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { counterexamples } from '../../../src/cli/traces/counterexamples.ts';
+import { counterexamples } from '../../../src/server/counterexamples.ts';
 import { replay } from '../../../src/cli/commands/replay.ts';
 import { TraceError, decodeTrace } from '../../../src/core/traces/trace.ts';
 

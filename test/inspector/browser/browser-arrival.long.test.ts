@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Locator, Page } from 'playwright-core';
-import type { JsonObject } from '../../../src/cli/config/config-source.ts';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { JsonObject } from '../../../src/config/config-source.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { juliet as east, pair, romeo as west } from '../../operators/pair.ts';
 import type { Peer } from '../../runtime/peer.ts';
 import { lookedAt, person } from '../looking.ts';

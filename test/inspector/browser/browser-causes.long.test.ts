@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { loadConfig } from '../../../src/cli/config/config.ts';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import { loadConfig } from '../../../src/config/config.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { Peer } from '../../runtime/peer.ts';
 import { lookedAt, password, person } from '../looking.ts';

@@ -1,6 +1,6 @@
 /** The view of the requirements in a real browser: words, filters, and the ways there and back. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { browsing, isInstalled } from './browsing.ts';
 import { lookedAt } from '../looking.ts';
 

@@ -1,6 +1,6 @@
 /** The page shows the inbox of an account whose phone is detached, of a live server and in Play. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { lookedAt, person } from '../looking.ts';
 import { browsing, isInstalled } from './browsing.ts';
 

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Page } from 'playwright-core';
 import { catalogue } from '../../../machines/catalogue.ts';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { matrixOf } from '../../../src/inspector/data/matrix.ts';
 import { isWhole } from '../../effort.ts';
 import { browsing, isInstalled } from './browsing.ts';

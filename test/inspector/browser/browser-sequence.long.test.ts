@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
 import type { Peer } from '../../runtime/peer.ts';
 import { isInstalled, launch } from './chromium.ts';

@@ -1,7 +1,7 @@
 /** Many tabs of one browser, each with the live view: a browser keeps six connections to a host, WebSockets apart. @module */
 import type { BrowserContext, Page } from 'playwright-core';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { browsing, isInstalled } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';
 

@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { wrongWires } from '../../../properties/checker/ways/wrong-wires.ts';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
 import { Recorder } from '../../../src/inspector/record/recorder.ts';
 import { startInspector } from '../../../src/inspector/server.ts';

@@ -1,7 +1,7 @@
 /** What a newcomer finds out from the page alone, by what can be clicked. With WAYSTATE_SCREENSHOTS naming a folder it leaves
  *  there the pictures of the README and of docs/guides/inspect.md. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { browsing, isInstalled } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';
 

@@ -2,7 +2,7 @@
  *  and offers what there is to choose from. @module */
 import { beforeEach, afterEach, describe, expect, test } from 'vitest';
 import type { Page } from 'playwright-core';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import type { Peer } from '../../runtime/peer.ts';
 import { browsing, isInstalled } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';

@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { catalogue } from '../../../machines/catalogue.ts';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
 import { Recorder } from '../../../src/inspector/record/recorder.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
-import { loadConfig, parseConfig } from '../../../src/cli/config/config.ts';
+import { loadConfig, parseConfig } from '../../../src/config/config.ts';
 import { ask, cookieOf, Listening, lookedAt, password, person } from '../looking.ts';
 import type { KeptLog } from '../../runtime/running.ts';
 

@@ -6,7 +6,7 @@ import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { WebSocket } from 'ws';
 import { catalogue } from '../../../machines/catalogue.ts';
-import type { RunningServer } from '../../../src/cli/serve/serve.ts';
+import type { RunningServer } from '../../../src/server/running-server.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { Recorder } from '../../../src/inspector/record/recorder.ts';

@@ -1,9 +1,9 @@
 /** Generated machines are drawn completely and legibly, also with collapsed states. @module */
 import { expect, test } from 'vitest';
-import { collapse } from '../../../src/export/diagram/collapse.ts';
-import { crosses, layoutOf } from '../../../src/export/diagram/layout.ts';
-import type { Box } from '../../../src/export/diagram/layout.ts';
-import type { MachineModel } from '../../../src/export/model.ts';
+import { collapse } from '../../../src/machine-formats/diagram/collapse.ts';
+import { crosses, layoutOf } from '../../../src/machine-formats/diagram/layout.ts';
+import type { Box } from '../../../src/machine-formats/diagram/layout.ts';
+import type { MachineModel } from '../../../src/machine-formats/model.ts';
 import { definitionOf } from '../../../src/inspector/own/definition.ts';
 import { ownMachine } from '../../../src/inspector/own/shown.ts';
 import { generated } from './generated.ts';

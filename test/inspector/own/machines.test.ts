@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { routeMachine } from '../../../machines/route.ts';
-import { collapse } from '../../../src/export/diagram/collapse.ts';
+import { collapse } from '../../../src/machine-formats/diagram/collapse.ts';
 import { withoutSecrets } from '../../../src/inspector/data/guest-secrets.ts';
 import { definitionOf, outlineOf } from '../../../src/inspector/own/definition.ts';
 import { machineOf, questionsOf } from '../../../src/inspector/own/machine.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { createActor } from 'xstate';
 import type { AnyActorRef, AnyStateNode } from 'xstate';
-import { pathOf, transitionId } from '../../../src/export/model.ts';
+import { pathOf, transitionId } from '../../../src/machine-formats/model.ts';
 import { definitionOf } from '../../../src/inspector/own/definition.ts';
 import { findingsOf } from '../../../src/inspector/own/findings.ts';
 import { playableOf } from '../../../src/inspector/play/own.ts';

@@ -1,0 +1,136 @@
+/** The report of a check, for people, for CI and for the inspector. Not here: how it is found (campaign.ts). @module */
+import { escapeXML } from 'ltx';
+import { dialogueOf, labelsOf } from '../arbitrary/history.ts';
+import { partakersOf } from '../server/play.ts';
+import { choicesInWords } from '../server/profile.ts';
+import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
+import type { Trace } from '../../src/core/traces/trace.ts';
+import { printable } from '../../src/printable.ts';
+import type { Finding, Judgement, Outcomes } from './campaign.ts';
+
+/** The last step of every history (properties/server/play.ts). */
+const ending =
+  'each account connects as collector and sends presence; then every stream is closed, one after the other';
+
+/** The dialogue of a fault, as a person reads it. */
+export const dialogueIn = ({ history }: Finding): string =>
+  [...(history.length > 0 ? [dialogueOf(history)] : []), `  then  ${ending}`].join('\n');
+
+/** The verdict on a theorem, in one word. */
+export const verdictOf = ({ finding, seen }: Judgement): 'holds' | 'fails' | 'not seen' =>
+  finding !== undefined ? 'fails' : seen > 0 ? 'holds' : 'not seen';
+
+/** The report as text. */
+export function textOf({ choices, judgements, played }: Outcomes): string {
+  const counts = (['holds', 'fails', 'not seen'] as const).map(
+    (verdict) =>
+      `${judgements.filter((each) => verdictOf(each) === verdict).length} `
+      + `${verdict === 'holds' ? 'hold' : verdict === 'fails' ? 'fail' : 'not seen'}`,
+  );
+  return [
+    ...(choices === undefined
+      ? []
+      : [
+          'Where RFC 6121 leaves a choice, this server',
+          ...choicesInWords(choices).map((sentence) => `  ${sentence}`),
+          '',
+        ]),
+    ...judgements.flatMap((judgement) => paragraphOf(judgement)),
+    '',
+    `${played} ${played === 1 ? 'history' : 'histories'}: ${counts.join(', ')}`,
+  ].join('\n');
+}
+
+function paragraphOf(judgement: Judgement): readonly string[] {
+  const {
+    theorem: { name, spec, statement, premise = '' },
+    seen,
+    finding,
+  } = judgement;
+  const head = `${verdictOf(judgement).padEnd(8)}  ${name} (${spec.join(', ')})`;
+  if (finding === undefined)
+    return seen > 0
+      ? [`${head}; seen ${seen === 1 ? 'once' : `${seen} times`}`]
+      : [head, `          To see it, use more --runs. It needs this: ${premise}`];
+  return [
+    '',
+    head,
+    `  ${statement}`,
+    `  ${printable(finding.fault)}`,
+    dialogueIn(finding),
+    ...(isSteady(finding)
+      ? []
+      : [
+          '  This did not happen each time: '
+            + `it happened again in ${finding.again.failed} of ${finding.again.played} attempts.`,
+        ]),
+    '',
+  ];
+}
+
+const isSteady = ({ again: { failed, played } }: Finding): boolean => failed === played;
+
+/** The report in the format of JUnit, which most CI systems show. */
+export function junitOf({ judgements }: Outcomes, server: string): string {
+  const cases = judgements.map((judgement) => {
+    const {
+      theorem: { name, spec, statement, premise = '' },
+      finding,
+    } = judgement;
+    const verdict = verdictOf(judgement);
+    const inside =
+      finding !== undefined
+        ? `<failure message="${escaped(finding.fault)}">`
+          + `${escaped(`${statement}\n${finding.fault}\n${dialogueIn(finding)}`)}</failure>`
+        : verdict === 'not seen'
+          ? `<skipped message="${escaped(`not seen: ${premise}`)}"/>`
+          : '';
+    return `  <testcase classname="${escaped(spec.join(', '))}" name="${escaped(name)}">${inside}</testcase>`;
+  });
+  const count = (verdict: string): number => judgements.filter((each) => verdictOf(each) === verdict).length;
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuite name="${escaped(`waystate verify ${server}`)}" tests="${judgements.length}" `
+      + `failures="${count('fails')}" skipped="${count('not seen')}">`,
+    ...cases,
+    '</testsuite>',
+    '',
+  ].join('\n');
+}
+
+/** XML has no word for most control characters, and a server may have said anything. */
+// eslint-disable-next-line no-control-regex
+const escaped = (text: string): string => escapeXML(text.replace(/[\0-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]/g, '?'));
+
+/** A fault as a trace that the inspector shows. It can't be played again without the server: so it is one that was
+ *  watched.
+ *  @param server its address, for the title */
+export function traceOf(
+  { theorem: { name, statement, formula, spec } }: Judgement,
+  { fault, history, run }: Finding,
+  server: string,
+): Trace {
+  const labels = [
+    ...labelsOf(history),
+    ...partakersOf(history).map((who) => `${who}/collector connects, and is available`),
+  ];
+  const steps = run?.steps ?? history.map(() => []);
+  return {
+    header: {
+      waystate: 'trace',
+      version: TRACE_VERSION,
+      kind: 'watched',
+      title: `A history in which ${server} breaks: ${name}`,
+      theorem: { name, statement, formula, spec },
+      fault,
+      replay: { history },
+    },
+    steps: steps.map((shown, index) => ({
+      step: index + 1,
+      label: labels[index] ?? 'a stream is closed',
+      transitions: [],
+      shown,
+      ...(index === steps.length - 1 && { broken: [name] }),
+    })),
+  };
+}

@@ -1,0 +1,85 @@
+/** What a person reads when the server has started: where to connect, how to get in, how to go on.
+ *  @module */
+import { relative } from 'node:path';
+import { isLoopback } from '../runtime/address.ts';
+import { httpHostOf } from '../config/addresses.ts';
+import type { Config, ConfigArguments } from '../config/config.ts';
+import type { Addresses } from './running-server.ts';
+import { placeOf } from './data/store.ts';
+
+/** How the command line was started, as far as commands that are shown must repeat it. */
+export interface Invocation {
+  /** What stands before the command, such as `npx node src/cli/main.ts`. */
+  readonly program: string;
+  /** The options that name the same store. */
+  readonly storeOptions: readonly string[];
+}
+
+/** The text shown once the server listens.
+ *  @param addresses where it really listens, in `host:port` form, and the address of the inspector. */
+export function banner(config: Config, addresses: Addresses & { readonly inspector?: string | undefined }, version: string, invocation: Invocation): string {
+  // Off loopback a WebSocket without TLS is refused, unless a proxy is in front (RFC 7395 §6).
+  const plainWebSocket = config.webSocket.behindProxy || httpHostOf(config).every(isLoopback);
+  const rows: (readonly [string, string | false | undefined])[] = [
+    ['Clients', addresses.c2s && `${addresses.c2s} (STARTTLS)`],
+    ['Clients', addresses.c2sTls && `${addresses.c2sTls} (TLS from the start)`],
+    ['WebSocket', plainWebSocket && addresses.http && `ws://${addresses.http}/xmpp-websocket`],
+    ['WebSocket', addresses.https && `wss://${addresses.https}/xmpp-websocket`],
+    ['Servers', addresses.s2s && `${addresses.s2s} (STARTTLS)`],
+    ['Servers', addresses.s2sTls && `${addresses.s2sTls} (TLS from the start)`],
+    ['Components', addresses.component && `${addresses.component} (XEP-0114)`],
+    ['Rooms', config.rooms.domain],
+    ['Inspector', addresses.inspector],
+    ['Health', addresses.health && `http://${addresses.health}/health, /ready, /metrics`],
+    ['Certificate', config.tls.certFile ?? 'self-signed: your client asks once whether to trust it'],
+    ['Stored in', config.memory ? 'memory: all data is lost when the server stops' : placeOf(config)],
+    ['Files in', !config.memory && config.store.url !== undefined && config.data],
+    ['Accounts', accountsLine(config, invocation)],
+    ['Next steps', 'docs/start.md'],
+  ];
+  const lines = rows.filter(([, text]) => text).map(([name, text]) => `  ${name.padEnd(12)}${text}`);
+  return [`Waystate ${version} serves ${config.domain}.`, '', ...lines, '', ...warnings(config), 'Press Ctrl-C to stop the server.'].join('\n');
+}
+
+function accountsLine(config: Config, { program, storeOptions }: Invocation): string {
+  const add = [program, 'account add', `juliet@${config.domain}`, ...storeOptions].join(' ');
+  const register = `register at ${config.domain} from your client`;
+  if (!config.memory) return config.registration ? `${register}, or: ${add}` : add;
+  if (config.registration) return register;
+  if (config.auth.anonymous) return 'not needed: anybody can log in';
+  return 'none, and nobody can create one: start with --open-registration or --data';
+}
+
+function warnings(config: Config): readonly string[] {
+  const { insecurePlain, s2s, ports, componentHost, webSocket } = config;
+  const exposed = httpHostOf(config).filter((address) => !isLoopback(address));
+  const sentences = [
+    webSocket.behindProxy && ports.http !== false && exposed.length > 0
+      && `  ports.http accepts unencrypted passwords on ${exposed.join(', ')} (webSocket.behindProxy): `
+        + 'make sure that only the proxy can reach it, for example with httpHost.',
+    insecurePlain && '  Passwords may be unencrypted (insecurePlain): use this only for tests on this machine.',
+    s2s.enabled && !s2s.requireTls && '  Connections with other servers may be unencrypted (s2s.requireTls).',
+    ports.component !== false && !componentHost.every(isLoopback) && '  Connections of components are unencrypted (ports.component): make sure that nobody else can reach that port.',
+  ].filter((sentence) => sentence !== false);
+  return sentences.length > 0 ? [...sentences, ''] : [];
+}
+
+/** How this process was started.
+ *  @param script the program's file, `process.argv[1]`. */
+export function invocationOf(script: string, directory: string, { file, options }: ConfigArguments): Invocation {
+  const data = options['data'];
+  const { url, passwordFile } = (options['store'] ?? {}) as Partial<Config['store']>;
+  return {
+    // The sources need the Node of the package, which npx finds; an installed program has a name.
+    program: script.endsWith('.ts') ? `npx node ${shellWord(relative(directory, script))}` : 'waystate',
+    storeOptions: [
+      ...(file === undefined ? [] : ['--config', shellWord(file)]),
+      ...(typeof data === 'string' ? ['--data', shellWord(data)] : []),
+      ...(url === undefined ? [] : ['--store', shellWord(url)]),
+      ...(passwordFile === undefined ? [] : ['--store-password-file', shellWord(passwordFile)]),
+    ],
+  };
+}
+
+/** A word as a shell takes it. */
+const shellWord = (text: string): string => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);

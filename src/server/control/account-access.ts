@@ -1,0 +1,72 @@
+/** The accounts that a command is about: by way of the server that has the data directory or, where there is none, in
+ *  the store itself. Either way no other process changes them meanwhile. Not here: how a server is called
+ *  (control.ts). @module */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Store } from '../../core/store/store.ts';
+import type { Log } from '../../runtime/log.ts';
+import { isOwned, ownerOf } from '../../stores/sqlite/owner.ts';
+import { accountsOf, type Accounts } from './accounts.ts';
+import type { Config } from '../../config/config.ts';
+import { accountsAt } from './control.ts';
+import { openStore } from '../data/store.ts';
+
+const defaultPatienceMs = 5_000;
+const stepMs = 200;
+
+/** Runs some work on the accounts of a data directory.
+ *  @param patienceMs how long a server that is just starting or stopping is waited for
+ *  @throws (rejects) with one sentence when the accounts can't be reached */
+export async function withAccounts<T>(
+  config: Config,
+  log: Log,
+  work: (accounts: Accounts) => Promise<T>,
+  patienceMs = defaultPatienceMs,
+): Promise<T> {
+  for (let waitedMs = 0; ; waitedMs += stepMs) {
+    const store = await openAlone(config, log);
+    if (!(store instanceof Error)) {
+      try {
+        return await work(alone(store, config, log));
+      } finally {
+        await store.close();
+      }
+    }
+    const control = ownerOf(config.data)?.control;
+    if (control !== undefined) {
+      try {
+        return await work(accountsAt(control));
+      } catch (error) {
+        if (!isUnreachable(error)) throw error;
+      }
+    }
+    if (waitedMs >= patienceMs)
+      throw new Error(
+        `${store.message} This command can't reach that process. `
+          + 'Run the command on the same machine and as the same user, or stop the process first.',
+      );
+    await sleep(stepMs);
+  }
+}
+
+/** Opens the store, or returns the error that names its owner. */
+async function openAlone(config: Config, log: Log): Promise<Store | Error> {
+  try {
+    return await openStore(config, log, 'briefly');
+  } catch (error) {
+    if (error instanceof Error && isOwned(error)) return error;
+    throw error;
+  }
+}
+
+function alone(store: Store, { data }: Config, log: Log): Accounts {
+  return accountsOf(store, {
+    endSessions: () => {},
+    setGroups: () => {},
+    // Loaded only here: a removal needs a whole core.
+    removeAccount: async (account) => (await import('./offline-removal.ts')).removeOffline(account, store, data, log),
+  });
+}
+
+/** Whether an error means that no server listens on the control socket. */
+const isUnreachable = (error: unknown): boolean =>
+  ['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '');

@@ -1,0 +1,100 @@
+/** The operator's services of a server with a data directory: the control socket for `account` and `status`, the entry
+ *  by which these commands find the server, and a log line about accounts of other domains. Not here: the commands
+ *  (account.ts). @module */
+import { existsSync } from 'node:fs';
+import type { BareJid } from '../../machines/vocabulary.ts';
+import type { Log } from '../runtime/log.ts';
+import type { RunningServer } from '../runtime/server.ts';
+import type { KeptDomain } from '../stores/sqlite/domains.ts';
+import { describe, ownerOf } from '../stores/sqlite/owner.ts';
+import { databaseFile } from '../stores/sqlite/sqlite-database.ts';
+import { removeOffline, sendUnsent } from './control/offline-removal.ts';
+import { accountsOf, audited } from './control/accounts.ts';
+import type { Config } from '../config/config.ts';
+import { openControl } from './control/control.ts';
+import { keyStatus } from './control/keys.ts';
+import type { Engine } from './engine.ts';
+import { registerServer } from './control/local-servers.ts';
+import { domainsOf, type OpenedStore } from './data/store.ts';
+
+/** The server that the services are for. */
+interface OperatedServer {
+  readonly server: RunningServer;
+  readonly engine: Engine;
+  readonly store: OpenedStore;
+  readonly log: Log;
+}
+
+const invitationsOff = 'The running server accepts no invitations: see its keys invitations.enabled and ldap.';
+
+/** Starts the services.
+ *  @param address where clients connect
+ *  @returns a function that stops them, to be called before the server stops */
+export async function startOperatorServices(
+  config: Config,
+  { server, engine, store, log }: OperatedServer,
+  address: string | undefined,
+): Promise<() => Promise<void>> {
+  const { data, domain, nodes, invitations } = config;
+  const { url } = config.store;
+  // A node may have lost its first lease already. It joins again, and can do without these hints.
+  const domains = await domainsOf(store, data).catch((error: unknown) =>
+    nodes === undefined ? Promise.reject(error) : undefined,
+  );
+  logOtherDomains(domains ?? [], url === undefined ? 'data directory' : 'database', domain, log);
+  if (url !== undefined && domains?.length === 0 && existsSync(databaseFile(data))) {
+    log.warn(
+      { directory: data },
+      'the database has no accounts, and the store in the data directory is not used; '
+        + 'to bring it over: waystate store copy',
+    );
+  }
+  await sendUnsent(data, domain, (stanza) => server.send(stanza));
+  const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
+  const accounts = accountsOf(store, {
+    endSessions: (account, reason) => server.endSessions(account, reason),
+    setGroups: () => server.setGroups(),
+    removeAccount: (account) =>
+      isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log),
+  });
+  const control = await openControl(
+    {
+      ...audited(engine.accounts?.(accounts) ?? accounts, log, 'command line'),
+      // The command may have read another configuration than the server's.
+      ...(invitations?.enabled !== true && { invite: () => Promise.reject(new Error(invitationsOff)) }),
+      status: async () => ({ ...(await engine.status()), ...(await keyStatus(store, config)) }),
+    },
+    data,
+  ).catch((error: unknown) => {
+    log.warn({ err: error }, "the account commands can't reach this server");
+    return undefined;
+  });
+  const owner = ownerOf(data);
+  if (owner !== undefined)
+    describe(data, {
+      ...owner,
+      domain,
+      ...(address !== undefined && { address }),
+      ...(control && { control: control.path }),
+    });
+  const unregister = control === undefined ? () => {} : registerServer(data);
+  return async () => {
+    unregister();
+    await control?.close();
+  };
+}
+
+/** Logs the accounts of other domains. Accounts of a domain that is not served can't log in, which nobody may have
+ *  meant. */
+function logOtherDomains(domains: readonly KeptDomain[], place: string, domain: string, log: Log): void {
+  const kept = domains.filter(({ accounts }) => accounts > 0);
+  const hasOwn = kept.some((each) => each.domain === domain);
+  for (const { domain: other, accounts } of kept) {
+    if (other === domain) continue;
+    const sentence =
+      `the ${place} has accounts of ${other}, which can't log in at ${domain}; `
+      + `to move them: waystate account move ${other} ${domain}`;
+    if (hasOwn) log.info({ domain: other, accounts }, sentence);
+    else log.warn({ domain: other, accounts }, sentence);
+  }
+}

@@ -1,0 +1,64 @@
+/** The authenticator for the key `ldap`. This file and the LDAP library are loaded only when the key is set. @module */
+import { readFile } from 'node:fs/promises';
+import { credentialsFrom } from '../core/store/keys.ts';
+import type { Store } from '../core/store/store.ts';
+import type { Authenticator } from '../runtime/authenticator.ts';
+import { ldapAuthenticator } from '../runtime/ldap/authenticator.ts';
+import { Directory } from '../runtime/ldap/directory.ts';
+import type { Log } from '../runtime/log.ts';
+import { certificatesOf } from '../runtime/tls/pem.ts';
+import type { LdapSettings } from '../config/config-logins.ts';
+import type { Accounts } from './control/accounts.ts';
+import { readSecret } from '../config/secret.ts';
+
+/** The server that the authenticator is for. */
+export interface LdapHost {
+  readonly store: Store;
+  readonly log: Log;
+  /** Creates an account as an operator does, so that it joins its groups in every process. */
+  readonly add: Accounts['add'];
+}
+
+/** Reads the files that the settings name.
+ *  @throws (rejects) when a file can't be read or is wrong, or the filter is malformed */
+export async function directoryOf(settings: LdapSettings): Promise<Directory> {
+  const { caFile, bindDn, bindPasswordFile = '', ...rest } = settings;
+  return new Directory({
+    ...rest,
+    ...(caFile !== undefined && { authorities: await authoritiesIn(caFile) }),
+    ...(bindDn !== undefined && { searcher: { dn: bindDn, password: await passwordIn(bindPasswordFile) } }),
+  });
+}
+
+/** Makes the authenticator. A directory that is down doesn't stop the start, and gets a line in the log.
+ *  @throws (rejects) as {@link directoryOf} does */
+export async function startLdap(settings: LdapSettings, { store, log, add }: LdapHost): Promise<Authenticator> {
+  const { timeoutMs } = settings;
+  const directory = await directoryOf(settings);
+  await directory
+    .probe(AbortSignal.timeout(timeoutMs))
+    .catch((error: Error) => log.warn({}, `nobody can log in while ${error.message}`));
+  return ldapAuthenticator({
+    directory,
+    timeoutMs,
+    async admit(account) {
+      // The account has no keys, so no password opens it once the directory is taken out of the configuration.
+      if (!(await store.perform({ op: 'account.read', account })).exists) await add(account, credentialsFrom({}));
+    },
+  });
+}
+
+async function authoritiesIn(file: string): Promise<string> {
+  const bytes = await readFile(file);
+  try {
+    return certificatesOf(bytes).join('');
+  } catch (error) {
+    throw new Error(`${file} (ldap.caFile) ${(error as Error).message}.`, { cause: error });
+  }
+}
+
+async function passwordIn(file: string): Promise<string> {
+  const password = await readSecret(file);
+  if (password === '') throw new Error(`${file} (ldap.bindPasswordFile) is empty.`);
+  return password;
+}
