@@ -43,7 +43,8 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ],
   ['src/cli', 'src', 'machines', 'properties'],
   ['src/embedded', 'src/config', 'src/server', 'src/core', 'src/runtime', 'machines'],
-  ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster/node', 'src/machine-formats'],
+  ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster/node', 'src/machine-formats',
+    'src/stores/memory/memory.ts', 'src/stores/operations.ts'],
   ['properties/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime', 'src/printable.ts'],
 ];
 
