@@ -1,7 +1,6 @@
-/** T1.a, T3 and T4 for messages that have an id, judged by what is written to streams. A message that must be delivered
- *  is missed once the core waits for nothing more: not for the store, and for no session of the recipient.
- *  Not here: the rules themselves (src/judges), and order and repetition of what says that it is delayed (XEP-0203),
- *  which may come late or again for many reasons. @module */
+/** T1.a, T3 and T4 for messages that have an id, judged by what is written to streams. Not here: whether one is missed
+ *  (message-reach.ts), the rules themselves (src/judges), and order and repetition of what says that it is delayed
+ *  (XEP-0203), which may come late or again for many reasons. @module */
 import type { Element } from 'ltx';
 import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { Effect } from '../core/effect.ts';
@@ -12,47 +11,11 @@ import { parseJid } from '../core/stanzas/jid.ts';
 import { childIn, ownChildren } from '../core/stanzas/stanza.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { unpack } from '../core/xml/packed.ts';
-import { Ledger } from '../judges/ledger.ts';
-import { Newest } from '../judges/newest.ts';
-import { OrderJudge } from '../judges/order.ts';
-import { dueTo, reachFault } from '../judges/reach.ts';
-import type { Fault } from './monitor.ts';
+import { Memory, MOST_MESSAGES, MOST_WAITING, note } from './message-memory.ts';
+import type { Message, Verdict } from './message-memory.ts';
+import { judgeReach } from './message-reach.ts';
 import type { Session, Sessions } from './sessions.ts';
 import { attributeIn, escaped } from './written.ts';
-
-/** Messages that are remembered, and those of them that may wait for one account or one session. */
-const MOST_MESSAGES = 2_000;
-const MOST_WAITING = 64;
-
-/** One theorem's count, and the first fault of the last step. */
-export interface Verdict {
-  premises: number;
-  fault: Fault | undefined;
-}
-
-/** A message that a stream or another home has brought. */
-interface Message {
-  /** Its id and its sender, as both are written, and the key that is made of them. */
-  readonly name: string;
-  readonly id: string;
-  readonly from: string;
-  readonly sender: Session | undefined;
-  readonly to: string;
-  readonly account: string;
-  readonly type: 'chat' | 'normal';
-  readonly isStorable: boolean;
-  /** The step since which it has needed a reader. */
-  since: number;
-  readers: { readonly stream: string; readonly session: Session | undefined }[];
-  /** The id that the recipient's archive has given it, once it was written with one (XEP-0359). */
-  stanzaId: string | undefined;
-  /** It has passed the extensions, which may drop or refuse it, and is for an account of this core. */
-  isAccepted: boolean;
-  /** The stream on which its error was last written. */
-  bouncedOn: string | undefined;
-  /** It need not be read: a privacy list denies it, a client has a copy of it, or its id is ambiguous. */
-  isExcused: boolean;
-}
 
 /** A request to the store, as far as it says for whom a message is kept. */
 interface Storing {
@@ -111,7 +74,7 @@ export class Messages {
     for (const session of sessions.changed) this.#reconsider(session);
     if (!sessions.isAtRest) return;
     const memory = this.#memory;
-    if (memory.due.length > 0) for (const message of memory.due.splice(0)) this.#judge(message);
+    if (memory.due.length > 0) for (const message of memory.due.splice(0)) judgeReach(message, sessions, memory, this);
     if (memory.isComplete || this.#step < memory.nextLook) return;
     memory.isComplete = !sessions.isAnyAwaited();
     memory.nextLook = this.#step + sessions.size;
@@ -288,78 +251,7 @@ export class Messages {
     message.since = Math.max(message.since, former.leftAt);
     if (message.readers.length === 0 && this.#memory.due.length < MOST_MESSAGES) this.#memory.due.push(message);
   }
-
-  #judge(message: Message): void {
-    if (message.isExcused) return;
-    const { name, from, account, since } = message;
-    // The usual case, which needs no list of resources: only the addressed one has read it.
-    if (message.readers.length === 1 && message.readers[0]?.session?.jid === message.to) {
-      return void (this.reach.premises += 1);
-    }
-    const connected = this.#sessions
-      .of(account)
-      .filter(({ jid, connectedAt, optedInAt }) => connectedAt < since && (jid === message.to || optedInAt < since))
-      .map(({ jid }) => ({ jid, hasOptedOut: false }));
-    const readers = message.readers.map(({ session }) => session?.jid ?? message.to);
-    if (readers.length === 0 && this.#mayWait(message)) return;
-    if (!message.isAccepted) return;
-    const isDue = dueTo(message, connected).length > 0;
-    if (isDue) this.reach.premises += 1;
-    const fault = isDue ? reachFault(message, connected, readers) : this.#lossOf(message);
-    if (fault === undefined) return;
-    this.#sessions.adopt();
-    if (readers.length === 0 && this.#mayWait(message)) return;
-    message.isExcused = true;
-    if (isDue) note(this.reach, fault, message.to);
-    else note(this.fate, `message ${name} ${fault}`, from);
-  }
-
-  /** Whether a session of the recipient is awaited; the message is then judged when that session changes. */
-  #mayWait(message: Message): boolean {
-    const { account } = message;
-    if (!this.#sessions.of(account).some(({ isAwaited }) => isAwaited)) return false;
-    const { waiting } = this.#memory;
-    const list = waiting.get(account) ?? [];
-    if (list.length < MOST_WAITING) list.push(message);
-    waiting.set(account, list);
-    return true;
-  }
-
-  /** A message that nobody had to read is stored or bounced. Only a sender who is still here shows a bounce. */
-  #lossOf({ readers, bouncedOn, isStorable, account, since, sender }: Message): string | undefined {
-    const isStored = (this.#memory.storedAt.get(account) ?? 0) >= since;
-    const isBounced = bouncedOn !== undefined;
-    if (readers.length > 0 || isBounced || isStored || !isStorable || sender === undefined) return undefined;
-    const isListening =
-      sender.connectedAt < since
-      && !this.#sessions.guarded.has(sender.account)
-      && !this.#sessions.of(sender.account).some(({ isAwaited }) => isAwaited);
-    return isListening ? 'is neither written to a client, nor stored, nor bounced' : undefined;
-  }
-}
-
-/** All that is forgotten when steps go by unseen. */
-class Memory {
-  /** Nothing that came in unseen is still under way; and the step at which to look again whether that is so. */
-  isComplete = false;
-  nextLook = 0;
-  readonly order = new OrderJudge(MOST_MESSAGES);
-  readonly ledger = new Ledger(MOST_MESSAGES);
-  readonly messages = new Newest<Message>(MOST_MESSAGES);
-  last: Message | undefined;
-  /** To be judged when the core is at rest. */
-  readonly due: Message[] = [];
-  /** By account, those that wait for one of its sessions. */
-  readonly waiting = new Newest<Message[]>(MOST_MESSAGES / 2);
-  /** By account, the last step in which the store was asked to keep a message for it. */
-  readonly storedAt = new Newest<number>(MOST_MESSAGES);
-  /** What was written to a session after its client's last acknowledgement, which had this number. */
-  readonly unacknowledged = new WeakMap<Session, { readonly acknowledgements: number; readonly messages: Message[] }>();
 }
 
 const nameIn = (xml: string, start = 0): string =>
   nameOf(attributeIn(xml, ' id="', start) ?? '', attributeIn(xml, ' from="', start) ?? '');
-
-function note(verdict: Verdict, sentence: string | undefined, of: string): void {
-  if (sentence !== undefined) verdict.fault ??= { sentence, of };
-}

@@ -7,7 +7,7 @@ import type { ConnectCause, ConnectFailure } from '../core/input.ts';
 import type { Authenticator } from './authenticator.ts';
 import { peerSecurity } from './channel.ts';
 import type { SecurityPolicy } from './channel.ts';
-import type { Surroundings } from './connection/connection.ts';
+import type { Surroundings } from './connection/surroundings.ts';
 import { dial, within } from './dns/dial.ts';
 import type { Dialled } from './dns/dial.ts';
 import type { Driver } from './driver/driver.ts';

@@ -1,6 +1,6 @@
 /** A token bucket kept as one number: the moment at which everything taken so far would be paid for at
  *  the allowed rate (the generic cell rate algorithm). It never refuses; it says how long to wait.
- *  Not here: what a rate is applied to, and how reading is suspended (connection.ts). @module */
+ *  Not here: what a rate is applied to, and how reading is suspended (connection/throttle.ts). @module */
 
 /** How fast something may come, and how far ahead of that it may be. */
 export interface Allowance {

@@ -19,7 +19,7 @@ import { Monitors } from '../../../src/monitors/monitors.ts';
 import type { Authenticator } from '../../../src/runtime/authenticator.ts';
 import { peerSecurity, plainSecurity, tlsSecurity } from '../../../src/runtime/channel.ts';
 import type { Security } from '../../../src/runtime/channel.ts';
-import type { Surroundings } from '../../../src/runtime/connection/connection.ts';
+import type { Surroundings } from '../../../src/runtime/connection/surroundings.ts';
 import { createDriver } from '../../../src/runtime/driver/driver.ts';
 import type { StartableDriver } from '../../../src/runtime/driver/driver.ts';
 import { surroundingsOf } from '../../../src/runtime/listeners/listener.ts';

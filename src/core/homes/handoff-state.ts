@@ -9,7 +9,7 @@ import { lockoutSince } from '../accounts/lockout.ts';
 import type { Lockout } from '../accounts/lockout.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { askNotes } from '../kernel/notes.ts';
+import { askNode } from '../kernel/home.ts';
 import type { Notes } from '../kernel/notes.ts';
 import { noteReceived } from '../messages/unreceived.ts';
 import { underFormerGroups } from '../presence/groups.ts';
@@ -57,7 +57,7 @@ export function writeHandoffState(kernel: Kernel, notes: Notes): void {
   const write = (owner: BareJid, contents: () => Contents): void =>
     attempt(kernel, owner, () => {
       kernel.run(
-        askNotes({
+        askNode({
           op: 'note.write',
           shard,
           owner,
@@ -92,7 +92,7 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: r
     const rooms = roomsOf(kernel);
     // The list of rooms is read first: few stanzas may wait for it, and all those sent during the move come at once.
     if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
-    yield* kernel.all(notes.map(({ owner, key }) => askNotes({ op: 'note.remove', shard: config.shard, owner, key })));
+    yield* kernel.all(notes.map(({ owner, key }) => askNode({ op: 'note.remove', shard: config.shard, owner, key })));
     const groups = states.find(({ shard }) => shard !== undefined)?.shard?.groups;
     underFormerGroups(kernel, groups, () => restore(kernel, states));
     return lockouts;
@@ -105,7 +105,7 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: r
  *  their messages are not lost. */
 export function* abandonHandoffState(kernel: Kernel, { config }: Notes, note: Note): Task {
   const { owner, key } = note;
-  yield* askNotes({ op: 'note.remove', shard: config.shard, owner, key });
+  yield* askNode({ op: 'note.remove', shard: config.shard, owner, key });
   attempt(kernel, owner, () => {
     const { account, at } = read(config, note);
     if (account !== undefined) abandonAccount(kernel, account, at);

@@ -10,7 +10,7 @@ import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
 import { deliver } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { askNotes } from '../kernel/notes.ts';
+import { askNode } from '../kernel/home.ts';
 import type { Notes, RecoveryNote } from '../kernel/notes.ts';
 import { stamp } from '../messages/offline.ts';
 import { watchOn } from '../messages/unreceived.ts';
@@ -75,7 +75,7 @@ export function* recoverLate(kernel: Kernel, notes: Notes, progress: Progress, u
   yield* kernel.all([settleAll(kernel, notes, left, until), ...[...left].filter(isHandoff).map(abandon)]);
 }
 
-const listNotes = ({ config: { shard } }: Notes): Task<readonly Note[]> => askNotes({ op: 'note.list', shard });
+const listNotes = ({ config: { shard } }: Notes): Task<readonly Note[]> => askNode({ op: 'note.list', shard });
 
 const isHandoff = ({ key }: Note): boolean => key === HANDOFF_KEY;
 

@@ -27,7 +27,7 @@ interface KernelParts {
   all<R>(tasks: readonly Task<R>[]): Task<readonly R[]>;
 }
 
-/** Asks the node, inside a task. */
+/** Asks the node, or the store about notes, inside a task. */
 export function* askNode<O extends keyof HomeOperations>(
   request: { readonly op: O } & HomeOperations[O]['request'],
 ): Task<HomeOperations[O]['reply']> {

@@ -2,11 +2,10 @@
  *  after a restart, or on another node. Spec: THEOREMS T11, T15. Not here: what the next core does with them
  *  (homes/recovery.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { HomeConfig, Note, NoteOperations, NoteRequest } from '../shards.ts';
+import type { HomeConfig, Note, NoteRequest } from '../shards.ts';
 import type { Resource } from '../state/resources.ts';
 import type { StoreRequest } from '../store/store.ts';
 import { STORE_RETRY_MS } from '../store/task.ts';
-import type { Task } from '../store/task.ts';
 import type { Home } from './home.ts';
 import type { TaskRunner } from './task-runner.ts';
 
@@ -63,13 +62,6 @@ interface Timers {
 const TIMER = 'notes';
 /** How many refused removals are remembered; a disk can stay full for long. */
 const MOST_REFUSED = 100_000;
-
-/** Asks the store about notes, inside a task. */
-export function* askNotes<O extends keyof NoteOperations>(
-  request: { readonly op: O } & NoteOperations[O]['request'],
-): Task<NoteOperations[O]['reply']> {
-  return (yield request as unknown as StoreRequest) as NoteOperations[O]['reply'];
-}
 
 export class Notes {
   /** A core that is the whole server has the only shard. */

@@ -13,40 +13,23 @@ import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { networkOf } from '../address.ts';
 import type { SaslChannel } from '../authenticator.ts';
-import type { Security, SecurityPolicy } from '../channel.ts';
-import type { Clock, Timeout } from '../clock.ts';
-import type { Driver } from '../driver/driver.ts';
+import type { Security } from '../channel.ts';
+import type { Clock } from '../clock.ts';
 import type { Framing } from './framing.ts';
 import { Intake } from './intake.ts';
 import type { Taker } from './intake.ts';
 import { Lifecycle } from './lifecycle.ts';
 import type { Governed, TransportEffect } from './lifecycle.ts';
 import { lingerOf } from '../limits.ts';
-import type { Limits, Regime } from '../limits.ts';
-import type { Liveness, Pulse } from './liveness.ts';
-import type { Log } from '../log.ts';
+import type { Regime } from '../limits.ts';
+import type { Pulse } from './liveness.ts';
 import { Output } from './output.ts';
 import { Pressure } from './pressure.ts';
 import type { Pressed } from './pressure.ts';
-import { spend, waitFor } from '../rate.ts';
+import type { Surroundings } from './surroundings.ts';
+import { Throttle } from './throttle.ts';
 import type { Transport } from '../driver/transport.ts';
 import type { Flushable } from '../driver/turn.ts';
-
-/** What every connection of a listener shares. */
-export interface Surroundings {
-  readonly driver: Driver;
-  readonly policy: SecurityPolicy;
-  readonly limits: Limits;
-  /** What is at the other end of each. */
-  readonly peer: PeerKind;
-  /** Watches those that are authenticated; strangers have a deadline anyway. */
-  readonly liveness: Liveness;
-  /** What may come before authentication, and after it; both made of `limits`. */
-  readonly regimes: { readonly stranger: Regime; readonly trusted: Regime };
-  readonly log: Log;
-  /** Told of each step of a connection's transport machine, as a core's observer is of the core's machines. */
-  readonly onTransition?: (transition: Transition) => void;
-}
 
 export abstract class Connection implements Transport, Flushable, Taker, Governed {
   protected readonly surroundings: Surroundings;
@@ -63,9 +46,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   #flushAsked = false;
   readonly #intake: Intake;
   #pausedByCore = false;
-  #throttle: Timeout | undefined;
-  #stanzasPaidUntil = 0;
-  #bytesPaidUntil = 0;
+  readonly #throttle: Throttle;
   /** Until when the peer may close its stream and hang up, the two together. */
   #closeBy: number | undefined;
   #pulse: Pulse | undefined;
@@ -79,6 +60,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     this.regime = surroundings.regimes.stranger;
     this.#clock = surroundings.driver.turn.clock;
     this.#lifecycle = new Lifecycle(this, this.#clock);
+    this.#throttle = new Throttle(this.#clock);
     this.#intake = new Intake(this, surroundings.driver.turn.shares);
     this.#pressure = new Pressure(this.#pressed(), surroundings.limits.maxQueuedBytes, this.#clock);
   }
@@ -171,12 +153,12 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
       case 'hangUp': return this.hangUp();
       case 'destroy': return this.destroy();
       case 'discardInput':
-        this.#clock.clearTimeout(this.#throttle);
+        this.#throttle.cancel();
         this.#intake.clear();
         this.resumeReading();
         return this.#askFlush();
       case 'finishInput':
-        this.#clock.clearTimeout(this.#throttle);
+        this.#throttle.cancel();
         return this.#intake.finish(() => this.#lifecycle.advance({ type: 'input.finished' }));
       case 'returnUnsent': {
         const stanzas = this.#output.takeBack();
@@ -275,7 +257,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   }
 
   get #mayGoOn(): boolean {
-    return !this.#mayHold || (!this.#pausedByCore && this.#throttle === undefined && !this.#pressure.isWaiting);
+    return !this.#mayHold || (!this.#pausedByCore && !this.#throttle.isWaiting && !this.#pressure.isWaiting);
   }
 
   /** Whether reading may be held back: not while input is discarded, nor once the socket is gone. */
@@ -395,21 +377,10 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
    *  has caught up; nothing is lost, TCP makes it wait (XEP-0205 §4.7). */
   spent(bytes: number, stanzas: number): void {
     this.heard();
-    const now = this.#clock.now();
-    const regime = this.regime;
-    this.#stanzasPaidUntil = spend(this.#stanzasPaidUntil, now, stanzas, regime.stanzas);
-    this.#bytesPaidUntil = spend(this.#bytesPaidUntil, now, bytes, regime.bytes);
-    const wait = Math.max(waitFor(this.#stanzasPaidUntil, now, regime.stanzas), waitFor(this.#bytesPaidUntil, now, regime.bytes));
-    if (wait > 0 && this.#mayHold) this.#holdBack(wait);
-  }
-
-  #holdBack(waitMs: number): void {
-    this.#clock.clearTimeout(this.#throttle);
+    const waitMs = this.#throttle.spend(bytes, stanzas, this.regime);
+    if (waitMs <= 0 || !this.#mayHold) return;
     this.#holdIntake();
-    this.#throttle = this.#clock.setTimeout(() => {
-      this.#throttle = undefined;
-      this.#goOn();
-    }, waitMs);
+    this.#throttle.wait(waitMs, () => this.#goOn());
   }
 
   #push(frame: string, stanza?: string): void {

@@ -7,7 +7,7 @@ import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Security } from '../channel.ts';
 import { plainAddress } from '../address.ts';
 import { Connection } from './connection.ts';
-import type { Surroundings } from './connection.ts';
+import type { Surroundings } from './surroundings.ts';
 import { tcpFraming } from './framing.ts';
 import type { Secure, Secured } from '../tls/securing.ts';
 

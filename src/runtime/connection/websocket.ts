@@ -11,7 +11,7 @@ import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Security } from '../channel.ts';
 import { plainAddress } from '../address.ts';
 import { Connection } from './connection.ts';
-import type { Surroundings } from './connection.ts';
+import type { Surroundings } from './surroundings.ts';
 import { webSocketFraming } from './framing.ts';
 
 /** What a message is read in, so that the rules of the reader hold for it as for a stream over TCP. */

@@ -11,7 +11,7 @@ import { STATUS_CODES } from '../../node-http.ts';
 import { channelBindings } from '../tls/channel-binding.ts';
 import { plainSecurity, tlsSecurity } from '../channel.ts';
 import type { Security } from '../channel.ts';
-import type { Surroundings } from '../connection/connection.ts';
+import type { Surroundings } from '../connection/surroundings.ts';
 import type { FileHandler } from '../files/handler.ts';
 import { certificateOf } from '../tls/tls.ts';
 import { WebSocketConnection } from '../connection/websocket.ts';

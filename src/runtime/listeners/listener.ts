@@ -16,7 +16,7 @@ import type { Authenticator } from '../authenticator.ts';
 import type { KeyAndCertificate } from '../tls/certificate.ts';
 import { peerSecurity, plainSecurity } from '../channel.ts';
 import type { SecurityPolicy } from '../channel.ts';
-import type { Surroundings } from '../connection/connection.ts';
+import type { Surroundings } from '../connection/surroundings.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { FileHandler } from '../files/handler.ts';
 import { tcpFraming } from '../connection/framing.ts';
