@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
 import { pages, root } from './pages.ts';
 
-const page = pages.find(({ path }) => path === 'docs/explanation/dependencies.md')?.text ?? '';
+const page = pages.find(({ path }) => path === 'docs/reference/dependencies.md')?.text ?? '';
 /** A package, its purpose and its license; what a user installs also has a size. */
 const row = /^\| `([^`]+)` \|.*\| ([\w.-]+(?: OR [\w.-]+)*) \|(?: [\d.]+ MB \|)?$/gm;
 const rows = new Map([...page.matchAll(row)].map(([, name = '', license = '']) => [name, license]));

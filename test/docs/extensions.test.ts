@@ -1,5 +1,5 @@
 /** What the server is said to speak is what its sources are about: waystate.doap, the page of the compliance suites,
- *  and the table of the README. @module */
+ *  and the table of the standards. @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'ltx';
@@ -44,8 +44,8 @@ test('waystate.doap is XML, with a XEP, a status and a version in each entry (XE
   }
 });
 
-test('the table of the README has the same XEPs', () => {
-  const [, table = ''] = /\| Subject \| XEPs \|\n([\s\S]*?)\n\n/.exec(textOf('README.md')) ?? [];
+test('the table of docs/reference/standards.md has the same XEPs', () => {
+  const [, table = ''] = /\| Subject \| XEPs \|\n([\s\S]*?)\n\n/.exec(textOf('docs/reference/standards.md')) ?? [];
   expect([...new Set(table.match(/\b\d{4}\b/g))].sort()).toEqual(spokenXeps.map(([number]) => number));
 });
 
