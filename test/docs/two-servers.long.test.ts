@@ -1,5 +1,5 @@
-/** docs/guides/two-servers.md: its commands, run as they stand, but for other ports and another
- *  directory. @module */
+/** "Two servers on one machine" in docs/guides/other-servers.md: its commands, run as they stand, but for other ports
+ *  and another directory. @module */
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,10 +9,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePort } from '../network/free-port.ts';
-import { codeBlocks, root } from './pages.ts';
+import { codeBlocks, pages, root } from './pages.ts';
 
-const guide = 'docs/guides/two-servers.md';
-const blocks = codeBlocks.filter(({ page }) => page === guide);
+const guide = 'docs/guides/other-servers.md';
+const lines = pages.find(({ path }) => path === guide)?.text.split('\n') ?? [];
+const heading = lines.indexOf('## Two servers on one machine');
+const blocks = codeBlocks.filter(({ page, line }) => page === guide && line > heading);
 const [configure = '', verona = '', mantua = '', use = ''] = blocks.filter(({ language }) => language === 'sh').map(({ code }) => code);
 const outcome = blocks.find(({ language }) => language === 'text')?.code;
 
@@ -52,6 +54,6 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-test('docs: two servers on one machine find each other by the commands of docs/guides/two-servers.md', async () => {
+test('docs: two servers on one machine find each other by the commands of docs/guides/other-servers.md', async () => {
   expect((await run(use)).stdout).toContain(outcome);
 });
