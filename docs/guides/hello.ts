@@ -1,5 +1,5 @@
 /** Two users of two servers write to each other, and say what has come: a check that the servers have found each other, and have
- *  believed each other. docs/guides/two-servers.md tells how to use it. @module */
+ *  believed each other. docs/guides/other-servers.md tells how to use it. @module */
 import { once } from 'node:events';
 import { client, xml } from '@xmpp/client';
 import type { XmppClient } from '@xmpp/client';

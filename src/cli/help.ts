@@ -13,7 +13,7 @@ Exit codes:
 export const programText = `
 To start a server: waystate serve
 
-In a checkout of the sources, type "npx node src/cli/main.ts" instead of "waystate",
+In a checkout of the sources, type "npm run waystate --" instead of "waystate",
 and "npm start --" instead of "waystate serve".`;
 
 /** Under the help of `serve`. */

@@ -360,8 +360,9 @@ export interface ServerSettings {
          *  then, other users don't see that the client is disconnected. Default: `600`. */
         readonly seconds?: number | undefined;
         /** Save the sessions that can be resumed, and the rooms, when the server stops in order. Clients resume
-         *  them after the next start, and their contacts and rooms notice nothing. With false, a stop ends every
-         *  session. A node that leaves a running cluster hands its sessions over in any case. Default: `false`. */
+         *  them after the next start, and stay in their rooms and available to their contacts. With false, a
+         *  stop ends every session. A node that leaves a running cluster hands its sessions over in any case.
+         *  Default: `false`. */
         readonly acrossRestarts?: boolean | undefined;
         /** The longest time that a client can ask for, in seconds. With 0, clients can't resume their sessions.
          *  Default: `3600`. */

@@ -9,7 +9,7 @@ import { placeOf } from './data/store.ts';
 
 /** How the command line was started, as far as commands that are shown must repeat it. */
 export interface Invocation {
-  /** What stands before the command, such as `npx node src/cli/main.ts`. */
+  /** What stands before the command, such as `npm run waystate --`. */
   readonly program: string;
   /** The options that name the same store. */
   readonly storeOptions: readonly string[];
@@ -64,14 +64,20 @@ function warnings(config: Config): readonly string[] {
   return sentences.length > 0 ? [...sentences, ''] : [];
 }
 
+/** An installed program has a name. The sources need the Node of the package, which npm and npx find. */
+function programOf(script: string): string {
+  if (!script.endsWith('.ts')) return 'waystate';
+  // `npm run` would resolve relative paths from the top of the checkout, wherever it is typed.
+  return script === 'src/cli/main.ts' ? 'npm run waystate --' : `npx node ${shellWord(script)}`;
+}
+
 /** How this process was started.
  *  @param script the program's file, `process.argv[1]`. */
 export function invocationOf(script: string, directory: string, { file, options }: ConfigArguments): Invocation {
   const data = options['data'];
   const { url, passwordFile } = (options['store'] ?? {}) as Partial<Config['store']>;
   return {
-    // The sources need the Node of the package, which npx finds; an installed program has a name.
-    program: script.endsWith('.ts') ? `npx node ${shellWord(relative(directory, script))}` : 'waystate',
+    program: programOf(relative(directory, script)),
     storeOptions: [
       ...(file === undefined ? [] : ['--config', shellWord(file)]),
       ...(typeof data === 'string' ? ['--data', shellWord(data)] : []),

@@ -1,4 +1,4 @@
-/** What was played with a whole server, as a scenario that can be run (docs/guides/scenarios.md). Not here: how a
+/** What was played with a whole server, as a scenario that can be run (docs/reference/scenarios.md). Not here: how a
  *  stanza is written in one (cast.ts), tests of machines (test-text.ts). @module */
 import { Element, parse } from 'ltx';
 import { parseJid } from '../../core/stanzas/jid.ts';

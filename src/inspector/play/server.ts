@@ -142,7 +142,7 @@ export class PlayServer {
     });
   }
 
-  /** The history so far, as a scenario (docs/guides/scenarios.md). */
+  /** The history so far, as a scenario (docs/reference/scenarios.md). */
   scenario(): string {
     return scenarioOf(this.turns, this.clients);
   }

@@ -1,5 +1,5 @@
 /** Who speaks in a scenario: the accounts and clients of a live server under names that a scenario can have, and
- *  stanzas as a scenario writes them, on the domain of scenarios. docs/guides/scenarios.md. Not here: who says what, and when
+ *  stanzas as a scenario writes them, on the domain of scenarios. docs/reference/scenarios.md. Not here: who says what, and when
  *  (scenario.ts). @module */
 import { Element } from 'ltx';
 import { parseJid } from '../../core/stanzas/jid.ts';

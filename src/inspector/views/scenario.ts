@@ -1,4 +1,4 @@
-/** What a session has done and heard, as a scenario that can be run (docs/guides/scenarios.md): a beginning for whoever
+/** What a session has done and heard, as a scenario that can be run (docs/reference/scenarios.md): a beginning for whoever
  *  wants to keep what they saw as a test. What others did is put into their own mouths as far as it can be known from
  *  what the session heard of it; the rest stands there as a comment. Not here: names, and how a stanza is written
  *  (cast.ts). @module */

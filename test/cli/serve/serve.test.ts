@@ -170,7 +170,7 @@ describe('serve: the banner', () => {
     const text = shown({});
     expect(text.split('\n')[0]).toBe('Waystate 1.2.3 serves localhost.');
     for (const part of ['127.0.0.1:5222 (STARTTLS)', '127.0.0.1:5223 (TLS', 'ws://127.0.0.1:5280/xmpp-websocket', 'self-signed', config.data, 'docs/start.md']) expect(text).toContain(part);
-    expect(text).toMatch(/ npx node src\/cli\/main\.ts account add juliet@localhost$/m);
+    expect(text).toMatch(/ npm run waystate -- account add juliet@localhost$/m);
     expect(text).not.toContain('wss:');
     expect(shown({ host: '192.0.2.1' })).not.toContain('ws:');
   });

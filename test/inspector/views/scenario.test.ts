@@ -1,5 +1,5 @@
 /** What an inspector has seen, written down: as a scenario that the runner of scenarios runs, and as a trace that can
- *  be read and not played again. docs/guides/scenarios.md, docs/reference/trace.md. @module */
+ *  be read and not played again. docs/reference/scenarios.md, docs/reference/trace.md. @module */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
