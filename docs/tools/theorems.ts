@@ -132,7 +132,7 @@ function mutantRows({ tallies: byMachine, survivors }: TheoremsSheet): string[] 
 }
 
 /** Both files as they ought to be, by their paths. */
-function pages(): ReadonlyMap<string, string> {
+export function pages(): ReadonlyMap<string, string> {
   const data = theoremsData();
   return new Map([
     [join(import.meta.dirname, '..', 'reference', 'theorems.md'), theoremsPage(data)],

@@ -31,6 +31,7 @@ const isRoot = (file: string): boolean =>
  *  @throws Error with every complaint of the compiler about what it has to write */
 export function build(out = dist): void {
   if (isBuilt(out)) return;
+  execFileSync(process.execPath, [join(root, 'docs/tools/inspector-data.ts')]);
   const [files, made] = [filesIn(folders).filter(isPublished), digest()];
   rmSync(out, { recursive: true, force: true });
   compile(files.filter(isRoot).map((file) => join(root, file)), out);
