@@ -1,23 +1,20 @@
-/** A client that does what XEP-0198 asks: it comes back by any machine, resumes its session or binds a new one, and
- *  sends again what was not acknowledged. It enters its room again when it is put out. @module */
+/** A client of the simulated cluster: it comes back by any machine, and enters its room again when it is put out.
+ *  Not here: resumption (world/resumption.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
+import { Resumption, requestXml } from '../world/resumption.ts';
 import { Connection } from './connection.ts';
 import type { Machine } from './machine.ts';
 import { ROOM, accountOf } from './plan.ts';
 import type { ClientAction, Person } from './plan.ts';
 import type { Simulation } from './simulation.ts';
 
-const SM = 'xmlns="urn:xmpp:sm:3"';
 const retryMs = 200;
 const requestMs = 30;
 
 interface Session {
   readonly jid: string;
-  readonly id: string;
-  received: number;
-  acknowledged: number;
   /** The status of each address that the client takes for available. */
   readonly beliefs: Map<string, string>;
 }
@@ -29,15 +26,26 @@ export class Client {
   /** How many sessions the client has asked for. */
   sessions = 0;
   status = 0;
-  /** Whether the client's session has a connection. */
-  isReady = false;
   /** The client has left a session open, and does not come back to it. */
   hasStraySession = false;
-  unacknowledged: string[] = [];
   /** All messages that the client has sent. */
   readonly messages: { readonly id: string; readonly to: string }[] = [];
   readonly #simulation: Simulation;
   readonly #machineFor: (attempt: number) => Machine | undefined;
+  readonly #resumption: Resumption = new Resumption({
+    maxSeconds: 20,
+    write: (xml) => this.#say(xml),
+    nextResource: () => this.#nextResource(),
+    enabled: (unacknowledged) => this.#begin(unacknowledged),
+    ready: () => this.#say(requestXml),
+    received: (stanza) => {
+      if (this.isReady && this.session !== undefined && stanza.name === 'presence') this.#believe(this.session, stanza);
+    },
+    acknowledged: (xml) => this.#tellAcknowledged(xml),
+    miscounted: (_fault, isTooHigh) => {
+      if (isTooHigh) this.#tellAcknowledged('<message id="what was never sent"/>');
+    },
+  });
   #connection: Connection | undefined;
   #isWanted = false;
   #isAuthenticated = false;
@@ -52,6 +60,15 @@ export class Client {
       accountOf(person.name),
       machineFor,
     ];
+  }
+
+  /** Whether the client's session has a connection. */
+  get isReady(): boolean {
+    return this.#resumption.isReady;
+  }
+
+  get unacknowledged(): readonly string[] {
+    return this.#resumption.unacknowledged;
   }
 
   /** The client's occupant JID. */
@@ -82,8 +99,9 @@ export class Client {
       case 'starts anew':
         // Without its session the client could not mark a stanza as sent again.
         if (!this.isReady || this.unacknowledged.length > 0) return;
-        this.#say(`<a ${SM} h="${this.session?.received}"/>`);
-        [this.session, this.isReady, this.#isWanted] = [undefined, false, deed.does === 'starts anew'];
+        this.#resumption.acknowledge();
+        this.#resumption.discard();
+        [this.session, this.#isWanted] = [undefined, deed.does === 'starts anew'];
         return this.#isWanted ? this.lose() : this.#connection?.end();
     }
   }
@@ -101,13 +119,13 @@ export class Client {
   lose(): void {
     if (this.#connection !== undefined) this.#simulation.remark(`${this.person.name} has no connection`);
     this.#connection?.break();
-    [this.#connection, this.isReady, this.#isAuthenticated] = [undefined, false, false];
+    this.#resumption.suspend();
+    [this.#connection, this.#isAuthenticated] = [undefined, false];
     this.#simulation.after(retryMs, () => this.#connect());
   }
 
   hear(element: Element): void {
-    const { session } = this;
-    const { name, attrs } = element;
+    const { name } = element;
     this.#simulation.steps += 1;
     if (name === 'stream:features') return this.#negotiate();
     if (name === 'success') {
@@ -115,15 +133,7 @@ export class Client {
       return this.#connection?.begin();
     }
     this.#simulation.tell({ type: 'heard', who: this.person.name, element });
-    if (attrs['h'] !== undefined) this.#forget(Number(attrs['h']));
-    if (name === 'failed') this.#bind();
-    else if (name === 'resumed') this.#sendAgain();
-    else if (name === 'enabled') this.#begin(attrs.id ?? '');
-    else if (attrs.id === 'bind') this.#say(`<enable ${SM} resume="true" max="20"/>`);
-    if (!this.isReady || session === undefined) return;
-    if (name === 'r') this.#say(`<a ${SM} h="${session.received}"/>`);
-    if (['message', 'presence', 'iq'].includes(name)) session.received += 1;
-    if (name === 'presence') this.#believe(session, element);
+    this.#resumption.receive(element);
   }
 
   #connect(): void {
@@ -136,31 +146,25 @@ export class Client {
   }
 
   #negotiate(): void {
-    if (!this.#isAuthenticated)
-      this.#connection?.write('<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN"/>');
-    else if (this.session === undefined) this.#bind();
-    else this.#say(`<resume ${SM} previd="${this.session.id}" h="${this.session.received}"/>`);
+    if (this.#isAuthenticated) this.#resumption.negotiate();
+    else this.#connection?.write('<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN"/>');
   }
 
-  #bind(): void {
+  #nextResource(): string {
     this.sessions += 1;
     const resource = this.person.keepsResource === true ? 'phone' : `r${this.sessions}`;
     this.hasStraySession ||= this.#jid !== '' && this.#jid !== this.session?.jid;
     this.#jid = `${this.account}/${resource}`;
-    this.#connection?.write(
-      '<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">'
-        + `<resource>${resource}</resource></bind></iq>`,
-    );
+    return resource;
   }
 
-  #begin(id: string): void {
-    this.session = { jid: this.#jid, id, received: 0, acknowledged: 0, beliefs: new Map() };
-    this.unacknowledged = [
+  #begin(unacknowledged: readonly string[]): void {
+    this.session = { jid: this.#jid, beliefs: new Map() };
+    this.#resumption.send(
       `<presence><status>${this.status}</status></presence>`,
-      ...this.unacknowledged.filter((xml) => xml.includes(' type=')),
-    ];
+      ...unacknowledged.filter((xml) => xml.includes(' type=')),
+    );
     if (this.person.isInRoom === true) this.#enter();
-    this.#sendAgain();
   }
 
   #enter(): void {
@@ -178,32 +182,24 @@ export class Client {
     if (gone === ROOM) this.#simulation.after(retryMs, () => this.session?.beliefs === beliefs && this.#enter());
   }
 
-  #forget(handled: number): void {
-    for (const { session } = this; session !== undefined && session.acknowledged < handled; session.acknowledged += 1) {
-      const element = parse(this.unacknowledged.shift() ?? '<message id="what was never sent"/>');
-      if (element.attrs.id !== undefined)
-        this.#simulation.tell({ type: 'acknowledged', who: this.person.name, element });
-    }
-  }
-
-  #sendAgain(): void {
-    this.isReady = true;
-    for (const xml of [...this.unacknowledged, `<r ${SM}/>`]) this.#say(xml);
+  #tellAcknowledged(xml: string): void {
+    const element = parse(xml);
+    if (element.attrs.id !== undefined) this.#simulation.tell({ type: 'acknowledged', who: this.person.name, element });
   }
 
   #send(xml: string): void {
-    this.unacknowledged.push(xml);
+    this.#resumption.send(xml);
     if (!this.isReady) return;
-    this.#say(xml);
     // Without a request between them, messages go to the store together.
     this.#simulation.after(
       requestMs,
-      () => this.isReady && this.unacknowledged.at(-1) === xml && this.#say(`<r ${SM}/>`),
+      () => this.isReady && this.unacknowledged.at(-1) === xml && this.#say(requestXml),
     );
   }
 
   #say(xml: string): void {
-    if (!xml.startsWith('<r ')) this.#simulation.tell({ type: 'said', who: this.person.name, element: parse(xml) });
+    const isTold = xml !== requestXml && !xml.startsWith('<iq id="bind"');
+    if (isTold) this.#simulation.tell({ type: 'said', who: this.person.name, element: parse(xml) });
     this.#connection?.write(xml);
   }
 }

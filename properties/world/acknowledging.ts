@@ -1,5 +1,5 @@
 /** The side of a client that acknowledges: it counts what it hears, and keeps what it has said until the server has
- *  handled it. Spec: XEP-0198 §4, §5. Not here: its streams, when it says what. @module */
+ *  handled it. Spec: XEP-0198 §4, §5. Not here: its streams; when it says what (resumption.ts). @module */
 
 /** `<enable/>`, by a client that wants to come back. */
 export const enableXml = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
@@ -19,14 +19,18 @@ export class Acknowledging {
   left: string[] = [];
   #acked = 0;
 
+  /** How many stanzas were said since `<enable/>`. */
+  get sent(): number {
+    return this.#acked + this.left.length;
+  }
+
   /** Takes the server's word for how many of the stanzas it has handled.
    *  @returns what is wrong with the number, if anything is */
   handled(h: number): string | undefined {
     const count = h - this.#acked;
     if (count < 0 || count > this.left.length)
       return (
-        `the server says that it has handled ${h} stanzas, `
-        + `of ${this.#acked + this.left.length}, and has said ${this.#acked} before`
+        `the server says that it has handled ${h} stanzas, ` + `of ${this.sent}, and has said ${this.#acked} before`
       );
     this.left = this.left.slice(count);
     this.#acked = h;

@@ -1,10 +1,12 @@
 /** A client that never gives up: it connects to any node, resumes its session, or begins another and sends again the
- *  messages that were not acknowledged. Spec: XEP-0198 §4, §5. Not here: what it says (person.ts). @module */
+ *  messages that were not acknowledged. Not here: resumption (properties/world/resumption.ts), and what it says
+ *  (person.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { Resumption, requestXml } from '../../properties/world/resumption.ts';
 import { Lost, Wire } from './wire.ts';
 
-const sm = "xmlns='urn:xmpp:sm:3'";
 const password = 'nightingale';
 const retryMs = 100;
 
@@ -23,21 +25,37 @@ export interface User {
   record(line: string): void;
 }
 
-interface Sent {
-  readonly xml: string;
-  /** Of a message that is to outlive the session. */
-  readonly id: string | undefined;
-}
+/** Only messages outlive their session, and only their acknowledgement is told. */
+const isMessage = (xml: string): boolean => xml.startsWith('<message ');
 
 export class Client {
   readonly totals = { sessions: 0, resumed: 0, sentAgain: 0 };
-  isOnline = false;
   /** It doesn't connect, so its session is detached once it has hung up. */
   isAway = false;
   readonly #user: User;
+  readonly #resumption: Resumption = new Resumption({
+    write: (xml) => this.#wire?.send(xml),
+    writeStanzas: (stanzas) => stanzas.forEach((xml) => this.#wire?.send(xml + requestXml)),
+    nextResource: () => this.#user.nextResource(),
+    bound: (answer) => {
+      if (answer.attrs.type !== 'result') throw new Lost();
+      this.#user.bound();
+    },
+    enabled: (unacknowledged) => {
+      this.totals.sessions += 1;
+      this.#user.begun();
+      this.#resumption.send(...unacknowledged.filter(isMessage));
+    },
+    resumed: () => void (this.totals.resumed += 1),
+    ready: () => void (this.totals.sentAgain += this.#resumption.unacknowledged.filter(isMessage).length),
+    received: (stanza) => this.#user.received(stanza),
+    acknowledged: (xml) => {
+      if (isMessage(xml)) this.#user.acknowledged(parse(xml).attrs.id ?? '');
+    },
+    // A throw would end the run before it has stopped its servers; the judge finds what stays unacknowledged.
+    miscounted: (fault) => this.#user.record(fault),
+  });
   #wire: Wire | undefined;
-  #session = { id: '', received: 0, acknowledged: 0 };
-  #unacknowledged: Sent[] = [];
   #isRegistered = false;
   #isStopped = false;
 
@@ -45,8 +63,12 @@ export class Client {
     this.#user = user;
   }
 
+  get isOnline(): boolean {
+    return this.#resumption.isReady;
+  }
+
   get backlog(): number {
-    return this.#unacknowledged.length;
+    return this.#resumption.unacknowledged.length;
   }
 
   /** Settles when it is stopped. */
@@ -55,8 +77,8 @@ export class Client {
       const wire = (this.#wire = new Wire(this.#user.nextHost(), this.#user.domain, (line) => this.#user.record(line)));
       try {
         await this.#logIn(wire);
-        if (!(await this.#resume(wire))) await this.#begin(wire);
-        for (;;) this.#take(wire, await wire.next());
+        this.#resumption.negotiate();
+        for (;;) this.#resumption.receive(await wire.next());
       } catch (error) {
         if (!(error instanceof Lost)) throw error;
       }
@@ -66,14 +88,13 @@ export class Client {
     }
   }
 
-  send(xml: string, id?: string): void {
-    this.#unacknowledged.push({ xml, id });
-    if (this.isOnline) this.#wire?.send(`${xml}<r ${sm}/>`);
+  send(xml: string): void {
+    this.#resumption.send(xml);
   }
 
   /** Drops the connection, as a phone that changes its network. */
   hangUp(): void {
-    this.isOnline = false;
+    this.#resumption.suspend();
     this.#wire?.cut();
   }
 
@@ -92,53 +113,5 @@ export class Client {
     if (!outcome.is('success')) throw new Lost();
     this.#isRegistered = true;
     await wire.open();
-  }
-
-  async #resume(wire: Wire): Promise<boolean> {
-    const { id, received } = this.#session;
-    if (id === '') return false;
-    const answer = await wire.ask(`<resume ${sm} previd='${id}' h='${received}'/>`);
-    this.#acknowledge(answer);
-    if (!answer.is('resumed')) return false;
-    this.totals.resumed += 1;
-    this.isOnline = true;
-    this.#sendAgain(this.#unacknowledged.splice(0));
-    return true;
-  }
-
-  async #begin(wire: Wire): Promise<void> {
-    const bound = await wire.ask(
-      `<iq type='set' id='bind'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>`
-        + `<resource>${this.#user.nextResource()}</resource></bind></iq>`,
-    );
-    if (bound.attrs.type !== 'result') throw new Lost();
-    this.#user.bound();
-    let answer = await wire.ask(`<enable ${sm} resume='true'/>`);
-    for (; !answer.is('enabled'); answer = await wire.next()) this.#user.received(answer);
-    const messages = this.#unacknowledged.splice(0).filter(({ id }) => id !== undefined);
-    this.#session = { id: answer.attrs.id ?? '', received: 0, acknowledged: 0 };
-    this.totals.sessions += 1;
-    this.isOnline = true;
-    this.#user.begun();
-    this.#sendAgain(messages);
-  }
-
-  #sendAgain(stanzas: readonly Sent[]): void {
-    this.totals.sentAgain += stanzas.filter(({ id }) => id !== undefined).length;
-    for (const { xml, id } of stanzas) this.send(xml, id);
-  }
-
-  #take(wire: Wire, element: Element): void {
-    if (element.is('a')) return this.#acknowledge(element);
-    if (element.is('r')) return wire.send(`<a ${sm} h='${this.#session.received}'/>`);
-    this.#session.received += 1;
-    this.#user.received(element);
-  }
-
-  #acknowledge({ attrs: { h = '0' } }: Element): void {
-    for (const { id } of this.#unacknowledged.splice(0, Number(h) - this.#session.acknowledged)) {
-      this.#session.acknowledged += 1;
-      if (id !== undefined) this.#user.acknowledged(id);
-    }
   }
 }

@@ -56,12 +56,12 @@ export class Person implements User, View {
 
   write({ name, domain }: Person): void {
     const id = this.#judge.written(this.name, name, domain !== this.domain);
-    this.client.send(`<message type='chat' to='${name}@${domain}' id='${id}'><body>Good night!</body></message>`, id);
+    this.client.send(`<message type='chat' to='${name}@${domain}' id='${id}'><body>Good night!</body></message>`);
   }
 
   sayInRoom(text: string): void {
     const id = this.#judge.said();
-    this.client.send(`<message type='groupchat' to='${room}' id='${id}'><body>${text}</body></message>`, id);
+    this.client.send(`<message type='groupchat' to='${room}' id='${id}'><body>${text}</body></message>`);
   }
 
   /** Makes the room persistent, so that it has an archive. Only its owner succeeds. */

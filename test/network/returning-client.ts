@@ -1,10 +1,10 @@
-/** A client that keeps to the letter of XEP-0198: it acknowledges what it gets, keeps what it has sent until that is
- *  acknowledged, and when its connection breaks it comes back, to its session or, where that has ended, with a new one.
- *  Not here: libraries that do so (test/clients). @module */
+/** A client on sockets that comes back when its connection breaks, and sends again all that was not acknowledged,
+ *  also in a new session. Not here: resumption (properties/world/resumption.ts), and libraries (test/clients).
+ *  @module */
 import { setTimeout } from 'node:timers/promises';
-import type { Element } from 'ltx';
+import { Resumption } from '../../properties/world/resumption.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import { authenticated, bind, closingTag } from '../hostile/dialogue.ts';
+import { authenticated, closingTag } from '../hostile/dialogue.ts';
 import { FrameClient } from '../hostile/raw-client.ts';
 import type { RawClient } from '../hostile/raw-client.ts';
 import { readStream } from '../world/stream.ts';
@@ -16,14 +16,21 @@ export class ReturningClient {
   readonly comings = { bound: 0, resumed: 0 };
   readonly #name: string;
   readonly #connect: () => Promise<RawClient>;
+  readonly #resumption: Resumption = new Resumption({
+    write: (xml) => this.#write(xml),
+    nextResource: () => this.#name,
+    enabled: (unacknowledged) => {
+      this.comings.bound += 1;
+      this.#resumption.send(...unacknowledged);
+    },
+    resumed: () => void (this.comings.resumed += 1),
+    received: (stanza) => {
+      const body = stanza.getChildText('body');
+      if (body !== null) this.heard.push(body);
+    },
+  });
   #connection: RawClient | undefined;
-  #session: string | undefined;
-  /** Of both sides: what this one has handled, and what the server has. */
-  #handled = 0;
-  #acked = 0;
-  #unacked: string[] = [];
   readonly #life: Promise<void>;
-  #isCounting = false;
   #isOver = false;
   #tell = (): void => {};
 
@@ -38,8 +45,7 @@ export class ReturningClient {
 
   /** Sends a stanza, now or when it can. */
   send(xml: string): void {
-    this.#unacked.push(xml);
-    if (this.#isCounting) this.#write(xml);
+    this.#resumption.send(xml);
   }
 
   say(to: string, body: string): void {
@@ -48,7 +54,7 @@ export class ReturningClient {
 
   /** Resolves when it has a session to which it can come back. */
   async isHere(): Promise<void> {
-    while (!this.#isCounting) await this.#news();
+    while (!this.#resumption.isReady) await this.#news();
   }
 
   /** Resolves when so many messages have come. */
@@ -64,7 +70,7 @@ export class ReturningClient {
   /** Closes the stream. */
   async leave(): Promise<void> {
     this.#isOver = true;
-    this.#write(`<a xmlns='${NS.streamManagement}' h='${this.#handled}'/>`);
+    this.#resumption.acknowledge();
     this.#write(this.#connection instanceof FrameClient ? `<close xmlns='${NS.framing}'/>` : closingTag);
     await this.#connection?.ended;
   }
@@ -81,17 +87,20 @@ export class ReturningClient {
         .catch(() => undefined);
       if (connection !== undefined) await this.#stay(connection);
       else await setTimeout(20); // A server that is down is not to cost every port of the machine.
-      this.#isCounting = false;
+      this.#resumption.suspend();
     }
   }
 
   async #stay(connection: RawClient): Promise<void> {
     this.#connection = connection;
     let read = connection.heard.length;
-    const parse = readStream((item) => item !== 'closed' && this.#receive(item));
+    const parse = readStream((item) => {
+      if (item === 'closed') return;
+      queueMicrotask(this.#tell);
+      this.#resumption.receive(item);
+    });
     parse(`<stream:stream xmlns='${NS.client}' xmlns:stream='${NS.streams}'>`);
-    if (this.#session === undefined) this.#write(bind(this.#name));
-    else this.#write(`<resume xmlns='${NS.streamManagement}' previd='${this.#session}' h='${this.#handled}'/>`);
+    this.#resumption.negotiate();
     while (!connection.hasEnded) {
       await connection.news();
       const news = connection.heard.slice(read);
@@ -99,49 +108,5 @@ export class ReturningClient {
       parse(news);
     }
     connection.destroy();
-  }
-
-  #receive(element: Element): void {
-    queueMicrotask(this.#tell);
-    const { name, attrs } = element;
-    switch (name) {
-      case 'r':
-        return this.#write(`<a xmlns='${NS.streamManagement}' h='${this.#handled}'/>`);
-      case 'a':
-        return this.#forget(Number(attrs['h']));
-      case 'enabled':
-        this.comings.bound += 1;
-        this.#session = attrs['id'];
-        this.#handled = 0;
-        this.#acked = 0;
-        return this.#sendAgain();
-      case 'resumed':
-        this.comings.resumed += 1;
-        this.#forget(Number(attrs['h']));
-        return this.#sendAgain();
-      case 'failed':
-        if (attrs['h'] !== undefined) this.#forget(Number(attrs['h']));
-        this.#session = undefined;
-        return this.#write(bind(this.#name));
-      case 'iq':
-        if (attrs['id'] !== 'bind') break;
-        return this.#write(`<enable xmlns='${NS.streamManagement}' resume='true'/>`);
-    }
-    if (!['message', 'presence', 'iq'].includes(name)) return;
-    this.#handled += 1;
-    const body = element.getChildText('body');
-    if (body !== null) this.heard.push(body);
-  }
-
-  #forget(h: number): void {
-    if (h < this.#acked || h - this.#acked > this.#unacked.length)
-      throw new RangeError(`the server has handled ${h}, of ${this.#acked} to ${this.#acked + this.#unacked.length}`);
-    this.#unacked.splice(0, h - this.#acked);
-    this.#acked = h;
-  }
-
-  #sendAgain(): void {
-    this.#isCounting = true;
-    for (const stanza of this.#unacked) this.#write(stanza);
   }
 }

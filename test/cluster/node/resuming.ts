@@ -1,11 +1,11 @@
-/** A client that counts as XEP-0198 says, comes back when it is disconnected, and sends again what was not handled.
- *  @module */
+/** A client of a cluster in one process, which comes back when it is polled and finds itself disconnected.
+ *  Not here: resumption (properties/world/resumption.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { Resumption } from '../../../properties/world/resumption.ts';
 import type { StreamId } from '../../../src/core/input.ts';
 import type { Clustered } from '../../world/clustered.ts';
 
-const sm = 'xmlns="urn:xmpp:sm:3"';
 const header =
   '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">';
 
@@ -18,24 +18,37 @@ export class Resuming {
   /** The client reads nothing, and does not come back. What was sent over a stream that ends meanwhile is lost on
    *  it. */
   isDeaf = false;
-  previd: string | undefined;
   readonly #world: Clustered;
   readonly #name: string;
   readonly #resource: string;
+  readonly #resumption: Resumption = new Resumption({
+    isPipelined: true,
+    write: (xml) => this.say(xml),
+    writeStanzas: (stanzas) => this.say(stanzas.join('')),
+    nextResource: () => this.#resource,
+    enabled: (unacknowledged) => this.send(...unacknowledged),
+    failed: (answer) => {
+      this.failure = answer;
+      this.#resumption.discard();
+    },
+    received: (stanza) => {
+      if (this.#resumption.isReady) this.stanzas.push(stanza);
+    },
+  });
   #stream: StreamId | undefined;
-  #isReady = false;
   #read = 0;
-  #handled = 0;
-  #sent: string[] = [];
 
   constructor(world: Clustered, name: string, resource: string) {
     [this.#world, this.#name, this.#resource] = [world, name, resource];
     this.jid = `${name}@localhost/${resource}`;
   }
 
+  get previd(): string | undefined {
+    return this.#resumption.id;
+  }
+
   send(...stanzas: readonly string[]): void {
-    this.#sent.push(...stanzas);
-    if (this.#isReady) this.say(stanzas.join(''));
+    this.#resumption.send(...stanzas);
   }
 
   /** Writes an element that stream management does not count. */
@@ -44,13 +57,14 @@ export class Resuming {
   }
 
   acknowledge(): void {
-    if (this.#isReady) this.say(`<a ${sm} h="${this.#handled}"/>`);
+    if (this.#resumption.isReady) this.#resumption.acknowledge();
   }
 
   /** Breaks the client's connection; the client stays away. */
   drop(): void {
     if (this.#stream !== undefined) this.#world.lose(this.#stream);
-    [this.#stream, this.#isReady, this.isDeaf] = [undefined, false, true];
+    this.#resumption.suspend();
+    [this.#stream, this.isDeaf] = [undefined, true];
   }
 
   /** @returns whether there was anything to do */
@@ -64,7 +78,7 @@ export class Resuming {
       for (const effect of effects) if (effect.type === 'send') this.#take(parse(effect.xml));
       return effects.length > 0;
     }
-    this.#isReady = false;
+    this.#resumption.suspend();
     this.#stream = this.#world.open();
     this.say(
       `${header}<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN">`
@@ -74,32 +88,9 @@ export class Resuming {
   }
 
   #take(element: Element): void {
-    const bind =
-      '<iq type="set" id="bind"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">'
-      + `<resource>${this.#resource}</resource></bind></iq><enable ${sm} resume="true"/>`;
-    switch (element.name) {
-      case 'success':
-        return this.say(
-          header + (this.previd === undefined ? bind : `<resume ${sm} previd="${this.previd}" h="${this.#handled}"/>`),
-        );
-      case 'failed':
-        [this.failure, this.#handled, this.#sent] = [element, 0, []];
-        return this.say(bind);
-      case 'enabled':
-      case 'resumed':
-        this.previd = element.attrs.id ?? this.previd;
-        this.#isReady = true;
-        return this.say(this.#sent.slice(Number(element.attrs.h ?? 0)).join(''));
-      case 'r':
-        return this.acknowledge();
-      case 'stream:error':
-        throw new Error(`${this.jid} is told ${element.toString()}`);
-      case 'message':
-      case 'presence':
-      case 'iq':
-        if (!this.#isReady) return;
-        this.#handled += 1;
-        this.stanzas.push(element);
-    }
+    if (element.name === 'stream:error') throw new Error(`${this.jid} is told ${element.toString()}`);
+    if (element.name !== 'success') return this.#resumption.receive(element);
+    this.say(header);
+    this.#resumption.negotiate();
   }
 }
