@@ -31,7 +31,10 @@ test('judge: a message may be heard again with its stanza-id', () => {
 test.each<[string, Partial<History>]>([
   ['romeo-juliet-2 is not acknowledged', { acknowledged: [1] }],
   ['romeo-juliet-1 was acknowledged, and is not heard', { heard: [[2, 'b']] }],
-  ['romeo-juliet-1 was first heard after romeo-juliet-2', { heard: both.toReversed() }],
+  [
+    'juliet reads message romeo-juliet-1 after message romeo-juliet-2, which was sent later',
+    { heard: both.toReversed() },
+  ],
   ['romeo-juliet-2 was heard again with another stanza-id', { heard: [...both, [2, 'c']] }],
   [
     'romeo-juliet-2 was heard with another stanza-id than the archive has',

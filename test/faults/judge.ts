@@ -1,13 +1,13 @@
 /** Judges a server by what its clients have seen: each message is acknowledged and heard, for the first time in its
  *  order, again only with the same stanza-id, and is in both archives once. One between two servers is heard or
  *  returned, and may be archived twice. What a room has acknowledged is in its archive. Everybody sees those who are
- *  there, and nobody else. Spec: THEOREMS T11, T15. @module */
+ *  there, and nobody else. Spec: THEOREMS T11, T15. The `Ledger` of src/judges does not fit, because across a
+ *  fault a message may be read twice, or both read and returned. @module */
+import { OrderJudge } from '../../src/judges/order.ts';
 
 interface Letter {
   readonly from: string;
   readonly to: string;
-  /** Among all that were written. */
-  readonly number: number;
   readonly isRemote: boolean;
   isAcknowledged: boolean;
   isReturned?: true;
@@ -24,16 +24,17 @@ export class Judge {
   readonly #letters = new Map<string, Letter>();
   /** Since the last verdict. */
   readonly #open = new Map<string, Letter>();
-  readonly #lastHeard = new Map<string, number>();
+  readonly #order = new OrderJudge();
   /** What was said in the room since the last verdict, by `id`: whether it is acknowledged, and refused or archived. */
   readonly #said = new Map<string, { isAcknowledged?: true; isSettled?: true }>();
   #lastSaid = 0;
 
   /** @returns the `id` of a new message */
   written(from: string, to: string, isRemote = false): string {
-    const letter = { from, to, isRemote, number: (this.totals.written += 1), isAcknowledged: false, archived: {} };
+    const letter = { from, to, isRemote, isAcknowledged: false, archived: {} };
     if (isRemote) this.totals.remote += 1;
-    const id = `${from}-${to}-${letter.number}`;
+    const id = `${from}-${to}-${(this.totals.written += 1)}`;
+    this.#order.sent(`${from}-${to}`, id);
     for (const letters of [this.#letters, this.#open]) letters.set(id, letter);
     return id;
   }
@@ -74,10 +75,8 @@ export class Judge {
         this.violations.push(`${id} was heard again with another stanza-id`);
       return;
     }
-    const pair = `${letter.from}-${by}`;
-    const last = this.#lastHeard.get(pair) ?? 0;
-    if (letter.number < last) this.violations.push(`${id} was first heard after ${pair}-${last}`);
-    else this.#lastHeard.set(pair, letter.number);
+    const fault = this.#order.read(by, id);
+    if (fault !== undefined) this.violations.push(fault);
     letter.stanzaId = stanzaId;
     this.totals.heard += 1;
     if (letter.isReturned) this.totals.returned -= 1;
