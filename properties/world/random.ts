@@ -61,6 +61,12 @@ export class Random {
     return picked;
   }
 
+  /** A copy of a list in a random order. */
+  shuffle<T>(list: readonly T[]): T[] {
+    const left = [...list];
+    return list.flatMap(() => left.splice(this.below(left.length), 1));
+  }
+
   /** One of a list, each as often as its weight says. */
   weighted<T>(list: readonly (readonly [weight: number, value: T])[]): T {
     let left = this.fraction() * list.reduce((sum, [weight]) => sum + weight, 0);

@@ -1,6 +1,6 @@
 /** Six people who are each other's contacts and sit in one room: they chat during faults, also with people of another
  *  server, and are asked afterwards. @module */
-import { Dice } from './dice.ts';
+import { Random } from '../../properties/world/random.ts';
 import { illusions, Judge } from './judge.ts';
 import { Person } from './person.ts';
 import { PEER_DOMAIN } from './site.ts';
@@ -20,12 +20,12 @@ export class Company {
   readonly #locals: readonly Person[];
   /** What went over the wires in this round and the one before. */
   readonly transcript: string[] = [];
-  readonly #dice: Dice;
+  readonly #random: Random;
   #roundBegan = 0;
   #calls = 0;
 
-  constructor({ hosts, peerHost }: Site, seed: string) {
-    const dice = (this.#dice = new Dice(`company ${seed}`));
+  constructor({ hosts, peerHost }: Site, seed: number) {
+    const random = (this.#random = new Random(seed).fork());
     this.people = [...names, ...(peerHost === undefined ? [] : foreigners)].map(
       (name, index) =>
         new Person({
@@ -33,7 +33,7 @@ export class Company {
           domain: names.includes(name) ? 'localhost' : PEER_DOMAIN,
           judge: this.judge,
           keepsResource: index % 2 === 0,
-          nextHost: () => (names.includes(name) ? dice.pick(hosts) : (peerHost ?? '')),
+          nextHost: () => (names.includes(name) ? random.pick(hosts) : (peerHost ?? '')),
           record: (line) => void this.transcript.push(`${Date.now()} ${name} ${line}`),
         }),
     );
@@ -58,7 +58,7 @@ export class Company {
     this.transcript.splice(0, this.#roundBegan);
     this.#roundBegan = this.transcript.length;
     // One session is detached for the whole round.
-    const { client: away } = this.#dice.pick(this.#locals);
+    const { client: away } = this.#random.pick(this.#locals);
     away.isAway = true;
     away.hangUp();
     const timer = setInterval(() => this.#act(), pauseMs);
@@ -87,14 +87,14 @@ export class Company {
   }
 
   #act(): void {
-    const person = this.#dice.pick(this.people);
+    const person = this.#random.pick(this.people);
     const { client } = person;
-    const chance = this.#dice.between(0, 1);
+    const chance = this.#random.fraction();
     if (!client.isOnline) return;
     if (chance < 0.005) client.hangUp();
     else if (client.backlog >= mostBacklog) return;
     else if (chance < 0.1 && this.#locals.includes(person)) person.sayInRoom('Peace!');
-    else person.write(this.#dice.pick(othersOf(person, this.people)));
+    else person.write(this.#random.pick(othersOf(person, this.people)));
   }
 
   /** All may believe in a room that has forgotten them. */

@@ -1,7 +1,7 @@
 /** What is done to a server, and in which rounds. Each fault ends with its repair. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Random } from '../../properties/world/random.ts';
 import type { Daemon } from './daemon.ts';
-import type { Dice } from './dice.ts';
 import { ports } from './site.ts';
 import type { Site } from './site.ts';
 
@@ -58,21 +58,25 @@ const isOutage = (kind: Kind): boolean => kind.startsWith('restart-') || kind ==
 /** The faults of each round: two, of which at most one is an outage of PostgreSQL or NATS. Each kind comes once before
  *  any comes again, which takes five rounds for all. Among other kinds a failover comes only once, since it copies the
  *  database. */
-export function* schedule(wanted: readonly Kind[], dice: Dice): Generator<readonly Kind[], never> {
+export function* schedule(wanted: readonly Kind[], random: Random): Generator<readonly Kind[], never> {
   for (let deck = wanted; ; deck = deck.filter((kind, _, all) => kind !== 'failover' || all.length === 1)) {
-    const rest = dice.shuffle(deck.filter((kind) => !isOutage(kind)));
+    const rest = random.shuffle(deck.filter((kind) => !isOutage(kind)));
     const rounds = deck.filter(isOutage).map((outage) => [outage, ...rest.splice(0, 1)]);
     while (rest.length > 0) rounds.push(rest.splice(0, 2));
-    yield* dice.shuffle(rounds);
+    yield* random.shuffle(rounds);
   }
 }
 
 /** The faults of a server that is one node or one machine: each round stops or kills it, and every other one also
  *  stops, kills or pauses the server beside it. */
-export function* restarts(wanted: readonly Kind[], hasPeer: boolean, dice: Dice): Generator<readonly Kind[], never> {
+export function* restarts(
+  wanted: readonly Kind[],
+  hasPeer: boolean,
+  random: Random,
+): Generator<readonly Kind[], never> {
   const own = wanted.filter((kind) => kind === 'kill' || kind === 'terminate');
   const ofPeer = hasPeer ? wanted.filter((kind) => kind === 'pause' || own.includes(kind as never)) : [];
-  for (;;) yield [dice.pick(own), ...(ofPeer.length > 0 && dice.pick([true, false]) ? [dice.pick(ofPeer)] : [])];
+  for (;;) yield [random.pick(own), ...(ofPeer.length > 0 && random.pick([true, false]) ? [random.pick(ofPeer)] : [])];
 }
 
 /** Lets faults begin within one lease, each at another node, and waits for their repair.
@@ -80,14 +84,14 @@ export function* restarts(wanted: readonly Kind[], hasPeer: boolean, dice: Dice)
 export async function inflict(
   site: Site,
   round: readonly Kind[],
-  dice: Dice,
+  random: Random,
   tell: (fault: string) => void,
 ): Promise<void> {
-  const nodes = [...dice.shuffle(site.nodes), site.peer];
+  const nodes = [...random.shuffle(site.nodes), site.peer];
   const outcomes = await Promise.allSettled(
     round.map(async (kind, index) => {
-      const [node, length] = [nodes[index] as Daemon, dice.between(0, 1)];
-      await sleep(site.leaseMs * dice.between(0.1, 1));
+      const [node, length] = [nodes[index] as Daemon, random.fraction()];
+      await sleep(site.leaseMs * (0.1 + 0.9 * random.fraction()));
       tell(isOutage(kind) ? kind : `${kind} ${node.name}`);
       const repair = faults[kind](site, node, length);
       if (isOutage(kind)) site.outage = repair;

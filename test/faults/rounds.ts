@@ -2,9 +2,9 @@
  *  wrong, and keeps the logs. @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Random } from '../../properties/world/random.ts';
 import type { Client } from './client.ts';
 import { Company } from './company.ts';
-import { Dice } from './dice.ts';
 import { inflict, restarts, schedule } from './faults.ts';
 import type { Kind } from './faults.ts';
 import type { Site } from './site.ts';
@@ -12,7 +12,7 @@ import type { Site } from './site.ts';
 export interface Plan {
   readonly rounds: number;
   /** It decides faults, nodes and durations; how processes interleave is up to the machine. */
-  readonly seed: string;
+  readonly seed: number;
   readonly kinds: readonly Kind[];
 }
 
@@ -21,9 +21,9 @@ export async function play(
   site: Site,
   { rounds, seed, kinds }: Plan,
 ): Promise<{ readonly isRight: boolean; readonly conclusion: string }> {
-  const dice = new Dice(seed);
+  const random = new Random(seed);
   const company = new Company(site, seed);
-  const coming = site.nodes.length > 1 ? schedule(kinds, dice) : restarts(kinds, site.peer !== undefined, dice);
+  const coming = site.nodes.length > 1 ? schedule(kinds, random) : restarts(kinds, site.peer !== undefined, random);
   let title = 'the start';
   try {
     await site.start();
@@ -31,7 +31,7 @@ export async function play(
     for (let round = 1; round <= rounds; round += 1) {
       title = `round ${round}`;
       await company.chatDuring(async () => {
-        await inflict(site, coming.next().value, dice, (fault) =>
+        await inflict(site, coming.next().value, random, (fault) =>
           company.transcript.push(`${Date.now()} ${(title += `, ${fault}`)}`),
         );
         await site.untilShared();

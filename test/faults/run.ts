@@ -15,7 +15,7 @@ const { values } = readCommandLine({
   about: 'Runs real server processes on this machine under faults, and checks what their clients see.',
   options: {
     rounds: { type: 'integer', min: 1, default: 5, about: 'five have each kind of fault once' },
-    seed: { type: 'string', default: '1', about: 'decides the faults' },
+    seed: { type: 'integer', min: 0, default: 1, about: 'decides the faults' },
     form: {
       type: 'string',
       value: 'NAME',
