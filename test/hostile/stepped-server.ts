@@ -1,6 +1,7 @@
 /** A server on a clock that moves only when a test says so: rates are checked without measuring time. @module */
 import { onTestFinished } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
+import { SteppedClock } from '../../properties/world/stepped-clock.ts';
 import { defaultConfig } from '../../src/core/config.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import { createCore } from '../../src/core/server.ts';
@@ -20,31 +21,18 @@ import { connectTcp } from './raw-client.ts';
 import type { StreamClient } from './raw-client.ts';
 
 /** Time stands still between calls of `advance`; the event loop, and so the sockets, are real. */
-class SteppedClock implements Clock {
-  readonly afterReading = systemClock.afterReading;
-  readonly #pending = new Map<Timeout | undefined, { readonly at: number; readonly run: () => void }>();
-  #now = 0;
-
-  now(): number {
-    return this.#now;
-  }
-
-  setTimeout(run: () => void, delayMs: number): Timeout {
-    const timeout = { unref: (): void => {} };
-    this.#pending.set(timeout, { at: this.#now + delayMs, run });
-    return timeout;
-  }
-
-  clearTimeout(timeout: Timeout | undefined): void {
-    this.#pending.delete(timeout);
-  }
-
-  advance(ms: number): void {
-    this.#now += ms;
-    for (const [timeout, { at, run }] of [...this.#pending]) {
-      if (at <= this.#now && this.#pending.delete(timeout)) run();
-    }
-  }
+function runtimeClock(clock: SteppedClock): Clock {
+  const ids = new WeakMap<Timeout, number>();
+  return {
+    ...systemClock,
+    now: clock.now,
+    setTimeout(run, delayMs) {
+      const timeout = { unref: (): void => {} };
+      ids.set(timeout, clock.setTimeout(run, delayMs));
+      return timeout;
+    },
+    clearTimeout: (timeout) => clock.clearTimeout(timeout && ids.get(timeout)),
+  };
 }
 
 /** Starts the server, which ends with the test. `logIn` makes an account and binds the resource `flood`. */
@@ -54,7 +42,7 @@ export async function steppedServer(limits: Partial<Limits>) {
   const log = { debug: pass, info: pass, warn: pass, error: pass };
   const shared = { authenticator: saslAuthenticator({ store }), log };
   const core = createCore({ ...defaultConfig, domain: 'localhost' }, standardFeatures);
-  const driver = createDriver({ ...shared, core, store, deriveCredentials }, clock);
+  const driver = createDriver({ ...shared, core, store, deriveCredentials }, runtimeClock(clock));
   const listeners = await startListeners({
     ...shared,
     driver,

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { createConnection } from '../../machines/connection.ts';
 import type { ConnectionOptions } from '../../machines/connection.ts';
-import { Clock } from './hub/network.ts';
+import { SteppedClock } from '../../properties/world/stepped-clock.ts';
 
 const acts = [
   'deliver',
@@ -38,7 +38,7 @@ const programs = (throws: fc.Arbitrary<boolean>) =>
 function run(program: { steps: (Act | 'wait')[]; reactions: Reaction[]; acknowledged: boolean; queueLimit: number }) {
   const { acknowledged, queueLimit } = program;
   const reactions = [...program.reactions];
-  const clock = new Clock();
+  const clock = new SteppedClock();
   const log = { said: [] as number[], kept: [] as number[], refused: [] as number[], told: [] as unknown[], closed: 0 };
   const errors = { thrown: [] as unknown[], reported: [] as unknown[] };
   let [delivered, depth, deepest] = [0, 0, 0];

@@ -220,7 +220,7 @@ describe('hub: sockets and restarts', () => {
     expect([nurse.messages, await codeOf(old.send({ user: 'nurse' }, 'late'))]).toEqual([['for later'], 'closed']);
     await net.hub.stop();
     for (const tab of [juliet, romeo, nurse]) tab.client.stop();
-    expect(net.clock.timers.size).toBe(0);
+    expect(net.clock.pending).toBe(0);
   });
 
   test('a connection that had no timeout gets that of the hub that restores it', async () => {

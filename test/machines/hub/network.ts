@@ -3,30 +3,7 @@ import { createHubClient } from '../../../machines/hub/client.ts';
 import type { HubClient, HubClientOptions, HubEvent } from '../../../machines/hub/client.ts';
 import type { Hub, HubOptions } from '../../../machines/hub/hub-api.ts';
 import { createHub } from '../../../machines/hub/hub.ts';
-
-export class Clock {
-  #now = 0;
-  readonly timers = new Set<{ at: number; run: () => void }>();
-  now = () => this.#now;
-  setTimeout = (run: () => void, ms: number) => {
-    const timer = { at: this.#now + ms, run };
-    this.timers.add(timer);
-    return timer;
-  };
-  clearTimeout = (timer: unknown) => void this.timers.delete(timer as never);
-
-  advance(ms: number): void {
-    const end = this.#now + ms;
-    for (;;) {
-      const [next] = [...this.timers].filter(({ at }) => at <= end).sort((a, b) => a.at - b.at);
-      if (next === undefined) break;
-      this.timers.delete(next);
-      this.#now = next.at;
-      next.run();
-    }
-    this.#now = end;
-  }
-}
+import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
 
 /** One socket: what is on its way in each direction. Nothing arrives over a dead one. */
 export interface Wire {
@@ -65,7 +42,7 @@ export const codeOf = (promise: Promise<unknown>) =>
   );
 
 export class Network {
-  readonly clock = new Clock();
+  readonly clock = new SteppedClock();
   readonly errors: unknown[] = [];
   readonly wires = new Set<Wire>();
   hub: Hub<string, string>;

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { createHubClient } from '../../../machines/hub/client.ts';
 import { createHub } from '../../../machines/index.ts';
-import { Clock, codeOf, Network } from './network.ts';
+import { SteppedClock } from '../../../properties/world/stepped-clock.ts';
+import { codeOf, Network } from './network.ts';
 
 /** A socket that reads nothing, and how many characters it was given. */
 function deaf(net: Network, hello: object, more = {}) {
@@ -55,7 +56,7 @@ test('volatile messages skip a socket that is behind', async () => {
 });
 
 test('a process that was held up drops nobody whose answer it has yet to read', async () => {
-  const clock = new Clock();
+  const clock = new SteppedClock();
   let stallMs = 0;
   const net = new Network({ heartbeat: 1_000, clock: { ...clock, now: () => clock.now() + stallMs } });
   const [romeo] = await net.connect('romeo');
@@ -67,7 +68,7 @@ test('a process that was held up drops nobody whose answer it has yet to read', 
 });
 
 test('a request that the transport cannot carry is given up, and the others arrive', async () => {
-  const clock = new Clock();
+  const clock = new SteppedClock();
   const hub = createHub<string>({ clock });
   const heard: string[] = [];
   let sockets = 0;
