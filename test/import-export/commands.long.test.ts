@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { progressOn } from '../../src/cli/terminal/progress.ts';
+import { Progress } from '../../src/cli/terminal/progress.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { waystate } from '../cli/command-line.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
@@ -74,7 +74,7 @@ withPostgres('PostgreSQL', (cluster) => {
 test('progress is a line every two seconds, and on a terminal one line that is cleared', () => {
   const shown = (isTTY: boolean): string => {
     let [text, at] = ['', 0];
-    const progress = progressOn({ isTTY, write: (more) => (text += more) }, () => at);
+    const progress = new Progress({ isTTY, write: (more) => (text += more) }, () => at);
     for (at of [100, 300, 2_000, 2_100]) progress.show(String(at));
     progress.end();
     return text;

@@ -9,7 +9,7 @@ import { applicationId, migrate, migrations } from '../../stores/sqlite/schema.t
 import { createPrivately, defaultPatienceMs } from '../../stores/sqlite/sqlite-database.ts';
 import { tablesOf } from '../../stores/sqlite/sqlite-tables.ts';
 import { copyTables, type Tables } from '../../stores/tables.ts';
-import type { Progress } from './progress.ts';
+import type { Progress } from '../terminal/progress.ts';
 
 /** A statement of `node:sqlite` blocks its thread, and the main one has progress to show. */
 const threadScript = `

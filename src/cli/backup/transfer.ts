@@ -6,7 +6,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { giveToOwnerOfParent, syncDirectory } from '../../stores/directory.ts';
 import { unlessMissing, type Checksums } from './contents.ts';
-import type { Progress } from './progress.ts';
+import type { Progress } from '../terminal/progress.ts';
 
 /** How many files are in work at once. Each waits for the disk, and Node has four threads for that. */
 const lanes = 4;

@@ -10,7 +10,7 @@ import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import { databaseEntry, filesIn, incompleteEntry, writeChecksums } from '../backup/contents.ts';
 import { checkDatabase, snapshotSqlite, snapshotTables } from '../backup/database.ts';
 import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
-import { Progress, sizeText, type ProgressOutput } from '../backup/progress.ts';
+import { Progress, sizeText, type ProgressOutput } from '../terminal/progress.ts';
 import { transfer, transferChecked } from '../backup/transfer.ts';
 import type { Config } from '../../config/config.ts';
 import { done, failed, type Outcome } from '../terminal/outcome.ts';

@@ -8,13 +8,12 @@ import { configurationOf } from '../../import-export/settings.ts';
 import { InputError } from '../../import-export/syntax/input.ts';
 import { nouns } from '../../import-export/tally.ts';
 import { memoryStore } from '../../stores/memory/memory.ts';
-import type { ProgressOutput } from '../backup/progress.ts';
 import type { Config } from '../../config/config.ts';
 import { explainStopped, hasStore, openStopped, secretOfServer } from '../../server/data/stopped.ts';
 import { placeOf } from '../../server/data/store.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { printable } from '../../printable.ts';
-import { progressOn } from '../terminal/progress.ts';
+import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 
 /** Imports a file or a folder, or with `isDryRun` reports what that would do. */
 export async function runImport(
@@ -25,7 +24,7 @@ export async function runImport(
 ): Promise<Outcome> {
   if (config.memory) return misused('With the key memory, nothing is kept. Choose a data directory with --data.');
   if (!existsSync(path)) return failed(`There is no file or folder ${printable(path)}.`);
-  const progress = progressOn(output);
+  const progress = new Progress(output);
   let store: FullStore | undefined;
   let stage: 'opening' | 'reading' | 'writing' = 'opening';
   try {
@@ -40,7 +39,12 @@ export async function runImport(
       stage = 'writing';
       return { store, secret };
     };
-    const imported = await importFrom(path, { config, now: Date.now(), open, onProgress: progress.show });
+    const imported = await importFrom(path, {
+      config,
+      now: Date.now(),
+      open,
+      onProgress: (text) => progress.show(text),
+    });
     return done(reportOf(imported, config, isDryRun));
   } catch (error) {
     return failed(printable(explanations[stage](error as Error, config)));

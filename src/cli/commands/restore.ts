@@ -24,7 +24,7 @@ import {
 import type { Checksums } from '../backup/contents.ts';
 import { checkDatabase, snapshotSqlite, snapshotTables } from '../backup/database.ts';
 import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
-import { Progress, type ProgressOutput } from '../backup/progress.ts';
+import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 import { makePrivateFolder, transfer, transferChecked } from '../backup/transfer.ts';
 import type { Config } from '../../config/config.ts';
 import { placeOf } from '../../server/data/store.ts';

@@ -10,12 +10,11 @@ import type { FullStore } from '../../core/store/operations.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { exportAccount } from '../../import-export/export.ts';
 import { makeDirectory } from '../../stores/directory.ts';
-import type { ProgressOutput } from '../backup/progress.ts';
 import type { Config } from '../../config/config.ts';
 import { explainStopped, hasStore, openStopped, openTables, secretOfServer } from '../../server/data/stopped.ts';
 import { placeOf } from '../../server/data/store.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
-import { progressOn } from '../terminal/progress.ts';
+import { Progress, type ProgressOutput } from '../terminal/progress.ts';
 
 /** Writes one file for each account into a folder that is new or empty.
  *  @param only the address of one account; undefined for all accounts of all domains */
@@ -32,7 +31,7 @@ export async function exportStore(
     return failed(
       `There is no store in ${config.data}. Use --data or --config to name the data directory of the server.`,
     );
-  const progress = progressOn(output);
+  const progress = new Progress(output);
   let store: FullStore | undefined;
   try {
     if (existsSync(folder) && readdirSync(folder).length > 0)

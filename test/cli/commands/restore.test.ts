@@ -16,7 +16,7 @@ import {
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test, vi } from 'vitest';
-import { Progress } from '../../../src/cli/backup/progress.ts';
+import { Progress } from '../../../src/cli/terminal/progress.ts';
 import { backUp } from '../../../src/cli/commands/backup.ts';
 import { restore } from '../../../src/cli/commands/restore.ts';
 import { loadConfig } from '../../../src/config/config.ts';
