@@ -145,10 +145,13 @@ describe('outgoing: finding a server', () => {
   });
 
   it('outgoing: a DNS that fails when nobody waits any more harms nobody', async () => {
-    const late = (): Promise<never> => new Promise((_, reject) => setTimeout(() => reject(new Error('late')), 40));
-    const { core } = await called('example.org', { s2s: { resolver: { srv: late, addresses: late, local: late } }, limits: { connectTotalTimeoutMs: 10 } });
+    const givenUp = Promise.withResolvers<void>();
+    const late = (): Promise<never> => givenUp.promise.then(() => Promise.reject(new Error('late')));
+    const resolver = { srv: late, addresses: late, local: late };
+    const { core, port } = await called('example.org', { s2s: { resolver }, limits: { connectTotalTimeoutMs: 10 } });
     await core.next('connect.failed');
-    await new Promise((resolve) => setTimeout(resolve, 60));
+    givenUp.resolve();
+    await (await Peer.connect(port('c2s'))).send(header).roundTrip();
     expect(core.all('connect.failed')).toHaveLength(1);
   });
 
@@ -186,7 +189,8 @@ async function fullListener(): Promise<{ readonly port: number }> {
     for (const socket of queued) socket.destroy();
     void worker.terminate();
   });
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  // All four have asked the kernel by the time that one is answered.
+  await Promise.any(queued.map((socket) => once(socket, 'connect')));
   return { port };
 }
 
@@ -200,7 +204,7 @@ describe('outgoing: giving up', () => {
     const client = await Peer.connect(server.addresses[0]!.port);
     await client.send(header);
     await core.next('stream.header');
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await client.roundTrip();
     expect(core.inputs.filter((input) => 'stream' in input && input.stream === 'o1')).toEqual([]);
   });
 
@@ -350,6 +354,12 @@ describe('outgoing: TLS', () => {
     return { us, peer };
   }
   const proceed = "<proceed xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>";
+  /** Permits TLS, and waits for the ClientHello. */
+  async function beginHandshake(peer: Peer): Promise<void> {
+    const heard = peer.text.length;
+    peer.send(proceed);
+    while (peer.text.length === heard) await peer.news();
+  }
   const typesOf = ({ core }: Running): readonly string[] => core.inputs.filter((input) => 'stream' in input && input.stream === 'o1').map(({ type }) => type);
 
   it.each([['a stanza', '<message/>'], ['features', '<stream:features/>'], ['the end of the stream', '</stream:stream>'], ['half an element', '<mess']])('outgoing: %s between the permission and the handshake ends the connection (RFC 6120 §5.4.3.3)', async (_title, injected) => {
@@ -362,8 +372,7 @@ describe('outgoing: TLS', () => {
 
   it('outgoing: what comes in the clear in place of the handshake is not read (RFC 6120 §5.4.3.2)', async () => {
     const { us, peer } = await scripted();
-    peer.send(proceed);
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await beginHandshake(peer);
     peer.send(`${theirHeader}<message/>`);
     await us.core.next('stream.lost');
     expect(typesOf(us)).toEqual(['stream.opened', 'stream.header', 'stream.element', 'stream.lost']);
@@ -371,12 +380,10 @@ describe('outgoing: TLS', () => {
 
   it('outgoing: a peer that vanishes amid the handshake is lost, once', async () => {
     const { us, peer } = await scripted();
-    const heard = peer.text.length;
-    peer.send(proceed);
-    while (peer.text.length === heard) await new Promise(setImmediate);
+    await beginHandshake(peer);
     peer.socket.destroy();
     await us.core.next('stream.lost');
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await (await Peer.connect(us.port('c2s'))).send(header).roundTrip();
     expect(typesOf(us)).toEqual(['stream.opened', 'stream.header', 'stream.element', 'stream.lost']);
   });
 

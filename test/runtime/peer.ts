@@ -36,4 +36,11 @@ export class Peer extends StreamClient {
   override hears(text: string): Promise<string> {
     return super.hears(text, 0);
   }
+
+  /** A barrier: resolves once the scripted core has echoed a stanza, and so has been fed all that was due before. */
+  async roundTrip(): Promise<void> {
+    const from = this.heard.length;
+    this.send("<message id='round-trip'/>");
+    await super.hears('round-trip', from);
+  }
 }

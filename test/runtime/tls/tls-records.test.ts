@@ -104,7 +104,7 @@ describe('tls records', () => {
     expect(recordsIn(line.fromServer).slice(-2)).toEqual([dataRecord, alertRecord]);
     peer.socket.end();
     while (recordsIn(line.fromClient).at(-1) !== alertRecord) await new Promise(setImmediate);
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await new Peer(await direct(port('c2sTls'))).send(header).roundTrip();
     expect(core.all('stream.lost')).toEqual([]);
     line.release();
     await core.next('stream.lost');
