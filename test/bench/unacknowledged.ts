@@ -1,16 +1,14 @@
 /** What a client costs that reads 50,000 messages of 1 kB and acknowledges none (XEP-0198 §4): the growth of the
  *  server's memory, the longest wait of another user, and the fate of the messages. Linux only.
  *  `npm run bench -- --only unacknowledged [--checkout DIR] [--messages N] [--resume] [--desktop]` @module */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import { serving } from '../clients/server.ts';
+import { spawnServer } from '../cli/server-process.ts';
 import { answersTo, bound, opened } from '../hostile/dialogue.ts';
 import { connectSecurely } from '../hostile/raw-client.ts';
 import type { StreamClient } from '../hostile/raw-client.ts';
@@ -26,9 +24,9 @@ const { values } = parseArgs({
 const total = Number(values.messages);
 const data = mkdtempSync(join(tmpdir(), 'waystate-bench-'));
 const ports = ['c2s', 'c2s-tls', 'http', 'https'].flatMap((kind) => [`--${kind}-port`, '0']);
-const command = [join(values.checkout, 'src/cli/main.ts'), 'serve', '--data', data, '--open-registration', ...ports];
-const server = spawn(process.execPath, command, { stdio: ['ignore', 'ignore', 'pipe'] });
-const port = Number((await serving(createInterface(server.stderr), []))['c2sTls']?.split(':').at(-1));
+const program = join(values.checkout, 'src/cli/main.ts');
+const server = spawnServer(['--data', data, '--open-registration', ...ports], { program });
+const port = Number((await server.addresses)['c2sTls']?.split(':').at(-1));
 
 const megabytes = (field: string): number =>
   Number(new RegExp(`${field}:\\s*(\\d+)`).exec(readFileSync(`/proc/${server.pid}/status`, 'utf8'))?.[1]) / 1024;
@@ -99,6 +97,5 @@ console.log(`memory grew by ${grown.toFixed(0)} MB`);
 console.log(`another user waited ${worst.waitMs.toFixed(0)} ms at most, for ${worst.busyMs.toFixed(0)} ms of work`);
 console.log(`${delivered.size} delivered to another client, ${bounced.size} bounced, ${total - settled()} neither`);
 for (const client of [sender, witness, desktop]) client.destroy();
-server.kill('SIGTERM');
-await once(server, 'exit');
+await server.stop();
 rmSync(data, { recursive: true });

@@ -1,44 +1,84 @@
-/** `waystate serve` as a process that ends with the test. @module */
+/** `waystate serve` as a child process. Scripts use it too, so it does not import vitest. Not here: a server that ends
+ *  with its test (site.ts). @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { onTestFinished } from 'vitest';
-import { serving, type Facts } from '../clients/server.ts';
-import { main } from '../cluster/workers/serving.ts';
-import { temporaryDirectory } from '../stores/fixtures.ts';
+import type { Readable } from 'node:stream';
 
-/** A folder that is removed after the test, with a configuration file whose data directory is in it. */
-export function site(settings: object = {}) {
-  const folder = temporaryDirectory();
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [config, data] = [join(folder, 'waystate.json'), join(folder, 'data')];
-  const usual = {
-    data,
-    host: '127.0.0.1',
-    ports: { c2s: 0, c2sTls: false, http: 0, https: false },
-    inspector: { port: false },
-    openRegistration: true,
-    insecurePlain: true,
-    auth: { iterations: 4096 },
-  };
-  writeFileSync(config, JSON.stringify({ ...usual, ...settings }));
-  return { folder, config, data };
+/** The command's file in this checkout. */
+export const main = join(import.meta.dirname, '../../src/cli/main.ts');
+
+/** A line of the log. */
+export type Facts = Readonly<Record<string, string>>;
+
+export interface SpawnOptions {
+  /** The command's file; {@link main} unless given. */
+  readonly program?: string;
+  /** A command that executes the server in its own process. */
+  readonly wrapper?: readonly string[];
+  readonly cwd?: string;
+  /** Variables beside those of this process. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Gives the server a process group of its own. */
+  readonly detached?: boolean;
+  readonly onLog?: (facts: Facts) => void;
+}
+
+export interface ServerProcess {
+  readonly pid: number;
+  readonly log: readonly Facts[];
+  /** `host:port` by the kind of the port. Rejects with the log when the server does not start. */
+  readonly addresses: Promise<Facts>;
+  /** The exit code, once no process is left: workers have the primary's standard error. */
+  readonly ended: Promise<number | null>;
+  /** The standard output so far. */
+  readonly output: () => string;
+  /** Sends a signal, SIGTERM unless given, and waits for the end. */
+  readonly stop: (signal?: NodeJS.Signals) => Promise<number | null>;
 }
 
 /** Starts a server, and doesn't wait for it.
- *  @param wrapper a command that executes the server in its own process */
-export function serve(config: string, wrapper: readonly string[] = []) {
-  const [program = '', ...args] = [...wrapper, process.execPath, main, 'serve', '--config', config];
-  const env = { ...process.env, NODE_COMPILE_CACHE: join(tmpdir(), 'waystate-compile-cache') };
-  const child = spawn(program, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
+ *  @param args what follows `serve` */
+export function spawnServer(args: readonly string[], options: SpawnOptions = {}): ServerProcess {
+  const { program = main, wrapper = [], cwd, env, detached = false, onLog } = options;
+  const [file = '', ...words] = [...wrapper, process.execPath, program, 'serve', ...args];
+  const child = spawn(file, words, {
+    cwd,
+    detached,
+    env: { ...process.env, ...env },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  if (child.pid === undefined) throw new Error(`${file} could not be started`);
+  const ended = once(child, 'close').then(([code]) => code as number | null);
+  let output = '';
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
+  return {
+    ...readLog(child.stderr, onLog),
+    pid: child.pid,
+    ended,
+    output: () => output,
+    stop(signal = 'SIGTERM') {
+      child.kill(signal);
+      return ended;
+    },
+  };
+}
+
+/** Keeps a server's log, and finds in it the addresses that the server writes once it listens. */
+export function readLog(stderr: Readable, onLog?: (facts: Facts) => void): Pick<ServerProcess, 'log' | 'addresses'> {
   const log: Facts[] = [];
-  const ended = once(child, 'close').then(([code]) => code);
-  const stop = (signal: NodeJS.Signals) => (child.kill(signal), ended);
-  onTestFinished(async () => void (await stop('SIGKILL')));
-  const addresses = serving(createInterface(child.stderr), log);
+  const { promise: addresses, resolve, reject } = Promise.withResolvers<Facts>();
+  createInterface(stderr)
+    .on('line', (line) => {
+      // A process that dies of an error says so in its own words.
+      const facts: Facts = line.startsWith('{') ? (JSON.parse(line) as Facts) : { level: 'fatal', line };
+      log.push(facts);
+      onLog?.(facts);
+      if (facts['msg'] === 'serving') resolve(facts);
+    })
+    .once('close', () => reject(new Error(`The server did not start: ${JSON.stringify(log)}`)));
+  // A test of a failing start never asks for the addresses.
   addresses.catch(() => {});
-  return { pid: child.pid, addresses, ended, stop, logged: () => JSON.stringify(log) };
+  return { log, addresses };
 }

@@ -1,15 +1,12 @@
 /** The real server as an operator starts it: a child process with its store on disk, TLS with its
  *  self-signed certificate, and every way in on a free port of loopback. @module */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import type { Interface } from 'node:readline';
 import { parseJid } from '../../src/core/stanzas/jid.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
+import { spawnServer, type Facts } from '../cli/server-process.ts';
 
 /** The ways in, by the service that a client is given. */
 export interface Services {
@@ -49,7 +46,6 @@ export interface Stopped {
 /** The password of every account here. */
 export const password = 'art thou not Romeo';
 
-const main = new URL('../../src/cli/main.ts', import.meta.url).pathname;
 const anyPort = ['--c2s-tls-port', '0', '--http-port', '0', '--https-port', '0'];
 
 /** Starts a server.
@@ -95,9 +91,8 @@ async function run(data: string, { domain, host, port, settings = {} }: Place, l
   const file = join(data, 'waystate.json');
   await writeFile(file, JSON.stringify(settings));
   const where = ['--config', file, '--domain', domain, '--host', host, '--c2s-port', String(port)];
-  const child = spawn(process.execPath, [main, 'serve', '--data', data, ...where, ...anyPort], { stdio: ['ignore', 'ignore', 'pipe'] });
-  const ended = once(child, 'exit') as Promise<[number | null]>;
-  const { c2s, c2sTls, http, https } = await serving(createInterface(child.stderr), log);
+  const server = spawnServer(['--data', data, ...where, ...anyPort], { onLog: (facts) => log.push(facts) });
+  const { c2s, c2sTls, http, https } = await server.addresses;
   // By its name, since that is what the certificate is for; other domains than this are in no DNS.
   const name = domain === 'localhost' ? domain : host;
   return {
@@ -105,10 +100,7 @@ async function run(data: string, { domain, host, port, settings = {} }: Place, l
       starttls: `xmpp://${name}:${portOf(c2s)}`, tls: `xmpps://${name}:${portOf(c2sTls)}`,
       ws: `ws://${name}:${portOf(http)}/xmpp-websocket`, wss: `wss://${name}:${portOf(https)}/xmpp-websocket`,
     },
-    async end() {
-      child.kill('SIGTERM');
-      return (await ended)[0];
-    },
+    end: server.stop,
   };
 }
 
@@ -121,22 +113,6 @@ async function createAccounts(directory: string, accounts: readonly string[]): P
     if (account !== undefined) await store.perform({ op: 'account.create', account, credentials });
   }
   await store.close();
-}
-
-/** A line of the log. */
-export type Facts = Readonly<Record<string, string>>;
-
-/** Keeps the log, and waits for the addresses that the server writes to it once it listens. */
-export function serving(lines: Interface, log: Facts[]): Promise<Facts> {
-  const { promise, resolve, reject } = Promise.withResolvers<Facts>();
-  lines.on('line', (line) => {
-    // A process that dies of an error says so in its own words.
-    const facts = line.startsWith('{') ? (JSON.parse(line) as Facts) : { level: 'fatal', line };
-    log.push(facts);
-    if (facts['msg'] === 'serving') resolve(facts);
-  });
-  lines.once('close', () => reject(new Error(`The server did not start: ${JSON.stringify(log)}`)));
-  return promise;
 }
 
 const portOf = (address: string | undefined): string => address?.split(':').at(-1) ?? '';

@@ -13,7 +13,7 @@ import { WebSocket } from 'ws';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { nameServer } from '../cli/check/name-server.ts';
 import { waystate } from '../cli/command-line.ts';
-import { serve, site } from '../cli/server-process.ts';
+import { serve, site } from '../cli/site.ts';
 import { freePorts } from '../network/free-port.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { pages, root } from './pages.ts';

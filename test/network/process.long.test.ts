@@ -1,28 +1,22 @@
 /** The server's process is stopped, or ends and is started anew, while two clients write to each other. Spec:
  *  XEP-0198 §5. Not here: one that is killed (test/runtime/kill.test.ts). @module */
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { serving } from '../clients/server.ts';
+import { spawnServer, type ServerProcess } from '../cli/server-process.ts';
 import { isFull } from '../effort.ts';
 import { connectTcp } from '../hostile/raw-client.ts';
 import { Connection } from '../world/connection.ts';
 import { Line } from './line.ts';
 import { ReturningClient } from './returning-client.ts';
 
-const main = join(import.meta.dirname, '../../src/cli/main.ts');
 const [count, stops, restarts] = isFull ? [1_000, 50, 5] : [200, 10, 1];
 const said = Array.from({ length: count }, (_, n) => String(n));
 
 let directory: string;
-let server: ChildProcess;
-let ended: Promise<unknown>;
+let server: ServerProcess;
 let port = 0;
 
 async function start(): Promise<void> {
@@ -40,17 +34,9 @@ async function start(): Promise<void> {
     '--https-port',
     'off',
   ];
-  const child = spawn(process.execPath, [main, 'serve', ...options, '--open-registration', '--insecure-plain'], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  [server, ended] = [child, once(child, 'exit')];
-  const { c2s } = await serving(createInterface(child.stderr), []);
+  server = spawnServer([...options, '--open-registration', '--insecure-plain']);
+  const { c2s } = await server.addresses;
   port = Number(c2s?.split(':').at(-1));
-}
-
-async function stop(): Promise<void> {
-  server.kill('SIGTERM');
-  await ended;
 }
 
 beforeAll(async () => {
@@ -60,7 +46,7 @@ beforeAll(async () => {
     await (await Connection.open(`127.0.0.1:${port}`, 'plain')).register(name, 'secret');
 });
 afterAll(async () => {
-  await stop();
+  await server.stop();
   await rm(directory, { recursive: true });
 });
 
@@ -92,10 +78,10 @@ async function converse(times: number, happens: (lines: readonly Line[]) => Prom
 
 it('process: one that is stopped and goes on loses nothing, also if the clients give it up meanwhile (XEP-0198 §5)', async () => {
   const bound = await converse(stops, async (lines) => {
-    server.kill('SIGSTOP');
+    process.kill(server.pid, 'SIGSTOP');
     for (const [seed, line] of lines.entries()) line.wear({ seed, times: 1, after: [0, 1_000] });
     for (let turn = 0; turn < 100; turn += 1) await setImmediate();
-    server.kill('SIGCONT');
+    process.kill(server.pid, 'SIGCONT');
   });
   expect(bound).toEqual([1, 1]);
 });
@@ -105,7 +91,7 @@ it(
   { timeout: 120_000 },
   async () => {
     const bound = await converse(restarts, async () => {
-      await stop();
+      await server.stop();
       await start();
     });
     expect(bound).toEqual([1 + restarts, 1 + restarts]);

@@ -4,13 +4,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { DatabaseSync } from 'node:sqlite';
+import { readLog, type Facts } from '../cli/server-process.ts';
 import { referenceProgram } from '../clients/claims.ts';
 import { startClient } from '../clients/client.ts';
 import type { Client } from '../clients/client.ts';
-import { serving } from '../clients/server.ts';
-import type { Facts } from '../clients/server.ts';
 import { createAuthority } from '../peers/authority.ts';
 import type { Authority } from '../peers/authority.ts';
 
@@ -167,9 +165,8 @@ class Domain {
 
     const server = run('serve');
     const ended = once(server, 'exit') as Promise<[number | null]>;
-    const log: Facts[] = [];
-    const addresses = await serving(createInterface(server.stderr), log);
-    return new Domain(name, directory, addresses, {
+    const { log, addresses } = readLog(server.stderr);
+    return new Domain(name, directory, await addresses, {
       async addAccount(username) {
         const adding = run('account', 'add', `${username}@${name}`, '--password-stdin');
         adding.stdin.end(password);

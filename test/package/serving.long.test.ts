@@ -1,15 +1,13 @@
 /** `waystate serve` of the built package, which runs from the few files of `dist/serve/`: what it reads besides is
  *  found where it was. @module */
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { spawnServer, type ServerProcess } from '../cli/server-process.ts';
 import { Project } from './installed.ts';
 
 let project: Project;
-let server: ChildProcess;
+let server: ServerProcess;
 let ask: (path: string) => Promise<Response>;
 beforeAll(async () => {
   project = new Project();
@@ -18,32 +16,17 @@ beforeAll(async () => {
   const ports = ['--c2s-port', '0', '--c2s-tls-port', 'off', '--http-port', 'off', '--https-port', 'off'];
   // The bundle sets up the tables for such a name only when it meets one.
   const config = project.write('waystate.json', JSON.stringify({ rooms: { domain: 'säle.localhost' } }));
-  server = spawn(
-    process.execPath,
-    [
-      join(installed, 'dist/src/cli/main.js'),
-      'serve',
-      '--config',
-      config,
-      '--data',
-      join(project.folder, 'data'),
-      ...ports,
-    ],
-    { stdio: ['ignore', 'pipe', 'ignore'] },
-  );
-  if (server.stdout === null) throw new Error('it has none');
-  for await (const line of createInterface(server.stdout)) {
-    const address = /Inspector +(\S+)/.exec(line)?.[1];
-    if (address === undefined) continue;
-    const { headers } = await fetch(address, { redirect: 'manual' });
-    const cookie = headers.get('set-cookie')?.split(';')[0] ?? '';
-    ask = (path) => fetch(new URL(path, address), { headers: { cookie } });
-    return;
-  }
-  throw new Error('it has not started');
+  const program = join(installed, 'dist/src/cli/main.js');
+  server = spawnServer(['--config', config, '--data', join(project.folder, 'data'), ...ports], { program });
+  await server.addresses;
+  // Only the banner has the inspector's address, and it comes through another pipe than the log.
+  const address = await vi.waitUntil(() => /Inspector +(\S+)\s/.exec(server.output())?.[1], { timeout: 25_000 });
+  const { headers } = await fetch(address, { redirect: 'manual' });
+  const cookie = headers.get('set-cookie')?.split(';')[0] ?? '';
+  ask = (path) => fetch(new URL(path, address), { headers: { cookie } });
 });
-afterAll(() => {
-  server.kill();
+afterAll(async () => {
+  await server.stop();
   project.remove();
 });
 

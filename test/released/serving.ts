@@ -1,8 +1,5 @@
 /** `waystate serve` as an operator starts it, on loopback. @module */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+import { main as ownMain, spawnServer, type Facts } from '../cli/server-process.ts';
 
 /** A server that runs. */
 export interface Serving {
@@ -19,27 +16,14 @@ export interface Serving {
  *  @throws (rejects) with what it has said, when it does not start */
 export async function serve(
   options: readonly string[],
-  { main = join(import.meta.dirname, '../../src/cli/main.ts'), cwd = import.meta.dirname } = {},
+  { main = ownMain, cwd = import.meta.dirname } = {},
 ): Promise<Serving> {
-  const child = spawn(process.execPath, [main, 'serve', ...options], { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
-  const ended = once(child, 'exit') as Promise<[number | null]>;
   const complaints: string[] = [];
-  const { promise, resolve, reject } = Promise.withResolvers<Readonly<Record<string, string>>>();
-  createInterface(child.stderr)
-    .on('line', (line) => {
-      const facts = line.startsWith('{') ? (JSON.parse(line) as Readonly<Record<string, string>>) : { level: 'fatal' };
-      if (!['debug', 'info', 'warn'].includes(facts['level'] ?? '')) complaints.push(line);
-      if (facts['msg'] === 'serving') resolve(facts);
-    })
-    .on('close', () => reject(new Error(`the server did not start: ${complaints.join('\n')}`)));
-  return {
-    addresses: await promise,
-    complaints,
-    async stop() {
-      child.kill('SIGTERM');
-      return (await ended)[0];
-    },
+  const onLog = (facts: Facts): void => {
+    if (!['debug', 'info', 'warn'].includes(facts['level'] ?? '')) complaints.push(JSON.stringify(facts));
   };
+  const server = spawnServer(options, { program: main, cwd, onLog });
+  return { addresses: await server.addresses, complaints, stop: () => server.stop() };
 }
 
 /** Starts a server of `localhost` on a data directory.

@@ -1,36 +1,23 @@
 /** The whole server, killed: what it had answered for is there when it comes back. DESIGN §2, THEOREMS T3. @module */
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { afterAll, expect, test } from 'vitest';
+import { spawnServer, type ServerProcess } from '../cli/server-process.ts';
 import { Connection } from '../world/connection.ts';
 
-const root = join(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'waystate-kill-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Starts the server of the command line and waits for its address. */
-async function serve(): Promise<{ readonly child: ChildProcess; readonly address: string }> {
+async function serve(): Promise<{ readonly server: ServerProcess; readonly address: string }> {
   const options = ['--data', directory, '--c2s-port', '0', '--c2s-tls-port', 'off', '--http-port', 'off', '--https-port', 'off', '--open-registration', '--insecure-plain'];
-  const child = spawn(process.execPath, ['src/cli/main.ts', 'serve', ...options], { cwd: root, stdio: ['ignore', 'pipe', 'ignore'] });
-  for await (const line of createInterface(child.stdout)) {
-    const address = /127\.0\.0\.1:\d+/.exec(line)?.[0];
-    if (address !== undefined) return { child, address };
-  }
-  throw new Error('the server did not start');
-}
-
-async function kill(child: ChildProcess): Promise<void> {
-  child.kill('SIGKILL');
-  await once(child, 'exit');
+  const server = spawnServer(options);
+  return { server, address: (await server.addresses)['c2s'] ?? '' };
 }
 
 test('a server that is killed has kept every message it went on after, and opens again (DESIGN D7, THEOREMS T3)', async () => {
-  let { child, address } = await serve();
+  let { server, address } = await serve();
   for (const name of ['juliet', 'romeo']) await (await Connection.open(address, 'plain')).register(name, 'secret');
   let sent = 0;
   let fenced = 0;
@@ -44,8 +31,8 @@ test('a server that is killed has kept every message it went on after, and opens
       fenced = sent;
     }
     juliet.send(`<message to="romeo@localhost" type="chat" id="${++sent}"><body>${sent}</body></message>`);
-    await kill(child);
-    ({ child, address } = await serve());
+    await server.stop('SIGKILL');
+    ({ server, address } = await serve());
     // What was under way when the server died may have been kept or not.
     sent += 100;
   }
@@ -66,5 +53,5 @@ test('a server that is killed has kept every message it went on after, and opens
   expect(gaps.every((step) => step >= 100 && step <= 108)).toBe(true);
   expect(heard[0]).toBe(1);
   expect(fenced).toBeGreaterThan(20);
-  await kill(child);
+  await server.stop('SIGKILL');
 });

@@ -14,7 +14,7 @@ import { withPostgres } from '../../stores/postgres/suite.ts';
 import { Connection } from '../../world/connection.ts';
 import { quiet } from '../../world/sockets.ts';
 import { waystate } from '../command-line.ts';
-import { serve, site } from '../server-process.ts';
+import { serve, site } from '../site.ts';
 
 const released = join(import.meta.dirname, '../../released');
 const configIn = (file: string) => loadConfig({ file, options: {}, flags: new Map() });

@@ -22,7 +22,7 @@ import { restore } from '../../../src/cli/commands/restore.ts';
 import { loadConfig } from '../../../src/config/config.ts';
 import { own } from '../../../src/stores/sqlite/owner.ts';
 import { openDatabase } from '../../../src/stores/sqlite/sqlite-database.ts';
-import { site } from '../server-process.ts';
+import { site } from '../site.ts';
 
 /** After so many more changes of a directory, all of them fail, as if the process had died. A folder `shared` stands
  *  for another file system. */

@@ -1,23 +1,18 @@
 /** A server whose disk is full while it runs: a limit on the size of its files stands in for that. Spec:
  *  RFC 6120 §10.1, DESIGN D7. Not here: one that can't start (serve.test.ts). @module */
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { serving } from '../../clients/server.ts';
 import { answersTo, bound } from '../../hostile/dialogue.ts';
 import { connectTcp } from '../../hostile/raw-client.ts';
 import { Connection } from '../../world/connection.ts';
+import { spawnServer, type ServerProcess } from '../server-process.ts';
 
-const main = join(import.meta.dirname, '../../../src/cli/main.ts');
 /** KiB that one file may have. */
 const most = 3_000;
 let directory: string;
-let server: ChildProcess;
+let server: ServerProcess;
 let port = 0;
 
 beforeAll(async () => {
@@ -41,18 +36,14 @@ beforeAll(async () => {
     '--insecure-plain',
   ];
   // Writes beyond the limit fail, as on a full disk, and do not end the process.
-  server = spawn(
-    'bash',
-    ['-c', `trap '' XFSZ; ulimit -f ${most}; exec "$@"`, 'bash', process.execPath, main, 'serve', ...options],
-    { stdio: ['ignore', 'ignore', 'pipe'] },
-  );
-  const { c2s } = await serving(createInterface(server.stderr as NodeJS.ReadableStream), []);
+  server = spawnServer(options, { wrapper: ['bash', '-c', `trap '' XFSZ; ulimit -f ${most}; exec "$@"`, 'bash'] });
+  const { c2s } = await server.addresses;
   port = Number(c2s?.split(':').at(-1));
   for (const name of ['juliet', 'romeo', 'nurse'])
     await (await Connection.open(`127.0.0.1:${port}`, 'plain')).register(name, 'secret');
 });
 afterAll(async () => {
-  server.kill('SIGKILL');
+  await server.stop('SIGKILL');
   await rm(directory, { recursive: true });
 });
 
@@ -75,8 +66,5 @@ test("what can't be stored is answered with an error, live messages go on, and t
   await juliet.hears('id="live"');
   romeo.send("<message to='nurse@localhost/hall' type='chat' id='other'><body>live</body></message>");
   await nurse.hears('id="other"');
-  const ended = once(server, 'exit');
-  server.kill('SIGTERM');
-  const [code] = await ended;
-  expect([0, 1]).toContain(code);
+  expect([0, 1]).toContain(await server.stop());
 });

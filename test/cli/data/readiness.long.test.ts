@@ -11,7 +11,7 @@ import { create } from '../../stores/fixtures.ts';
 import { password } from '../../stores/postgres/cluster.ts';
 import { Connection } from '../../world/connection.ts';
 import { quiet } from '../../world/sockets.ts';
-import { serve, site } from '../server-process.ts';
+import { serve, site } from '../site.ts';
 
 const configIn = (file: string) => loadConfig({ file, options: {}, flags: new Map() });
 const eventually = <T>(look: () => T) => expect.poll(look, { timeout: 50_000, interval: 50 });

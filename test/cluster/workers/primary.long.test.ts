@@ -20,7 +20,7 @@ test('a port that is in use is said once, as one process says it', { timeout: 12
   const { port } = other.address() as AddressInfo;
   const server = installed({ ports: { c2s: 0, c2sTls: port, http: false, https: false } });
   onTestFinished(() => server.remove().finally(() => other.close()));
-  expect([await server.ended, server.output, server.directories]).toEqual([1, '', []]);
+  expect([await server.ended, server.output(), server.directories]).toEqual([1, '', []]);
   expect(server.complaints).toEqual([
     `waystate: 127.0.0.1 port ${port} is in use by another program. `
       + 'Choose another port with --c2s-tls-port or the key ports.c2sTls.',

@@ -1,17 +1,13 @@
 /** A server with two workers, as an operator starts it, and people on it. @module */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import type { Element } from 'ltx';
 import { expect } from 'vitest';
 import { shardOf } from '../../../src/core/shards.ts';
-import { serving, type Facts } from '../../clients/server.ts';
+import { main, spawnServer, type Facts } from '../../cli/server-process.ts';
 import { Connection } from '../../world/connection.ts';
 
-export const main = join(import.meta.dirname, '../../../src/cli/main.ts');
 export const patience = { timeout: 60_000 };
 
 /** A name whose account or room is at home in this worker. */
@@ -30,12 +26,12 @@ export async function until(client: Connection, text: string): Promise<readonly 
 export class Served {
   readonly folder = mkdtempSync(join(tmpdir(), 'waystate-'));
   readonly config = join(this.folder, 'waystate.json');
-  readonly log: Facts[] = [];
+  readonly log: readonly Facts[];
   readonly pid: number;
   readonly addresses: Promise<Facts>;
   /** The exit code, once no process is left: the workers have the primary's standard error. */
   readonly ended: Promise<unknown>;
-  output = '';
+  readonly output: () => string;
   #isOver = false;
 
   constructor(settings: object = {}, program = main) {
@@ -52,19 +48,16 @@ export class Served {
         ...settings,
       }),
     );
-    // The server runs in a process group of its own.
-    const child = spawn(process.execPath, [program, 'serve', '--config', this.config, '--workers', '2'], {
+    const server = spawnServer(['--config', this.config, '--workers', '2'], {
+      program,
       detached: true,
-      env: { ...process.env, TMPDIR: this.folder },
+      env: { TMPDIR: this.folder },
     });
-    if (child.pid === undefined) throw new Error('the server has no process');
-    this.pid = child.pid;
-    this.ended = once(child, 'close')
-      .then(([code]: unknown[]) => code)
-      .finally(() => (this.#isOver = true));
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (this.output += text));
-    this.addresses = serving(createInterface(child.stderr), this.log);
-    this.addresses.catch(() => {});
+    this.pid = server.pid;
+    this.log = server.log;
+    this.output = server.output;
+    this.addresses = server.addresses;
+    this.ended = server.ended.finally(() => (this.#isOver = true));
   }
 
   /** The directories that the server has made for sockets. */

@@ -10,7 +10,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { connectTcp } from '../../hostile/raw-client.ts';
 import { ReturningClient } from '../../network/returning-client.ts';
 import { Connection } from '../../world/connection.ts';
-import { main, nameAt, patience, Served, until } from './serving.ts';
+import { main } from '../../cli/server-process.ts';
+import { nameAt, patience, Served, until } from './serving.ts';
 
 const fileBytes = 600_000;
 let server: Served;
@@ -41,7 +42,7 @@ async function subscribe(
 
 describe('a server with two workers', { timeout: 120_000 }, () => {
   test('has one banner, and sockets that no other user can reach', async () => {
-    await expect.poll(() => server.output.match(/Inspector/g), patience).toHaveLength(1);
+    await expect.poll(() => server.output().match(/Inspector/g), patience).toHaveLength(1);
     expect(server.directories.map((directory) => statSync(directory).mode & 0o777)).toEqual([0o700]);
   });
 
@@ -195,7 +196,7 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     expect(
       (await promisify(execFile)(process.execPath, [main, 'account', 'list', '--config', server.config])).stdout,
     ).toContain('nurse@localhost');
-    expect(server.output.match(/Inspector/g)).toHaveLength(2);
+    expect(server.output().match(/Inspector/g)).toHaveLength(2);
   });
 
   test('tells a contact once that the sessions of a killed worker are gone', async () => {
