@@ -16,13 +16,13 @@ import {
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test, vi } from 'vitest';
-import { Progress } from '../../../src/cli/backup/progress.ts';
+import { Progress } from '../../../src/cli/terminal/progress.ts';
 import { backUp } from '../../../src/cli/commands/backup.ts';
 import { restore } from '../../../src/cli/commands/restore.ts';
 import { loadConfig } from '../../../src/config/config.ts';
 import { own } from '../../../src/stores/sqlite/owner.ts';
 import { openDatabase } from '../../../src/stores/sqlite/sqlite-database.ts';
-import { site } from '../server-process.ts';
+import { site } from '../site.ts';
 
 /** After so many more changes of a directory, all of them fail, as if the process had died. A folder `shared` stands
  *  for another file system. */
