@@ -11,11 +11,12 @@ export { defaultConfig, defaultFederation, defaultPubsubLimits, defaultResumptio
 export type { AccountLimits, ArchiveConfig, CallsConfig, ComponentConfig, ContactAddresses, CoreConfig, Delays, FederationConfig, FilesConfig, PrivacyLimits, PubsubConfig, PubsubLimits, ResumptionLimits, RoomLimits, RoomsConfig } from './config.ts';
 export type { InvitationsConfig, ReloadableConfig } from './config.ts';
 export type { Call, CallResult } from './call.ts';
-export type { CallAnswer, EnteringMessage } from './kernel/observer.ts';
+export type { CallAnswer, EnteringMessage, LinkFailureReport } from './kernel/observer.ts';
+export type { LinkCause } from './kernel/link-cause.ts';
 export type { Groups } from './groups.ts';
 export type { Channel, ConnectFailure, Input, LoginToken, Order, PeerKind, StreamHeader, StreamId } from './input.ts';
 export type { SubscriptionRequest } from './kernel/feature.ts';
-export type { AnyOrder, UpgradeStep } from './input.ts';
+export type { AnyOrder, CertificateFault, ConnectCause, UpgradeStep } from './input.ts';
 export type { Effect, ServerHeader, UserAgent } from './effect.ts';
 export type { Denial, Party, ResourceInSight, Sight } from './watching/sight.ts';
 export type { Standing } from './watching/standing.ts';
