@@ -6,12 +6,19 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
 import type { Project } from '../package/installed.ts';
-import { released, releasedModule, secondRelease } from './declarations.ts';
+import { released, releasedModule, secondRelease, thirdRelease } from './declarations.ts';
 import { judge } from './judge.ts';
 import { projectOfThen } from './project.ts';
 
 /** What the release had wrong and is right today: the fault as it is found, and a reason. */
 const corrected: Readonly<Record<string, string>> = {};
+
+/** Where today's package breaks the promise to programs of 0.3.0. `checkChat` has four more theorems, so a `switch` or
+ *  a `Record` over all of their names no longer compiles. */
+const brokenSinceThird =
+  'properties/ChatFailure, properties/ChatTheoremName, properties/ChatVerdict, properties/checkChat: '
+  + "Type 'ChatTheoremName' is not assignable to type 'ChatTheoremName'. "
+  + `Type '"only addressees"' is not assignable to type 'ChatTheoremName'.`;
 
 /** Changes that would break somebody's program: what is written instead of what, and where it is noticed. */
 const breaks: readonly (readonly [what: string, before: string, after: string, where: string])[] = [
@@ -100,6 +107,7 @@ beforeAll(() => {
     [
       { name: 'today', exports: released },
       { name: 'second', exports: secondRelease.exports, against: secondRelease.module },
+      { name: 'third', exports: thirdRelease.exports, against: thirdRelease.module },
       { name: 'broken', exports: released, module: changed(breaks.map(([, before, after]) => [before, after])) },
       { name: 'grown', exports: released, module: changed(growth) },
     ],
@@ -118,6 +126,8 @@ describe('api', () => {
         './server',
         './inspector',
         './properties',
+        './client',
+        './reporter',
         './package.json',
       ]),
     );
@@ -134,6 +144,11 @@ describe('api', () => {
   test('every export of 0.2.0 is there, and can stand where it stood', () => {
     expect(secondRelease.exports).toHaveLength(371);
     expect(faults.get('second')?.filter((fault) => !(fault in corrected))).toEqual([]);
+  });
+
+  test('every export of 0.3.0 is there, and can stand where it stood, but for the names of theorems', () => {
+    expect(thirdRelease.exports).toHaveLength(495);
+    expect(faults.get('third')?.filter((fault) => !(fault in corrected))).toEqual([brokenSinceThird]);
   });
 
   test('every program of then compiles under strict options', () => {

@@ -24,10 +24,11 @@ export interface Release {
   readonly module: string;
 }
 
-/** @param unnamed what this report speaks of beside unnamed.d.ts */
-function releaseOf(file: string, unnamed = ''): Release {
+/** @param unnamed what this report speaks of beside unnamed.d.ts
+ *  @param clarify rewrites the passages of the report in which a name means something else than elsewhere */
+function releaseOf(file: string, unnamed = '', clarify = (report: string) => report): Release {
   const read = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
-  const sections = [...read(file).matchAll(/^## (\S+)\n[\s\S]*?^```text\n([\s\S]*?)^```/gm)].map(
+  const sections = [...clarify(read(file)).matchAll(/^## (\S+)\n[\s\S]*?^```text\n([\s\S]*?)^```/gm)].map(
     ([, from = '', text = '']) => ({ from, text }),
   );
   const exports = sections.flatMap(({ from, text }) =>
@@ -55,6 +56,24 @@ export const { exports: released, module: releasedModule } = releaseOf('api-repo
 export const secondRelease = releaseOf(
   'api-report-0.2.0.md',
   "import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef } from 'xstate';",
+);
+
+/** Release 0.3.0. */
+export const thirdRelease = releaseOf(
+  'api-report-0.3.0.md',
+  `import type { Server } from 'node:http';
+import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef, EventObject } from 'xstate';
+interface SentByServer extends Omit<Fate, 'fate' | 'id'> {
+  readonly id: string;
+  readonly fate: Fate['fate'] | 'pending';
+}`,
+  (report) =>
+    report
+      .replace('Observer<InspectionEvent>', "import('xstate').$&")
+      // Two entry points export a `SentMessage`, and the report has only that of `waystate/properties`.
+      .replace('Promise<SentMessage>', 'Promise<SentByServer>')
+      // A view holds snapshots of today's machines, which may have learnt events (`statementsOfMachine`).
+      .replaceAll(/typeof (step\w+\.initial)/g, "typeof import('waystate/machines').$1"),
 );
 
 /** Declarations without what makes two of one class, or of one brand, differ. */
@@ -116,6 +135,7 @@ const made: readonly string[] = [
   'FarewellEvent',
   'IqEvent',
   'LinkEvent',
+  'NotificationEvent',
   'OccupantEvent',
   'PeerEvent',
   'PresenceEvent',
@@ -126,10 +146,13 @@ const made: readonly string[] = [
   'StreamEvent',
   'SubscriptionEvent',
   'Wire',
+  'AnyOrder',
+  'Call',
   'CheckOptions',
   'DriverOptions',
   'ExploreOptions',
   'HistoryOptions',
+  'HubClientOptions',
   'InspectorOptions',
   'Interference',
   'PasswordCheck',
@@ -149,9 +172,13 @@ const made: readonly string[] = [
 ];
 /** Types of what the package alone makes: these may have more than they had. */
 const given: readonly string[] = [
+  'ChatVerdict',
+  'EmbeddedServer',
   'EmbeddedStore',
+  'Hub',
   'Inspector',
   'RunningServer',
+  'ServerRooms',
   'SharedInspector',
   'TestClient',
   'TestClock',
@@ -171,6 +198,14 @@ const instances: Readonly<Record<string, string>> = {
   ActorTheorem: '<{ route: ActorRefFrom<typeof machines.routeMachine> }>',
   Connection: '<string, string>',
   ConnectionCalls: '<string, string>',
+  Hub: '<string, string>',
+  HubChange: '<string>',
+  HubClient: '<string, string>',
+  HubClientOptions: '<string, string>',
+  HubEvent: '<string, string>',
+  HubMessage: '<string>',
+  HubOptions: '<string, string>',
+  HubRequest: '<string, string>',
 };
 
 /** What the statements need beside `was`, the release, and the entry points by their short names. */

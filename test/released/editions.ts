@@ -11,13 +11,16 @@ export interface Edition {
 const today: Edition = { name: 'today', folder: join(import.meta.dirname, '../../docs/examples') };
 const release: Edition = { name: 'the release', folder: join(import.meta.dirname, 'programs/examples') };
 
-// Declarations don't run.
+/** Whether a released example is the same today, byte for byte. */
+export function isUnchanged(name: string): boolean {
+  const file = join(today.folder, name);
+  return existsSync(file) && readFileSync(file).equals(readFileSync(join(release.folder, name)));
+}
+
+// Declarations don't run, and the folder 0.3.0 has nothing else.
 const isSame = readdirSync(release.folder)
-  .filter((name) => !name.endsWith('.d.ts'))
-  .every((name) => {
-    const file = join(today.folder, name);
-    return existsSync(file) && readFileSync(file).equals(readFileSync(join(release.folder, name)));
-  });
+  .filter((name) => !name.endsWith('.d.ts') && name !== '0.3.0')
+  .every(isUnchanged);
 
 /** Today's, and those of the release where they are others. */
 export const editions: readonly Edition[] = isSame ? [today] : [today, release];

@@ -3,7 +3,7 @@
  *  (api.long.test.ts). @module */
 import { join } from 'node:path';
 import ts from 'typescript';
-import { comparable, parts, released, releasedModule, statementsOf, withoutIdentity } from './declarations.ts';
+import { comparable, parts, releasedModule, statementsOf, withoutIdentity } from './declarations.ts';
 import type { Released } from './declarations.ts';
 
 /** What is held against the release. */
@@ -17,7 +17,6 @@ export interface Candidate {
 }
 
 const shortNameOf = (from: string): string => from.replace('waystate/', '');
-const entryPoints = [...new Set(released.map(({ from }) => from))];
 
 /** The module that holds the one against the other, each statement on a line of its own, and what each line is
  *  about. */
@@ -27,7 +26,7 @@ function comparisonOf(
 ): { readonly text: string; readonly about: ReadonlyMap<number, string> } {
   const lines = [
     `import type * as was from './${against === undefined ? '' : `${name}-`}released.ts';`,
-    ...entryPoints.map(
+    ...[...new Set(exports.map(({ from }) => from))].map(
       (from) => `import * as ${shortNameOf(from)} from '${module === undefined ? from : `./${name}-module.js`}';`,
     ),
     ...parts.split('\n'),

@@ -5,7 +5,15 @@ import { Project } from '../package/installed.ts';
 
 /** Makes it. The programs are in its folder `programs`. */
 export function projectOfThen(): Project {
-  const project = new Project(['@types/node', 'undici-types', '@xmpp/client', 'ws', '@types/ws', 'vitest']);
+  const project = new Project([
+    '@types/node',
+    'undici-types',
+    '@xmpp/client',
+    'ws',
+    '@types/ws',
+    'vitest',
+    'socket.io',
+  ]);
   cpSync(join(import.meta.dirname, 'programs'), join(project.folder, 'programs'), { recursive: true });
   // The programs of the guides were for a checkout, and import from its folders what the entry points export.
   project.write('src/inspector/index.ts', "export * from 'waystate/inspector';\n");
