@@ -4,6 +4,17 @@ import { decode, encode, scramClient } from '../runtime/sasl/client.ts';
 import { Connection } from '../world/connection.ts';
 
 const sasl = 'xmlns="urn:ietf:params:xml:ns:xmpp-sasl"';
+const sm = 'xmlns="urn:xmpp:sm:3"';
+
+type Hash = 'sha1' | 'sha256';
+
+/** What a client keeps to resume a session. */
+export interface Resumable {
+  readonly jid: string;
+  readonly id: string;
+  /** How many stanzas it has handled. */
+  readonly handled: number;
+}
 
 /** Text as an attribute or an element can hold it. */
 export const escaped = (text: string): string =>
@@ -31,13 +42,8 @@ export class Visitor {
     if (answer.attrs.type !== 'result') throw new Error(`no account ${name}: ${answer.toString()}`);
   }
 
-  /** Logs in and binds a resource (RFC 5802 §5, RFC 6120 §7). */
-  static async logIn(
-    address: string,
-    name: string,
-    password: string,
-    { hash = 'sha256', resource = 'visit' }: { readonly hash?: 'sha1' | 'sha256'; readonly resource?: string } = {},
-  ): Promise<Visitor> {
+  /** RFC 5802 §5. */
+  static async #authenticate(address: string, name: string, password: string, hash: Hash): Promise<Connection> {
     const connection = await Connection.open(address, 'tls');
     const scram = scramClient({ hash, username: name, password });
     await connection.openStream();
@@ -51,11 +57,37 @@ export class Visitor {
     if (!success.is('success') || !scram.accepts(decode(success.getText())))
       throw new Error(`${name}: ${success.toString()}`);
     await connection.openStream();
+    return connection;
+  }
+
+  /** Logs in and binds a resource (RFC 6120 §7). */
+  static async logIn(
+    address: string,
+    name: string,
+    password: string,
+    { hash = 'sha256', resource = 'visit' }: { readonly hash?: Hash; readonly resource?: string } = {},
+  ): Promise<Visitor> {
+    const connection = await Visitor.#authenticate(address, name, password, hash);
     const bound = await connection.ask(
       '<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">'
         + `<resource>${resource}</resource></bind></iq>`,
     );
     return new Visitor(connection, bound.getChild('bind')?.getChildText('jid') ?? '');
+  }
+
+  /** Logs in and resumes a session (XEP-0198 §5).
+   *  @returns the visitor, and how many of its stanzas the server has handled */
+  static async resume(address: string, password: string, { jid, id, handled }: Resumable): Promise<[Visitor, number]> {
+    const connection = await Visitor.#authenticate(address, jid.replace(/@.*/, ''), password, 'sha256');
+    const answer = await connection.ask(`<resume ${sm} previd="${id}" h="${handled}"/>`);
+    if (!answer.is('resumed')) throw new Error(`${jid} is not resumed: ${answer.toString()}`);
+    return [new Visitor(connection, jid), Number(answer.attrs.h)];
+  }
+
+  /** Makes the session resumable, and gives its id (XEP-0198 §3). */
+  async enableResumption(): Promise<string> {
+    this.send(`<enable ${sm} resume="true"/>`);
+    return (await this.until((element) => element.is('enabled'))).attrs.id ?? '';
   }
 
   send(xml: string): void {
@@ -89,6 +121,11 @@ export class Visitor {
   async appear(presence = '<presence/>'): Promise<void> {
     this.send(`${presence}<message to="${escaped(this.jid)}" id="the end"/>`);
     await this.until((stanza) => stanza.is('message') && stanza.attrs.id === 'the end');
+  }
+
+  /** Cuts the connection, as a failing network does. */
+  drop(): void {
+    this.#connection.drop();
   }
 
   /** Closes the stream, and waits for the server to have done so. */

@@ -2,110 +2,15 @@
  *  where CHECKOUT is one of release 0.2.0. That server takes over the data of 0.1.0, is given more through the
  *  protocol, and says what it has. Later releases don't make them again: data that they wrote would prove nothing.
  *  @module */
-import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { Cluster } from '../../stores/postgres/cluster.ts';
-import { at, people } from '../people.ts';
-import type { Name } from '../people.ts';
-import { Visitor } from '../visitor.ts';
-import { inventory, mam, pubsub, serveSchema6 } from './inventory.ts';
-import type { Server } from './inventory.ts';
+import { fill, makeBoth, namedCheckout } from '../filling.ts';
+import { at } from '../people.ts';
+import { inventory, mam } from './inventory.ts';
 
-const [, , checkout] = process.argv;
-if (checkout === undefined) throw new Error('name a checkout of release 0.2.0');
-const main = resolve(checkout, 'src/cli/main.ts');
-const verona = 'verona@rooms.localhost';
+const never = `<always/><never><jid>${at('tybalt')}</jid></never>`;
+const preferences = `<prefs xmlns="${mam}" default="roster">${never}</prefs>`;
 
-async function say(visitor: Visitor, to: string, id: string, content: string, type = 'chat'): Promise<void> {
-  visitor.send(`<message to="${to}" id="${id}" type="${type}">${content}</message>`);
-  await visitor.must('get', '<ping xmlns="urn:xmpp:ping"/>');
-}
-
-async function publish(visitor: Visitor, node: string, id: string, payload: string, options = {}): Promise<void> {
-  const fields = Object.entries({ FORM_TYPE: `${pubsub}#publish-options`, ...options })
-    .map(([name, value]) => `<field var="${name}"><value>${value}</value></field>`);
-  const form = `<publish-options><x xmlns="jabber:x:data" type="submit">${fields.join('')}</x></publish-options>`;
-  const item = `<publish node="${node}"><item id="${id}">${payload}</item></publish>`;
-  await visitor.must('set', `<pubsub xmlns="${pubsub}">${item}${form}</pubsub>`);
-}
-
-/** @returns the URL of the file (XEP-0363) */
-async function upload(visitor: Visitor, name: string, text: string): Promise<string> {
-  const file = `filename="${name}" size="${Buffer.byteLength(text)}" content-type="text/plain"`;
-  const slot = await visitor.must('get', `<request xmlns="urn:xmpp:http:upload:0" ${file}/>`, 'upload.localhost');
-  const put = slot?.getChild('put');
-  const headers = new Headers({ 'Content-Type': 'text/plain' });
-  for (const header of put?.getChildren('header') ?? []) headers.set(header.attrs.name ?? '', header.getText());
-  const { status } = await fetch(put?.attrs.url ?? '', { method: 'PUT', headers, body: text });
-  if (status !== 201) throw new Error(`the upload has ended with ${status}`);
-  return slot?.getChild('get')?.attrs.url ?? '';
-}
-
-async function fill({ address }: Server): Promise<void> {
-  const logIn = (name: Name) => Visitor.logIn(address, name, people[name], { resource: `${name} 🌹` });
-  const [juliet, romeo, benvolio] = [await logIn('juliet'), await logIn('romeo'), await logIn('benvolio')];
-  for (const visitor of [juliet, romeo]) await visitor.appear();
-
-  // Archives (XEP-0313) of a chat with a file, and of a room.
-  await say(juliet, at('romeo'), 'a1', '<body>Wilt thou be gone? It is not yet near day &amp; 🌙</body>');
-  await say(romeo, juliet.jid, 'a2', '<body xml:lang="ru">То жаворонок был</body><thread>t2</thread>');
-  const url = await upload(juliet, 'письмо 1.txt', 'Come to the vault by night. 🗝\n');
-  await say(juliet, at('romeo'), 'a3', `<body>A letter</body><x xmlns="jabber:x:oob"><url>${url}</url></x>`);
-  juliet.send(`<presence to="${verona}/Juliet"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
-  await juliet.until((stanza) => stanza.is('message') && stanza.getChild('subject') !== undefined);
-  for (const line of [1, 2, 3]) {
-    await say(juliet, verona, `g${line}`, `<body>第 ${line} 行</body>`, 'groupchat');
-  }
-  const never = `<always/><never><jid>${at('tybalt')}</jid></never>`;
-  await romeo.must('set', `<prefs xmlns="${mam}" default="roster">${never}</prefs>`);
-
-  // One message waits and is archived; one is set aside, because only a resource without presence has had it.
-  await say(juliet, at('tybalt'), 'w1', '<body>Cousin, put up thy sword.</body>');
-  await say(juliet, at('benvolio'), 's1', '<body>Where is he?</body>');
-  await benvolio.until((stanza) => stanza.is('message') && stanza.attrs.id === 's1');
-
-  // Nodes (XEP-0163): the defaults, a bookmark (XEP-0402), and a private node with several items and a member.
-  const nick = 'http://jabber.org/protocol/nick';
-  await publish(romeo, nick, 'current', `<nick xmlns="${nick}">Ромео</nick>`);
-  const isPrivate = { 'pubsub#access_model': 'whitelist', 'pubsub#max_items': 'max' };
-  const bookmark = '<conference xmlns="urn:xmpp:bookmarks:1" name="Crypt" autojoin="true"><nick>R</nick></conference>';
-  await publish(romeo, 'urn:xmpp:bookmarks:1', 'crypt@rooms.localhost', bookmark, isPrivate);
-  for (const day of ['lunedì', 'martedì']) {
-    await publish(juliet, 'urn:example:diary', day, `<entry xmlns="urn:example:diary">${day} &lt;3</entry>`, isPrivate);
-  }
-  const nurse = `<affiliation jid="${at('nurse')}" affiliation="member"/>`;
-  const member = `<affiliations node="urn:example:diary">${nurse}</affiliations>`;
-  await juliet.must('set', `<pubsub xmlns="${pubsub}#owner">${member}</pubsub>`);
-  for (const visitor of [juliet, romeo, benvolio]) await visitor.leave();
-}
-
-async function withServer<T>(data: string, store: string | undefined, work: (server: Server) => Promise<T>) {
-  const server = await serveSchema6(data, { store, main });
-  const result = await work(server).finally(() => server.stop());
-  if (server.complaints.length > 0) throw new Error(server.complaints.join('\n'));
-  return result;
-}
-
-async function make(name: string, database?: Cluster): Promise<void> {
-  const folder = join(import.meta.dirname, name);
-  if (existsSync(folder)) throw new Error(`${folder} is there, and stays as it is`);
-  const [data, store] = [mkdtempSync(join(tmpdir(), 'waystate-fill-')), database?.url()];
-  cpSync(join(import.meta.dirname, '../data-schema-3/data'), data, { recursive: true });
-  if (store !== undefined) {
-    execFileSync(process.execPath, [main, 'store', 'copy', data, store]);
-    rmSync(join(data, 'waystate.db'));
-  }
-  await withServer(data, store, fill);
-  cpSync(data, join(folder, 'data'), { recursive: true });
-  if (database !== undefined) writeFileSync(join(folder, 'dump.sql'), await database.tool('pg_dump', 'waystate'));
-  const found = await withServer(data, store, inventory);
-  writeFileSync(join(folder, 'inventory.json'), `${JSON.stringify(found, null, 2)}\n`);
-  rmSync(data, { recursive: true });
-}
-
-await make('sqlite');
-const database = new Cluster();
-await database.create();
-await make('postgres', database).finally(() => database.dispose());
+await makeBoth(namedCheckout(), {
+  release: import.meta.dirname,
+  write: ({ withServer }) => withServer((server) => fill(server, preferences)),
+  inventory,
+});

@@ -12,10 +12,15 @@ export const mam = 'urn:xmpp:mam:2';
 export type Server = Awaited<ReturnType<typeof serveData>>;
 
 /** Starts a server with an HTTP port for files, and with the longest retention, so that the data does not expire.
+ *  @param release the folder with the config.json that says so
  *  @param store the URL of a PostgreSQL database; without it, the store is in the data directory
  *  @param main the command's file; that of this checkout by default */
-export function serveSchema6(data: string, { store, main }: { store?: string | undefined; main?: string } = {}) {
-  const options = ['--config', join(import.meta.dirname, 'config.json'), '--http-port', '0'];
+export function serveStored(
+  release: string,
+  data: string,
+  { store, main }: { store?: string | undefined; main?: string } = {},
+) {
+  const options = ['--config', join(release, 'config.json'), '--http-port', '0'];
   return serveData(data, store === undefined ? options : [...options, '--store', store], main);
 }
 
@@ -44,7 +49,7 @@ export async function inventory(server: Server): Promise<object> {
 }
 
 /** XEP-0313 §4. */
-async function archiveOf(visitor: Visitor, room?: string) {
+export async function archiveOf(visitor: Visitor, room?: string) {
   visitor.heard.length = 0;
   await visitor.must('set', `<query xmlns="${mam}"/>`, room);
   return visitor.heard.flatMap((stanza) => stanza.getChildren('result', mam)).flatMap((result) => {

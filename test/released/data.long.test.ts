@@ -1,0 +1,115 @@
+/** What releases 0.2.0 and 0.3.0 have stored, in SQLite, in PostgreSQL and in a backup, opens whole: today's server
+ *  gives through the protocol what that release gave. How it was made: fill.ts in the folder of each. @module */
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { withPostgres } from '../stores/postgres/suite.ts';
+import { inventory as inventoryOfSchema6, serveStored } from './data-schema-6/inventory.ts';
+import type { Server } from './data-schema-6/inventory.ts';
+import { inventory as inventoryOfSchema9, sessionsIn } from './data-schema-9/inventory.ts';
+
+type Kind = 'sqlite' | 'postgres';
+
+interface Release {
+  readonly version: string;
+  /** The version of its SQLite schema. */
+  readonly schema: number;
+  readonly tables: readonly string[];
+  readonly inventory: (server: Server, folder: string) => Promise<object>;
+  /** When today's server is to start, in milliseconds since the epoch; now if left out. */
+  readonly startsAt?: (folder: string) => number;
+}
+
+const tables = [
+  'account',
+  'archive',
+  'aside',
+  'credentials',
+  'document',
+  'item',
+  'node',
+  'offline',
+  'owner',
+  'peer',
+  'privacy',
+  'retired',
+  'room',
+  'roster',
+];
+
+const second: Release = { version: '0.2.0', schema: 6, tables, inventory: inventoryOfSchema6 };
+const third: Release = {
+  version: '0.3.0',
+  schema: 9,
+  tables: [...tables, 'note'],
+  inventory: inventoryOfSchema9,
+  // Saved sessions and rooms expire after ten minutes.
+  startsAt: (folder) => sessionsIn(folder).stoppedAt + 1_000,
+};
+
+const pathOf = ({ schema }: Release, ...names: readonly string[]): string =>
+  join(import.meta.dirname, `data-schema-${schema}`, ...names);
+
+function emptyFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'waystate-released-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** A copy of a kept directory, since SQLite writes beside what it opens. */
+function copyOf(release: Release, kind: Kind, name = 'data'): string {
+  const copy = emptyFolder();
+  cpSync(pathOf(release, kind, name), copy, { recursive: true });
+  return copy;
+}
+
+/** Sets the clock of the processes that this test starts. Unlike an argument, the environment outlasts the server's
+ *  `execve`. */
+function setClockOfChildren(at: number): void {
+  const code = `const { now } = Date; Date.now = () => now() + ${at - Date.now()};`;
+  const preload = `--import=data:text/javascript,${encodeURIComponent(code)}`;
+  vi.stubEnv('NODE_OPTIONS', `${process.env['NODE_OPTIONS'] ?? ''} ${preload}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+async function expectWhole(release: Release, kind: Kind, data: string, store?: string): Promise<void> {
+  const folder = pathOf(release, kind);
+  if (release.startsAt !== undefined) setClockOfChildren(release.startsAt(folder));
+  const server = await serveStored(pathOf(release), data, { store });
+  const found = await release.inventory(server, folder).finally(() => server.stop());
+  expect(server.complaints).toEqual([]);
+  const expected = JSON.parse(readFileSync(join(folder, 'inventory.json'), 'utf8')) as object;
+  expect(JSON.parse(JSON.stringify(found))).toMatchObject(expected);
+}
+
+test.each([second, third])('data: the directory of $version has something in every table', (release) => {
+  using database = new DatabaseSync(join(copyOf(release, 'sqlite'), 'waystate.db'));
+  expect(database.prepare('PRAGMA user_version').get()?.['user_version']).toBe(release.schema);
+  const isEmpty = (table: string): boolean => database.prepare(`SELECT 1 FROM ${table}`).get() === undefined;
+  expect(release.tables.filter(isEmpty)).toEqual([]);
+});
+
+test.each([second, third])('data: all that is in the directory of $version is there', (release) =>
+  expectWhole(release, 'sqlite', copyOf(release, 'sqlite')),
+);
+
+test('data: the backup of 0.3.0 is restored, and all of it is there', async () => {
+  const [main, data] = [join(import.meta.dirname, '../../src/cli/main.ts'), emptyFolder()];
+  const backup = copyOf(third, 'sqlite', 'backup');
+  execFileSync(process.execPath, [main, 'store', 'restore', backup, '--data', data, '--quiet']);
+  await expectWhole(third, 'sqlite', data);
+});
+
+withPostgres('data: the PostgreSQL dump', (cluster) => {
+  test.each([second, third])('of $version has something in every table, and all of it is there', async (release) => {
+    const name = `released_${release.schema}`;
+    const url = await cluster.database(name);
+    await cluster.tool('psql', '--set=ON_ERROR_STOP=1', `--file=${pathOf(release, 'postgres/dump.sql')}`, name);
+    for (const table of release.tables)
+      expect(await cluster.sql(`SELECT 1 FROM ${table}`, name), table).not.toEqual([]);
+    await expectWhole(release, 'postgres', copyOf(release, 'postgres'), url);
+  });
+});
