@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { fileURLToPath } from 'node:url';
 
-const connectionFiles = 'connection|intake|output|pressure|liveness|framing|tcp|websocket|turn|shares|driver|performer';
+const connectionFiles =
+  'connection|throttle|intake|output|pressure|liveness|framing|tcp|websocket|turn|shares|driver|performer';
 
 /** The code in which a message can wait or a route can end. */
 const areas: Readonly<Record<string, RegExp>> = {
