@@ -118,7 +118,10 @@ class History {
   }
 
   #withdraw(): void {
-    if (this.#phone.priority !== undefined) this.#leave(this.#phone, () => this.#phone.session.broadcast(undefined));
+    if (this.#phone.priority === undefined) return;
+    this.#leave(this.#phone, () => this.#phone.session.broadcast(undefined));
+    // The choice among the clients has changed, so what waits is decided about again.
+    this.#backlog.release();
   }
 
   #leave(reader: Client, act: () => void): void {

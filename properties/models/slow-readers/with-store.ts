@@ -37,10 +37,10 @@ export const storedWhileFull: Model = {
       await run.rest();
 
       const due = isFull || phone.hasOptedOut ? [] : stored.splice(0);
-      // A new priority alone releases nothing that waits.
       const isStorable = ({ to }: (typeof held)[number]): boolean => to === JULIET && phone.hasOptedOut;
-      const isStoredAtOnce = act === 'write' && held.length === 1 && held.every(isStorable);
-      for (const message of !isFull || isStoredAtOnce ? held.splice(0) : []) {
+      // Behind a full socket, those go on that come before the first one that is still for this client.
+      const firstWaiting = isFull ? held.findIndex((message) => !isStorable(message)) : -1;
+      for (const message of held.splice(0, firstWaiting < 0 ? held.length : firstWaiting)) {
         if (isStorable(message)) stored.push(`${message.id} delayed`);
         else due.push(message.id);
       }

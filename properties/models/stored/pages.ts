@@ -27,8 +27,8 @@ class Paging {
   phone: Phone | undefined;
   /** The phone has had those that are set aside. */
   #stored: { readonly id: string; isAside: boolean }[] = [];
-  /** Messages that wait behind the stored ones. */
-  readonly #held: { readonly id: string; readonly isBare: boolean }[] = [];
+  /** Messages that wait behind the stored ones. The archive takes one only after the read before it is answered. */
+  readonly #held: { readonly id: string; readonly isBare: boolean; isArchiving: boolean }[] = [];
   /** A message was stored after the page at hand was asked for. */
   #isOutdated = false;
   readonly #run: ModelRun;
@@ -62,16 +62,19 @@ class Paging {
     const isNew = priority === 0 && phone.session.priority !== 0;
     this.#scene.broadcast(phone.session, priority);
     phone.wasAvailable ||= priority === 0;
+    // A message does not go on waiting for a client that has opted out.
+    for (let [next] = this.#held; next?.isArchiving === false && this.#isForStore(next.isBare); [next] = this.#held) {
+      this.#held.shift();
+      this.#store(next.id);
+    }
     await this.#judge(this.isReading || (isNew && this.#stored.length > 0 && phone.refused !== 'removal') || undefined);
   }
 
   async send(isBare: boolean): Promise<void> {
     const { phone } = this;
     const id = this.#scene.send(isBare ? JULIET : `${JULIET}/phone`);
-    if (this.#held.length === 0 && this.#isForStore(isBare)) {
-      this.#stored.push({ id, isAside: false });
-      this.#isOutdated = this.isReading;
-    } else this.#held.push({ id, isBare });
+    if (this.#held.length === 0 && this.#isForStore(isBare)) this.#store(id);
+    else this.#held.push({ id, isBare, isArchiving: this.isReading && this.#scene.world.config.archive.accounts });
     const isDue = phone !== undefined && phone.refused !== 'removal' && this.#isOwed(phone);
     await this.#judge(this.isReading || isDue || undefined);
   }
@@ -91,6 +94,7 @@ class Paging {
     run.say(`the store answers${planned === 'removal' ? ', and removes nothing' : ''}`);
     if (isDeaf) session.stream.readAt(0);
     scene.faults.release();
+    for (const held of this.#held) held.isArchiving = false;
     if (planned === 'removal') scene.faults.fail('offline.remove');
     await scene.settle();
     if (session.hasOptedOut) return this.#judge(false);
@@ -136,6 +140,11 @@ class Paging {
       phone.wasAvailable = session.priority === 0;
     }
     run.check((await scene.logIn(device)) !== session && "the phone can't resume");
+  }
+
+  #store(id: string): void {
+    this.#stored.push({ id, isAside: false });
+    this.#isOutdated = this.isReading;
   }
 
   #isOwed({ session, passed }: Phone): boolean {
