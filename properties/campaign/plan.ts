@@ -1,4 +1,5 @@
-/** What `npm run properties` plays. The numbers are chosen so that it takes about two minutes on two cores. @module */
+/** What `npm run properties` plays. The numbers are chosen so that it takes at most two minutes on two cores.
+ *  @module */
 import { models } from '../models/all.ts';
 import type { Model } from '../models/model.ts';
 import { exactPresence } from '../presence-model.property.ts';
@@ -6,7 +7,7 @@ import type { Theorem } from '../theorem.ts';
 import { allTheorems, archiveTheorems, theorems } from '../theorems.ts';
 import type { CoreJob, Job, ModelJob, ReportJob, ServerJob } from './jobs.ts';
 
-export const SERVER_HISTORIES = 700;
+export const SERVER_HISTORIES = 300;
 export const CLUSTER_HISTORIES = 60;
 /** The histories of one job: few enough that the threads end together, and soon after a failure. */
 export const HISTORIES_PER_JOB = 10;

@@ -1,5 +1,5 @@
-/** The expressions of the machines (src/machine-formats/expression.ts) as formulas over numbers without bounds, written in
- *  SMT-LIB. What is known already is worked out, so a formula holds only what is open. Not here: which machine says
+/** The expressions of the machines (src/machine-formats/expression.ts) as formulas over numbers without bounds, written
+ *  in SMT-LIB. What is known already is worked out, so a formula holds only what is open. Not here: which machine says
  *  what (src/machine-formats/portable.ts). @module */
 import { evaluate } from '../../src/machine-formats/expression.ts';
 import type { Expression } from '../../src/machine-formats/expression.ts';

@@ -1,5 +1,5 @@
-/** A fault as a scenario (docs/reference/scenarios.md): what the clients do is the dialogue that was found, and what they
- *  expect is what Waystate says to them. So the scenario comes true on Waystate, and shows where the other server
+/** A fault as a scenario (docs/reference/scenarios.md): what the clients do is the dialogue that was found, and what
+ *  they expect is what Waystate says to them. So the scenario comes true on Waystate, and shows where the other server
  *  differs. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';

@@ -1,4 +1,5 @@
-/** Accounts, for backend code. The operations are those of `waystate account` (src/server/control/accounts.ts). @module */
+/** Accounts, for backend code. The operations are those of `waystate account` (src/server/control/accounts.ts).
+ *  @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { accountsOf, audited } from '../server/control/accounts.ts';

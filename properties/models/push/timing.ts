@@ -22,13 +22,25 @@ type Act =
   | 'acknowledge one'
   | 'cut'
   | 'close'
+  | 'miscount'
   | 'log in'
   | 'log in and freeze'
   | 'enable';
 
 const actsOf: Readonly<Record<State, readonly Act[]>> = {
   awake: ['write', 'freeze', 'freeze', 'freeze', 'cut', 'close', 'close', 'close'],
-  frozen: ['write', 'write', 'acknowledge one', 'acknowledge one', 'enable', 'enable', 'read', 'cut', 'close'],
+  frozen: [
+    'write',
+    'write',
+    'acknowledge one',
+    'acknowledge one',
+    'enable',
+    'enable',
+    'read',
+    'cut',
+    'close',
+    'miscount',
+  ],
   behind: ['write', 'write', 'write', 'read what is stored', 'read what is stored', 'read', 'cut'],
   'caught up': ['write', 'write', 'read', 'cut'],
   detached: ['write', 'log in'],
@@ -52,7 +64,7 @@ class History {
     if (act === 'read what is stored') return this.phone.hasPending;
     // What an ended session has not received is for the account from then on. An app that is behind has not read how
     // to resume its session.
-    const endsSession = act === 'close' || (act === 'cut' && this.phone.state === 'behind');
+    const endsSession = act === 'close' || act === 'miscount' || (act === 'cut' && this.phone.state === 'behind');
     if (endsSession) return this.phone.state === 'awake' || !this.desk.isRegistered;
     if (act === 'acknowledge one') return !this.#hasAcknowledged && this.#unread.length > 0;
     return act !== 'enable' || (!this.phone.isRegistered && !this.#hasAcknowledged);
@@ -93,6 +105,12 @@ class History {
         if (act === 'close') session.stream.close();
         if (act === 'cut' || phone.state !== 'awake') session.stream.line.loop.io(1, () => session.stream.cut('reset'));
         phone.state = act === 'cut' ? 'detached' : 'absent';
+        return phone.notify();
+      case 'miscount':
+        // The server ends a session whose acknowledgement has no count.
+        session.stream.send(`<a xmlns="${NS.streamManagement}"/>`);
+        session.stream.line.loop.io(5, () => session.stream.cut('reset'));
+        phone.state = 'absent';
         return phone.notify();
       case 'log in':
         device.logIn(true);

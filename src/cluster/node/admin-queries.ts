@@ -1,5 +1,6 @@
 /** Admin queries: what one member asks the others for its operator. Unlike a shard request, a query is sent once and
- *  has a deadline. Not here: which questions there are (src/server/control/overview.ts, src/inspector/cluster). @module */
+ *  has a deadline. Not here: which questions there are (src/server/control/overview.ts, src/inspector/cluster).
+ *  @module */
 import type { AdminQuery } from './envelope.ts';
 
 /** Questions by their names. What each takes and gives is JSON, and no answer is undefined. A release may add questions
