@@ -51,9 +51,7 @@ export function awaitPresence(resource: Resource, from: string, xml: string): vo
 /** What somebody has said is out of date: it has gone, or its contacts will see what it says now. */
 export function outdate({ awaited }: Resource, from: string): void {
   if (awaited === undefined) return;
-  const isOf = from.includes('/')
-    ? (each: string): boolean => each === from
-    : (each: string): boolean => each === from || each.startsWith(`${from}/`);
+  const isOf = (each: string): boolean => each === from || (!from.includes('/') && each.startsWith(`${from}/`));
   awaited.presence = awaited.presence.filter((each) => !isOf(each.from));
 }
 

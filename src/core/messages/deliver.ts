@@ -240,9 +240,7 @@ function waitBehind(kernel: Kernel, entry: Entry, message: Element): undefined {
 }
 
 /** Carries out a delivery for which no stream waits. */
-function run(kernel: Kernel, task: Task | undefined): void {
-  if (task !== undefined) kernel.run(task);
-}
+const run = (kernel: Kernel, task: Task | undefined): void => task && kernel.run(task);
 
 function* store(kernel: Kernel, message: Element, to: Jid, entry: Entry | undefined): Task {
   const rule = passesBy(message);

@@ -13,7 +13,7 @@ import { admits } from '../privacy/filter.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
 import { timeOf } from '../stanzas/time.ts';
 import type { StoreOperations, StoreReply } from '../store/store.ts';
-import { StoreFailure, ask } from '../store/task.ts';
+import { ask, unlessFailed } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
@@ -48,22 +48,13 @@ type Kept = StoreReply<'offline.append'> | 'failed';
 
 function* append(kernel: Kernel, entry: StoreOperations['offline.append']['request']): Task<Kept> {
   noteKept(kernel, entry.account);
-  try {
-    return yield* ask({ op: 'offline.append', ...entry });
-  } catch (failure) {
-    if (failure instanceof StoreFailure) return 'failed';
-    throw failure;
-  }
+  return (yield* unlessFailed(ask({ op: 'offline.append', ...entry }))) ?? 'failed';
 }
 
 /** Whether the archive is known not to have a message any more. */
 function* hasExpired(owner: BareJid, id: number): Task<boolean> {
-  try {
-    return (yield* ask({ op: 'archive.read', owner, ids: [id], isLast: false, limit: 0, maxLength: 0 })) === null;
-  } catch (failure) {
-    if (failure instanceof StoreFailure) return false;
-    throw failure;
-  }
+  const read = ask({ op: 'archive.read', owner, ids: [id], isLast: false, limit: 0, maxLength: 0 });
+  return (yield* unlessFailed(read)) === null;
 }
 
 /** To be called in the step in which the store is asked to keep messages for an account. */

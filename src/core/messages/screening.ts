@@ -6,19 +6,14 @@ import { acquire, release } from '../accounts/account.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Account } from '../state/resources.ts';
-import { StoreFailure } from '../store/task.ts';
+import { unlessFailed } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { bounceUnstored } from './fate.ts';
 
 /** Decides about a message once the account's privacy lists are at hand, and bounces it if they can't be loaded. */
 export function* whenScreenable(kernel: Kernel, message: Element, to: Jid, decide: () => Task | undefined): Task {
-  let account: Account;
-  try {
-    account = yield* acquireInOrder(kernel, to.bare);
-  } catch (failure) {
-    if (!(failure instanceof StoreFailure)) throw failure;
-    return bounceUnstored(kernel, message, to);
-  }
+  const account = yield* unlessFailed(acquireInOrder(kernel, to.bare));
+  if (account === undefined) return bounceUnstored(kernel, message, to);
   try {
     yield* decide() ?? [];
   } finally {

@@ -60,6 +60,16 @@ export function* derive(password: string): Task<Credentials> {
   return (yield { op: 'credentials.derive', password }) as Credentials;
 }
 
+/** The result of a task; undefined where the store has failed. */
+export function* unlessFailed<R>(task: Task<R>): Task<R | undefined> {
+  try {
+    return yield* task;
+  } catch (failure) {
+    if (failure instanceof StoreFailure) return undefined;
+    throw failure;
+  }
+}
+
 /** Begins a task: what it does before it first asks is done at once.
  *  @returns the rest of it */
 export function begin<R>(task: Task<R>): Task<R> {
