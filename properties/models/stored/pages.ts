@@ -73,8 +73,9 @@ class Paging {
   async send(isBare: boolean): Promise<void> {
     const { phone } = this;
     const id = this.#scene.send(isBare ? JULIET : `${JULIET}/phone`);
+    const isArchiving = this.isReading && this.#scene.world.config.archive?.accounts === true;
     if (this.#held.length === 0 && this.#isForStore(isBare)) this.#store(id);
-    else this.#held.push({ id, isBare, isArchiving: this.isReading && this.#scene.world.config.archive.accounts });
+    else this.#held.push({ id, isBare, isArchiving });
     const isDue = phone !== undefined && phone.refused !== 'removal' && this.#isOwed(phone);
     await this.#judge(this.isReading || isDue || undefined);
   }
