@@ -49,8 +49,8 @@ const { values } = readCommandLine({
 });
 const isFull = values.scope === 'full';
 const isWanted = (name: string): boolean => values.only === undefined || values.only === name;
-/** Five programmes are longer than this, and take four fifths of the time. */
-const LONG_PROGRAMME_STEPS = 500_000;
+/** Ten programmes are longer than this, and take nine tenths of the time. */
+const LONG_PROGRAMME_STEPS = 90_000;
 const isInScope = (programme: Programme): boolean =>
   values.scope !== 'test' || countsOf(programme).steps < LONG_PROGRAMME_STEPS;
 const summary: object[] = [];

@@ -15,17 +15,19 @@ const failureOf = (command: string, args: readonly string[]): Promise<string | u
   const { pid } = execFile(process.execPath, ['--min-semi-space-size=64', join(root, 'properties', `${command}.ts`), ...args], { cwd: root, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
     resolve(error === null ? undefined : `${stdout}${stderr}`.split('\n').slice(-60).join('\n'));
   });
-  // They wait for nobody, so they take the time that the other tests leave; but for the longest, which would end alone on one core.
-  if (pid !== undefined && command !== 'mutants') setPriority(pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
+  // They wait for nobody, so they take the time that the other tests leave.
+  if (pid !== undefined) setPriority(pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 });
 
 const missing = missingPrograms();
 const scope = ['--scope', isWhole ? 'pull-request' : 'test'];
+/** The mutants of all machines, or in `.ci/run` of the three that carry the two guarantees. */
+const mutated = isWhole ? [scope] : ['session', 'presence', 'route'].map((name) => [...scope, '--machine', name]);
 
 test.concurrent.each([
   { command: 'prove', args: [], what: 'the theorems are proved, and the process ends' },
   { command: 'explore', args: scope, what: 'every interleaving keeps the theorems, and each wrong server breaks one' },
-  { command: 'mutants', args: scope, what: 'a theorem notices every mutant, but for those that are listed' },
+  ...mutated.map((args) => ({ command: 'mutants', args, what: 'a theorem notices every mutant, but for those that are listed' })),
   { command: 'run', args: ['--seed', '1', '--require-coverage'], what: 'the whole server keeps the theorems, and all that can occur does' },
   { command: 'simulate', args: ['--seed', '5000', '--runs', '10', '--ticks', '9000'], what: 'so do long histories' },
 ])('$command: $what', { timeout: 3_600_000 }, async ({ command, args }) => {
@@ -34,6 +36,6 @@ test.concurrent.each([
 
 describe.runIf(missing.length === 0 || process.env['WAYSTATE_REQUIRE_ALL'])(missing.length === 0 ? 'npm run spin' : `npm run spin (skipped: ${missing.join(' and ')} not installed)`, { concurrent: true }, () => {
   test('a second checker counts the same states', { timeout: 3_600_000 }, async () => {
-    expect(await failureOf('spin', [])).toBeUndefined();
+    expect(await failureOf('spin', isWhole ? [] : ['--limit', '50000'])).toBeUndefined();
   });
 });

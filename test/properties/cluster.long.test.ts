@@ -3,17 +3,18 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { runs } from '../effort.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
 test.each([
   {
     what: 'C1 to C8 hold in clusters that fail',
-    args: ['properties/simulate.ts', '--cluster', '--seed', '1', '--runs', '50'],
+    args: ['properties/simulate.ts', '--cluster', '--seed', '1', '--runs', String(runs(50))],
   },
   {
     what: 'C9: the other theorems hold with homes apart',
-    args: ['properties/run.ts', '--core', 'cluster', '--seed', '1', '--runs', '25'],
+    args: ['properties/run.ts', '--core', 'cluster', '--seed', '1', '--runs', String(runs(25))],
   },
 ])('$what', { timeout: 600_000 }, async ({ args }) => {
   const said = await new Promise<string>((resolve) =>

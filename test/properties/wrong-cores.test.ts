@@ -4,11 +4,12 @@ import { describe, expect, test } from 'vitest';
 import { check } from '../../properties/theorem.ts';
 import { allTheorems as theorems } from '../../properties/theorems.ts';
 import { wrongCores } from '../../properties/world/wrong-cores.ts';
+import { sampleOf } from '../effort.ts';
 
 const seed = 6121;
 
 describe('wrong cores', () => {
-  test.each(wrongCores.flatMap((core) => core.refutes.map((refuted) => ({ ...core, refuted }))))(
+  test.each(sampleOf(wrongCores.flatMap((core) => core.refutes.map((refuted) => ({ ...core, refuted })))))(
     'one that $about is refuted ($refuted), and the dialogue is short',
     { timeout: 120_000 },
     ({ make, refuted, longest = 6, within = 500 }) => {

@@ -5,7 +5,7 @@ import { EventEmitter } from 'node:events';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkTheorems, verifyServer } from '../../src/cli/commands/verify.ts';
 import type { CheckOptions, VerifyOptions } from '../../src/cli/commands/verify.ts';
-import { runs } from '../effort.ts';
+import { runs, sampleOf } from '../effort.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { startEjabberd } from '../peers/ejabberd.ts';
 import { installedPeers } from '../peers/installed.ts';
@@ -126,7 +126,7 @@ describe('what the command finds', async () => {
     },
   );
 
-  test.concurrent.each(wrongServers)(
+  test.concurrent.each(sampleOf(wrongServers))(
     'a server that $about',
     { timeout: 300_000 },
     async ({ make, refutes, isElsewhere }) => {
