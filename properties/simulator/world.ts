@@ -87,7 +87,7 @@ export class World implements DeviceHost {
   /** By `id`: each message, each time that somebody has read it, and each error for it that a client has read. */
   readonly messages = new Map<string, Message>();
   readonly readings = new Map<string, Reading[]>();
-  readonly bounces = new Map<string, { readonly error: Element; readonly session: Session; readonly at: number }[]>();
+  readonly bounces = new Map<string, (Pick<Reading, 'session' | 'at' | 'offset'> & { readonly error: Element })[]>();
   /** The `id` of each message whose error a client of the sender has read as a carbon. */
   readonly copiedBounces = new Set<string>();
   /** By `id`, what the embedding program has sent. */
@@ -388,7 +388,12 @@ export class World implements DeviceHost {
         wasEchoed: session.echoedPriority !== undefined,
       });
     } else if (heard.how === 'live')
-      append(this.bounces, sent.id, { error: heard.message, session, at: this.loop.now });
+      append(this.bounces, sent.id, {
+        error: heard.message,
+        session,
+        at: this.loop.now,
+        offset: session.stream.bytesRead,
+      });
     else if (heard.how === 'received' && session.account === sent.from.account) this.copiedBounces.add(sent.id);
   }
 }

@@ -526,3 +526,12 @@ test('a client that has read a message in the archive has been reached', async (
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('an error in the write in which a connection breaks may come again, like a message', async () => {
+  const fault = await faultOf({ seed: 354970300, config: { 'offline.limit': 1 }, isPushDiscreet: true }, {}, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'flood', by: JULIET, to: JULIET, isFull: true, content: 'long', then: 'rest' },
+    { do: 'unavailable', by: JULIET, then: 130 },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -26,7 +26,10 @@ export function resendingOf(world: World, parties: readonly string[], since: num
 
 /** The connection that has ended in the middle of the write with which a client has read a message, or that was in
  *  this write when a stop saved the sessions. The server can't tell how much of it has left, and takes all back. */
-export function brokenWriteOf({ config }: World, { session, at, offset }: Reading): Failure | undefined {
+export function brokenWriteOf(
+  { config }: World,
+  { session, at, offset }: Pick<Reading, 'session' | 'at' | 'offset'>,
+): Failure | undefined {
   const { hasClosingTag, releasedAt, bytesRead, wasDeaf, wasSlow, error } = session.stream;
   const isSaved = config.resumption?.acrossRestarts === true && error === 'system-shutdown';
   const isBroken = (!hasClosingTag || isSaved) && releasedAt !== undefined && (wasDeaf || wasSlow);
@@ -95,10 +98,12 @@ function judgeErrors(world: World, ledger: Obligations, message: Message, live: 
   };
   // An error that its reader has not acknowledged is kept for the account, like a message.
   const sessions = bounces.map(({ session }) => session);
-  const isTwice =
-    new Set(sessions).size < sessions.length
-    || sessions.slice(0, -1).some((each) => each === from && each.counts === undefined);
-  ledger.check(isTwice && `${describe(message)} is bounced twice`, excuse);
+  const isReadTwice = new Set(sessions).size < sessions.length;
+  const received = bounces.slice(0, -1).find(({ session }) => session === from && session.counts === undefined);
+  ledger.check(
+    (isReadTwice || received !== undefined) && `${describe(message)} is bounced twice`,
+    () => excuse() ?? citing('repeated', isReadTwice ? undefined : received && brokenWriteOf(world, received)),
+  );
   // A client that acknowledges may read a message and go before it has said so.
   const reading = live.find(({ session }) => session.counts === undefined);
   ledger.check(
