@@ -283,3 +283,40 @@ test('a contact who logs in while an account is being removed is not left believ
   );
   expect(fault).toBeUndefined();
 });
+
+test('presence of another server that has waited for a login is checked after a crash of that server', async () => {
+  const fault = await faultOf(
+    { seed: 201119452, servers: 2, contacts: 'both', storeLatencyMs: 40, latencyMs: 2 },
+    {
+      [JULIET]: { transport: 'starttls', push: true },
+      [ROMEO]: { login: 'token', presence: 5 },
+      [ROMEO_DESK]: { presence: 1 },
+      [NURSE_DESK]: { login: 'token', presence: 0 },
+    },
+    [
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 24, then: 'none' },
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 10, isAtStore: false, then: 'none' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+      { do: 'close', by: NURSE_DESK, how: 'unavailable first', then: 'moment' },
+      { do: 'misaddress', by: JULIET_DESK, to: 'no such account', type: 'chat', then: 'rest' },
+      {
+        do: 'message',
+        by: NURSE,
+        to: NURSE_DESK,
+        isFull: false,
+        type: 'headline',
+        content: 'invitation',
+        then: 'rest',
+      },
+      { do: 'restart', server: 1, signal: 'SIGKILL', step: 7, isAtStore: true, then: 'none' },
+      { do: 'close', by: ROMEO_DESK, how: 'bad frame', then: 'moment' },
+      { do: 'request', by: NURSE_DESK, to: JULIET, what: 'disable push', then: 'moment' },
+      { do: 'request', by: ROMEO, to: NURSE_DESK, what: 'last activity', then: 'moment' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -6,6 +6,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
 import { admits } from '../privacy/filter.ts';
+import { parseJid } from '../stanzas/jid.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
 import { put, resume } from './held.ts';
@@ -61,7 +62,11 @@ export function arriveOrNot(kernel: Kernel, resource: Resource): void {
   if (awaited === undefined || isComing(resource)) return;
   resource.awaited = undefined;
   for (const { xml } of resource.hearsPresence ? awaited.presence : []) {
-    if (account.privacy === undefined || admits(kernel, resource, parse(xml))) put(kernel, resource, xml);
+    const stanza = parse(xml);
+    const [from, to] = [parseJid(stanza.attrs.from ?? ''), parseJid(stanza.attrs.to ?? '')];
+    // Nobody was listening when it arrived, so the checks of other servers don't know of it yet.
+    if (from !== undefined && to !== undefined) kernel.reconciler?.hear(stanza, from, to);
+    if (admits(kernel, resource, stanza)) put(kernel, resource, xml);
   }
   resume(kernel, account);
 }
