@@ -83,7 +83,10 @@ export const setAside: Model = {
     }
 
     async function send(): Promise<void> {
-      const stored = await storedIds();
+      // A client that has been available and is not reading takes those of that time once it acknowledges them.
+      const paused = [...sessions.values()].filter((session) => !isAwake(session));
+      const taken = sent.slice(0, Math.max(0, ...paused.map(({ jid }) => names.get(jid)?.sentWhenAvailable ?? 0)));
+      const stored = (await storedIds()).filter((each) => !taken.includes(each));
       const id = scene.send(JULIET, { content: hasFullSocket ? 'long' : 'text' });
       sent.push(id);
       for (const { jid } of sessions.values()) owed.set(jid, [...stored, id]);
