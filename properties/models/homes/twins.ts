@@ -174,10 +174,8 @@ async function interrupt(run: ModelRun, world: World, step: Interruption, isReal
   const devices = world.devices.filter(isConcerned);
   const sessions = devices.flatMap(({ session }) => session ?? []);
   run.say(isReal ? step.words : `the connections end as if ${step.words}`);
-  // Clients that read go first, as at a stop. One that was still there would be offered what the others have not read.
-  const isDeaf = ({ stream }: Session): number => Number(stream.deafSince !== undefined);
   if (isReal) await step.happen(world);
-  else for (const { stream } of sessions.toSorted((a, b) => isDeaf(a) - isDeaf(b))) stream.cut('reset');
+  else for (const { stream } of sessions) stream.cut('reset');
   await loop.pass(returnAt - loop.now);
   for (const session of sessions) {
     const isResumable = session.account !== nurse.account;
