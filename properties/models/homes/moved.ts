@@ -37,6 +37,7 @@ export const homesLookLikeOneCore: Model = {
     const eviction: Interruption = {
       words: 'the node with the sockets stops',
       concerns: () => true,
+      isAtomic: true,
       happen: ({ sites: [site] }) => site?.server.driver.feed({ type: 'server.stopping' }),
     };
     const moveOf = (owner: string): Interruption => ({

@@ -28,6 +28,8 @@ export interface Interruption {
   readonly words: string;
   /** Whether the clients of an account lose their connections. */
   concerns(account: string): boolean;
+  /** The sessions lose their connections in one step, so none is offered what another has not read. */
+  readonly isAtomic?: boolean;
   /** Is over within `RETURN_MS`. */
   happen(world: World): void | Promise<void>;
 }
@@ -175,7 +177,7 @@ async function interrupt(run: ModelRun, world: World, step: Interruption, isReal
   const sessions = devices.flatMap(({ session }) => session ?? []);
   run.say(isReal ? step.words : `the connections end as if ${step.words}`);
   if (isReal) await step.happen(world);
-  else for (const { stream } of sessions) stream.cut('reset');
+  else for (const { stream } of step.isAtomic === true ? readersFirst(sessions) : sessions) stream.cut('reset');
   await loop.pass(returnAt - loop.now);
   for (const session of sessions) {
     const isResumable = session.account !== nurse.account;
@@ -194,4 +196,10 @@ async function interrupt(run: ModelRun, world: World, step: Interruption, isReal
     await loop.pass(ACT_MS);
     device.logIn(true);
   }
+}
+
+/** A client that reads leaves nothing unacknowledged, and at most one client of an account has stopped reading. */
+function readersFirst(sessions: readonly Session[]): Session[] {
+  const isDeaf = ({ stream }: Session): number => Number(stream.deafSince !== undefined);
+  return sessions.toSorted((a, b) => isDeaf(a) - isDeaf(b));
 }
