@@ -29,7 +29,6 @@ const faultsOf: Readonly<Record<string, (code: string) => readonly string[]>> = 
   sh: commandFaults,
   '': commandFaults,
   // A job for somebody's CI: what is not ours in it, nobody here knows.
-  yaml: (code) => commandFaults([...code.matchAll(/^ *- run: (npx .*)$/gm)].map(([, command]) => command).join('\n')),
   ini: unitFaults,
 };
 const compiles = ['ts', 'js'];

@@ -55,7 +55,7 @@ export class Session {
   readonly streams: ClientStream[];
   /** Only with stream management. */
   counts: Acknowledging | undefined;
-  /** When it last answered `<r/>`. */
+  /** When its answer to `<r/>` last acknowledged a message. */
   acknowledgedAt = -Infinity;
   /** The priority of the last broadcast presence; undefined while it is not available. */
   priority: number | undefined;
@@ -91,6 +91,7 @@ export class Session {
   readonly #listener: SessionListener;
   readonly #waiting = new Map<string, (answer: Element) => void>();
   #unaccepted: Message[] = [];
+  #hasUnacknowledgedMessage = false;
   /** Without stream management: where in the stream each message ends, and how far the server is known to have read. */
   readonly #offsets = new Map<Message, number>();
   readonly #readOffsets = new Map<string | undefined, number>();
@@ -228,8 +229,12 @@ export class Session {
     switch (heard.name) {
       case 'enabled':
         return void (counts && Object.assign(counts, { isEnabled: true, id: heard.attrs.id }));
+      case 'message':
+        this.#hasUnacknowledgedMessage = true;
+        return;
       case 'r':
-        this.acknowledgedAt = stream.line.loop.now;
+        if (this.#hasUnacknowledgedMessage) this.acknowledgedAt = stream.line.loop.now;
+        this.#hasUnacknowledgedMessage = false;
         return stream.send(counts?.ackXml ?? '');
       case 'a':
         return this.acknowledge(heard);

@@ -90,14 +90,18 @@ export const wokenAtEnd: Theorem = {
             || loginsOf(world, device).at(-1)?.stream !== stream;
           if (isChanged || stream.closedAt !== undefined || stream.hasClosingTag) continue;
           // A crash can end the session of a device that goes on reading its dead connection.
-          const since = Math.min(awakeAt, stream.releasedAt ?? Infinity);
+          const { releasedAt = Infinity } = stream;
+          const isCrashed = world.failures.find(['crash'], [account], releasedAt - 1, releasedAt + 1) !== undefined;
+          const since = isCrashed ? Math.min(awakeAt, releasedAt) : awakeAt;
           const own = notifications.filter(({ node, at }) => node === registration.node && at > since);
           const isWoken =
             own.some(({ text }) => text === '')
             || own.length >= bounds.pushBurst.value
             || (own.length > 0 && world.failures.find(RESTARTS, [account], awakeAt) !== undefined);
+          // Only a crash needs what was stored before the device went away: the note of its session.
+          const hasCrashed = world.failures.find(['crash'], [account], session.begunAt) !== undefined;
           ledger.check(!isWoken && `${registration.node} is not woken at the end of its session`, () =>
-            citing('store-refused', world.failures.find(['store'], [account], session.begunAt)),
+            citing('store-refused', world.failures.find(['store'], [account], hasCrashed ? session.begunAt : since)),
           );
         }
       },
