@@ -104,17 +104,22 @@ describe('inspector: what is served', () => {
     }
   });
 
-  test('the first load is far under 300 KB, and says what it asks for in full', async () => {
-    const page = await ask(address, { path: '/', headers: { cookie } });
-    expect(page.text).not.toMatch(/<script(?![^>]*src=)|style=|\son\w+=|https?:/);
-    const scripts = [
-      'app', 'views/live/live', 'views/live/opened', 'views/live/messages', 'views/machines/machines',
-      'shared/sheets', 'shared/dom',
-    ];
-    const sizes = await Promise.all([...scripts.map((name) => `/${name}.js`), '/style.css', '/icon.svg', '/machines.json'].map(async (path) => (await ask(address, { path, headers: { cookie } })).text.length));
-    expect(Math.min(...sizes)).toBeGreaterThan(100);
-    const machines = sizes.pop() ?? 0;
-    expect(sizes.reduce((sum, size) => sum + size, page.text.length)).toBeLessThan(50_000);
+  test.each(['live', 'machines'])('the first load of the view %s is under 300 KB', async (view) => {
+    const textOf = async (path: string) => (await ask(address, { path, headers: { cookie } })).text;
+    expect(await textOf('/')).not.toMatch(/<script(?![^>]*src=)|style=|\son\w+=|https?:/);
+    const paths = new Set(['/', '/style.css', '/icon.svg', '/app.js', `/views/${view}/${view}.js`]);
+    let size = 0;
+    for (const path of paths) {
+      const text = await textOf(path);
+      expect(text.length, path).toBeGreaterThan(100);
+      size += text.length;
+      for (const [, imported = ''] of text.matchAll(/^import [^;]*?from '([^']+)'/gm))
+        paths.add(new URL(imported, `http://page${path}`).pathname);
+    }
+    const machines = (await textOf('/machines.json')).length;
+    expect(paths.size).toBeGreaterThan(20);
+    expect(size).toBeLessThan(120_000);
+    expect(size + machines).toBeLessThan(300_000);
     expect(machines / catalogue.length).toBeLessThan(6_700);
   });
 });
