@@ -212,8 +212,13 @@ export const outboundAfterRestart: Model = {
     for (const device of [juliet, nurse]) device.online(() => {});
     await run.rest();
     run.say(`${juliet.jid} writes ${ids.length} messages, and the link for them is being set up`);
+    world.network.scripted.set('mantua.test', () => new Promise(() => {}));
     juliet.online((from) => from.write(ids.map((id) => messageOf(world, id, from, nurse.account, 'chat'))));
-    await world.loop.pass(3);
+    // A crash may lose what is not acknowledged, so it comes right after the acknowledgement.
+    const isAccepted = (): boolean => ids.every((id) => world.messages.get(id)?.acceptedAt !== undefined);
+    for (let ms = 0; ms < 100 && !isAccepted(); ms += 1) await world.loop.pass(1);
+    run.check(!isAccepted() && 'the messages are not acknowledged while their link is being set up');
+    world.network.scripted.clear();
     for (const random of run.steps(2)) {
       await restarts.restart(world, {
         signal: 'SIGKILL',
