@@ -65,6 +65,8 @@ export interface Config extends OtherDomains {
     readonly behindProxy: boolean; readonly origins?: readonly string[]; readonly url?: string;
     readonly trustedProxies?: readonly string[];
   };
+  /** Off unless given. */
+  readonly bosh?: { readonly enabled: boolean; readonly url?: string };
   readonly auth: {
     readonly mechanisms: readonly string[]; readonly anonymous: boolean; readonly iterations: number;
     readonly downgradeProtection?: boolean; readonly tokenDays?: number; readonly tokenLimit?: number;

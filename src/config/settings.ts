@@ -254,6 +254,17 @@ export interface ServerSettings {
         readonly url?: string | undefined;
       }
     | undefined;
+  /** BOSH (XEP-0124, XEP-0206), for web clients that don't use WebSocket. The keys behindProxy,
+   *  trustedProxies and origins of webSocket apply to it too. */
+  readonly bosh?:
+    | {
+        /** Serves BOSH at /http-bind on ports.http and ports.https. Default: `false`. */
+        readonly enabled?: boolean | undefined;
+        /** The BOSH address that clients are told. By default, the server takes the host of webSocket.url, or
+         *  else the domain and the port. */
+        readonly url?: string | undefined;
+      }
+    | undefined;
   /** How clients authenticate (RFC 6120 §6). */
   readonly auth?:
     | {

@@ -63,6 +63,7 @@ const byDefault: Config = {
   inspector: { host: '127.0.0.1', port: 0, bodies: false },
   workers: 1,
   health: { host: '127.0.0.1', port: false },
+  bosh: { enabled: false },
   logLevel: 'info',
 };
 
