@@ -21,6 +21,7 @@ export interface ImportOptions {
     readonly domain: string;
     readonly rooms: { readonly domain: string | false };
     readonly auth: Hashing;
+    readonly ldap?: object;
   };
   /** In milliseconds since the epoch. */
   readonly now: number;
@@ -71,7 +72,17 @@ export async function importFrom(path: string, { config, now, open, onProgress }
     const disabled = accounts.filter((account) => staging.get('disabled', account));
     const locked = Map.groupBy(keyless, (account) => staging.get('locked', account) ?? 'the export has no password');
     const coverage = coverageOf(plan.families);
-    const settings = settingsFor({ ...needs, now, roomDomain: plan.roomDomain, family: coverage.family }, config);
+    const hasKeys = config.ldap === undefined && [...plan.families.values()].some(({ length }) => length > 0);
+    const findings = {
+      ...needs,
+      now,
+      roomDomain: plan.roomDomain,
+      family: hasKeys ? coverage.family : undefined,
+      groups: collector.groups,
+      admins: [...collector.admins].filter((admin) => plan.families.has(admin)),
+      further: collector.settings,
+    };
+    const settings = settingsFor(findings, config);
     return { formats, tally, locked, disabled, coverage, settings };
   } finally {
     staging.close();

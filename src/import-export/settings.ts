@@ -1,4 +1,5 @@
 /** The settings with which this server behaves as the old one did, and keeps all that was imported. @module */
+import { isDeepStrictEqual } from 'node:util';
 import type { ScramFamily } from '../core/store/keys.ts';
 
 /** The limits that imported data may exceed, each with the highest value that the configuration accepts. */
@@ -41,25 +42,32 @@ export interface Findings {
   readonly oldest: number | undefined;
   readonly now: number;
   readonly roomDomain: string | undefined;
-  /** The hash that most accounts have keys for. */
-  readonly family: ScramFamily;
+  /** The hash that most accounts have keys for; undefined where no login depends on keys. */
+  readonly family: ScramFamily | undefined;
+  readonly groups: ReadonlyMap<string, readonly string[]>;
+  readonly admins: readonly string[];
+  /** What the format asks for. */
+  readonly further: readonly Setting[];
 }
 
 /** The longest retention that the configuration accepts, in days. */
 const forEver = 36_500;
 
+const dateOf = (at: number): string => new Date(at).toISOString().slice(0, 10);
+
 /** The settings that differ from a configuration. */
-export function settingsFor({ peaks, oldest, now, roomDomain, family }: Findings, config: object): Setting[] {
+export function settingsFor(findings: Findings, config: object): Setting[] {
+  const { peaks, oldest, now, roomDomain, family, groups, admins, further } = findings;
   const valueOf = (key: string): unknown =>
     key.split('.').reduce<unknown>((group, name) => (group as Record<string, unknown> | undefined)?.[name], config);
   const settings: Setting[] = [];
   const advise = (key: string, value: unknown, reason: string): void => {
-    if (valueOf(key) !== value) settings.push({ key, value, reason });
+    if (!isDeepStrictEqual(valueOf(key), value)) settings.push({ key, value, reason });
   };
-  const days = Number(valueOf('archive.days'));
-  if (oldest !== undefined && days < forEver) {
-    const when = oldest < now - days * 86_400_000 ? 'at its first start' : 'soon';
-    const date = new Date(oldest).toISOString().slice(0, 10);
+  const days = valueOf('archive.days');
+  if (oldest !== undefined && typeof days === 'number' && days < forEver) {
+    const [date, expiry] = [dateOf(oldest), oldest + days * 86_400_000];
+    const when = expiry < now ? 'at its first start' : `on ${dateOf(expiry)}`;
     advise(
       'archive.days',
       forEver,
@@ -71,12 +79,21 @@ export function settingsFor({ peaks, oldest, now, roomDomain, family }: Findings
   if (roomDomain !== undefined) advise('rooms.domain', roomDomain, 'Rooms and bookmarks have this domain.');
   advise('strangersMayAsk', true, 'The old server delivers requests from people who are not contacts.');
   const mechanisms = valueOf('auth.mechanisms') as readonly string[];
-  if (!mechanisms.includes(family)) {
+  if (family !== undefined && !mechanisms.includes(family)) {
     const offered = [...new Set([`${family}-PLUS`, family, ...mechanisms])];
     advise('auth.mechanisms', offered, `The accounts have keys for ${family}.`);
   }
   for (const [key, peak] of peaks.values)
     if (peak > Number(valueOf(key))) advise(key, Math.min(2 * peak, ceilings[key]), `The export has up to ${peak}.`);
+  if (groups.size > 0) {
+    const [given, reason] = [valueOf('groups') ?? {}, "The old server's shared groups"];
+    // A configured group stays as it is, since the operator may have changed it after a first import.
+    if (typeof given === 'object') advise('groups', { ...Object.fromEntries(groups), ...given }, `${reason}.`);
+    else advise('groups', Object.fromEntries(groups), `${reason}. Put these into your file of groups instead.`);
+  }
+  const all = new Set([...((valueOf('admins') ?? []) as readonly string[]), ...admins]);
+  if (admins.length > 0) advise('admins', [...all], "The old server's administrators.");
+  for (const { key, value, reason } of further) advise(key, value, reason);
   return settings;
 }
 

@@ -1,4 +1,5 @@
-/** Counts what an import takes and what it skips. Not here: how that is printed (report.ts). @module */
+/** Counts what an import takes and what it skips, and keeps its warnings. Not here: how that is printed
+ *  (src/cli/commands/import.ts). @module */
 import { detached } from '../core/xml/detached.ts';
 
 /** What is counted, in the order of the report. Each has its plural with `s`. */
@@ -37,6 +38,8 @@ const mostExamples = 5;
 
 export class Tally {
   readonly imported = new Map<Noun, number>();
+  /** What the operator has to know or do, each with all whom it concerns. */
+  readonly warnings = new Map<string, Set<string>>();
   readonly #skipped = new Map<string, Skipped>();
 
   get skipped(): readonly Skipped[] {
@@ -45,6 +48,13 @@ export class Tally {
 
   add(noun: Noun, count = 1): void {
     if (count > 0) this.imported.set(noun, (this.imported.get(noun) ?? 0) + count);
+  }
+
+  /** @param text whole sentences; with subjects it ends with a colon, and the report lists them below it */
+  warn(text: string, subject?: string): undefined {
+    const subjects = this.warnings.get(text) ?? new Set();
+    this.warnings.set(text, subjects);
+    if (subject !== undefined) subjects.add(detached(subject.slice(0, 200)));
   }
 
   /** @param reason a fixed phrase; what varies belongs in `example`, so that the report stays short */

@@ -82,6 +82,7 @@ function reportOf(imported: Imported, config: Config, isDryRun: boolean): string
     `${isDryRun ? 'This would import' : 'Imported'} from ${source}, for ${config.domain}, into ${placeOf(config)}:`
       + list(counts.length > 0 ? counts : ['nothing']),
     skipped.length > 0 && `Skipped:${list(skipped)}`,
+    ...[...tally.warnings].map(([text, subjects]) => printable(text) + list([...subjects])),
     disabled.length > 0
       && 'Disabled, as on the old server (`waystate account enable` lets one in again):' + list(disabled),
     imported.formats.includes('openfire')

@@ -3,6 +3,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid, prepareDomainpart, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { detached } from '../../core/xml/detached.ts';
+import type { Setting } from '../settings.ts';
 import { Staging } from '../staging.ts';
 import { Malformed } from '../syntax/input.ts';
 import type { OnRead } from '../syntax/input.ts';
@@ -29,6 +30,11 @@ export class Collector {
   readonly bookmarkedDomains = new Map<string, number>();
   /** The latest time in each archive so far. */
   readonly latest = new Map<BareJid, number>();
+  /** The members of each shared group, and the administrators (groups.ts). */
+  readonly groups = new Map<string, readonly string[]>();
+  readonly admins = new Set<BareJid>();
+  /** Further settings that the old server's behaviour needs; the report leaves out those that are set already. */
+  readonly settings: Setting[] = [];
   #numbers = 0;
 
   constructor(options: CollectorOptions) {
