@@ -81,6 +81,8 @@ export interface Config extends OtherDomains {
   readonly registration: boolean;
   readonly openRegistration: boolean;
   readonly strangersMayAsk?: boolean;
+  /** Whether the names of accounts and rooms have the further spellings of RFC 6122; off unless given. */
+  readonly nodeprep?: boolean;
   /** Members by the name of their group, or the absolute path of a file with them. */
   readonly groups?: string | Groups;
   /** Prepared, and of the domain. */

@@ -10,6 +10,8 @@ export interface SaslChannel {
   readonly insecurePlain: boolean;
   /** The domainpart under which accounts are looked up. */
   readonly domain: string;
+  /** Gives the stored spelling of the address that a client logs in with; absent where each address has one. */
+  readonly mapAddress?: ((address: string) => string) | undefined;
   /** The channel-binding data by type (RFC 9266 `tls-exporter`, RFC 5929 `tls-server-end-point`);
    *  absent when there is none. */
   readonly bindings: ReadonlyMap<string, Uint8Array>;

@@ -26,6 +26,7 @@ import { reloadableOf } from './reload.ts';
 import type { RunningServer } from './running-server.ts';
 import { startAlone } from './start-alone.ts';
 import { coreConfigOf, featuresOf, recoveryOf } from './start-core.ts';
+import { startNodeprep } from './start-nodeprep.ts';
 import { addressesOf, runtimeOptionsOf } from './start-runtime.ts';
 import { openStore, type OpenedStore } from './data/store.ts';
 import { collectAfterStart } from './young-generation.ts';
@@ -120,6 +121,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const options = {
     ...(await runtimeOptionsOf(config, store, secret, surroundings.countLogin)),
     ...(authenticator && { authenticator }),
+    ...(config.nodeprep === true && { addressMapping: await startNodeprep(config, store) }),
     ...(program?.http && { sharedHttp: program.http.kind }),
   };
   const server = await startRuntime({

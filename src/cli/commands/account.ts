@@ -15,6 +15,7 @@ import { ask } from '../terminal/prompt.ts';
 import { withAccounts } from '../../server/control/account-access.ts';
 import { explainStore } from '../../server/data/server-error.ts';
 import { placeOf } from '../../server/data/store.ts';
+import { storedSpellingOf } from '../../server/start-nodeprep.ts';
 
 /** What every account command works on. */
 export interface AccountContext {
@@ -35,6 +36,8 @@ export const addAccount = (context: AccountContext, text: string, options: Passw
   withAccount(text, async (account) => {
     const { config, isByDefault = false } = context;
     const { data } = config;
+    const folded = storedSpellingOf(config, account);
+    if (folded !== account) return failed(`With the key nodeprep, ${account} means ${folded}. Add that account instead.`);
     const isNew = isByDefault && !existsSync(data);
     const other = isByDefault ? await servedElsewhere(data, account) : undefined;
     // A server that runs now is more likely meant than one that is yet to be started here.

@@ -5,6 +5,7 @@ import { encode } from 'uqr';
 import { landingUrlOf, tokenIn, uriOf } from '../../core/features/invitations/link.ts';
 import { idOf } from '../../core/features/invitations/records.ts';
 import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
+import { storedSpellingOf } from '../../server/start-nodeprep.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';
 import type { Config } from '../../config/config.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
@@ -37,6 +38,9 @@ export async function invite(config: Config, wanted: string | undefined, options
   const wrong = [wanted, options.contact].find((text) => text !== undefined && nameIn(text, domain) === undefined);
   if (wrong !== undefined) return misused(`${JSON.stringify(wrong)} is not the name of an account at ${domain}.`);
   const [name, contact] = [wanted, options.contact].map((text) => text && nameIn(text, domain));
+  const folded = name && storedSpellingOf({ ...config, domain }, `${name}@${domain}`);
+  if (folded && folded !== `${name}@${domain}`)
+    return misused(`With the key nodeprep, ${name}@${domain} means ${folded}. Invite that name instead.`);
   const token = randomBytes(16).toString('hex');
   const at = Date.now();
   const expires = at + (options.days ?? invitations.days) * 86_400_000;

@@ -18,6 +18,7 @@ import { freshBytes } from '../entropy.ts';
 import type { Log } from '../log.ts';
 import { LoginGuard } from '../logins/guard.ts';
 import type { LoginProtection } from '../logins/guard.ts';
+import type { AddressMapping } from './address-mapping.ts';
 import type { Metrics } from './metrics.ts';
 import { Performer } from './performer.ts';
 import type { Connect } from './performer.ts';
@@ -40,6 +41,8 @@ export interface DriverOptions {
   /** Logs logins, delays them after failures, and refuses disabled accounts, whatever the authenticator. Without it
    *  none of this is done. */
   readonly loginProtection?: LoginProtection;
+  /** Respells the addresses in logins, stream headers and stanzas before the core sees them; none unless given. */
+  readonly addressMapping?: AddressMapping;
   /** Makes what is kept of a password. */
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
   readonly log: Log;
@@ -131,6 +134,7 @@ class CoreDriver implements StartableDriver {
     this.#performer = new Performer({
       store, authenticator, deriveCredentials, log, feed: (input, cause) => this.#feed(input, cause),
       timers, ...(connect && { connect }),
+      ...(options.addressMapping && { mapAddress: options.addressMapping.address }),
       ...(options.loginProtection && { logins: new LoginGuard(options.loginProtection, options, clock) }),
     });
   }
@@ -149,6 +153,8 @@ class CoreDriver implements StartableDriver {
   }
 
   feedHeader(stream: StreamId, header: StreamHeader): void {
+    const from = header.from && this.#options.addressMapping?.address(header.from);
+    if (from !== undefined) header = { ...header, from };
     this.feed({ type: 'stream.header', stream, header, entropy: this.#fresh() });
   }
 
@@ -158,6 +164,7 @@ class CoreDriver implements StartableDriver {
   }
 
   feed(input: Input | AnyOrder): void {
+    if (input.type === 'stream.element') this.#options.addressMapping?.stanza(input.element);
     this.#feed(input, undefined);
   }
 

@@ -33,6 +33,7 @@ export interface PerformerOptions {
   readonly log: Log;
   readonly connect?: Connect;
   readonly logins?: LoginGuard;
+  readonly mapAddress?: (address: string) => string;
   readonly timers: NamedTimers;
   /** Takes a result; `cause` is the stream whose input asked for it. */
   readonly feed: (input: Input | AnyOrder, cause: StreamId | undefined) => void;
@@ -233,12 +234,13 @@ export class Performer {
 
   #authenticate(stream: StreamId, attached: Attached, request: Extract<Effect, { type: 'authenticate' }>): void {
     const { mechanism, data, agent, upgrades = [] } = request;
-    const { authenticator, feed, logins } = this.#options;
-    const { saslChannel, origin, address = origin } = attached.transport;
+    const { authenticator, feed, logins, mapAddress } = this.#options;
+    const { origin, address = origin } = attached.transport;
+    const saslChannel = { ...attached.transport.saslChannel, ...(mapAddress && { mapAddress }) };
     const inTurn: InTurn = (task) => this.#hashing.run(origin, () => attached.exchange === exchange, task);
     const begun = authenticator.begin(saslChannel, mechanism, inTurn, agent);
     const usesToken = agent?.fast !== undefined && attached.transport.channel.tokenMechanisms?.includes(mechanism);
-    const login = { address, domain: saslChannel.domain, mechanism, usesToken: usesToken === true };
+    const login = { address, domain: saslChannel.domain, mechanism, usesToken: usesToken === true, mapAddress };
     const guarded: SaslExchange | undefined = begun && (logins?.guard(begun, login) ?? begun);
     const exchange = guarded && upgrades.length > 0 ? withUpgrades(guarded, upgrades) : guarded;
     attached.exchange = exchange;

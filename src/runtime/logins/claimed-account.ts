@@ -2,16 +2,16 @@
  *  logged and counted for the account as well. Spec: RFC 4616 §2, RFC 5802 §7, XEP-0484 §3.4. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { decodeBase64, decodeUtf8 } from '../sasl/base64.ts';
-import { accountOf } from '../sasl/identity.ts';
+import { accountOf, type Realm } from '../sasl/identity.ts';
 import { readClientFirst } from '../sasl/message.ts';
 
 /** The account in the first message of a client; undefined for a name that no account can have, and for an unknown
  *  mechanism.
  *  @param data base64 */
-export function claimedAccount(mechanism: string, data: string, domain: string): BareJid | undefined {
+export function claimedAccount(mechanism: string, data: string, realm: Realm): BareJid | undefined {
   const message = decodeBase64(data);
   const username = message && usernameIn(mechanism, message);
-  return username === undefined ? undefined : accountOf(username, domain);
+  return username === undefined ? undefined : accountOf(username, realm);
 }
 
 function usernameIn(mechanism: string, message: Buffer): string | undefined {

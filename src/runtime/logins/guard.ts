@@ -8,6 +8,7 @@ import { networkOf } from '../address.ts';
 import type { SaslExchange, SaslOutcome } from '../authenticator.ts';
 import type { Clock } from '../clock.ts';
 import type { Log } from '../log.ts';
+import type { Realm } from '../sasl/identity.ts';
 import { claimedAccount } from './claimed-account.ts';
 import { KnownNetworks } from './known-networks.ts';
 import type { Standing } from './known-networks.ts';
@@ -23,10 +24,9 @@ export interface LoginProtection extends ThrottleOptions {
 }
 
 /** One SASL exchange, as the guard knows it. */
-export interface LoginAttempt {
+export interface LoginAttempt extends Realm {
   /** The client's IP address. */
   readonly address: string;
-  readonly domain: string;
   readonly mechanism: string;
   /** A token can't be guessed, so such a login is neither delayed nor counted. */
   readonly usesToken: boolean;
@@ -87,7 +87,7 @@ export class LoginGuard {
   }
 
   async #claimOf(attempt: LoginAttempt, data: string): Promise<Claim> {
-    const account = claimedAccount(attempt.mechanism, data, attempt.domain);
+    const account = claimedAccount(attempt.mechanism, data, attempt);
     if (account === undefined || attempt.usesToken) return { ...attempt, account, standing: 'unknown' };
     return { ...attempt, account, standing: await this.#known.standingOf(account, networkOf(attempt.address)) };
   }

@@ -16,7 +16,7 @@ const longestTrace = 255;
 export function anonymous(channel: SaslChannel, entropy: (bytes: number) => Uint8Array): Step {
   return (trace = '') => {
     if ([...trace].length > longestTrace) return failure('malformed-request');
-    const account = accountOf(uuid(entropy(16)), channel.domain);
+    const account = accountOf(uuid(entropy(16)), channel);
     return account === undefined ? failure('temporary-auth-failure') : { type: 'success', account };
   };
 }

@@ -45,7 +45,7 @@ export function hashedToken(channel: SaslChannel, mechanism: string, redeem: Red
       const username = decodeUtf8(message.subarray(0, Math.max(end, 0)));
       // After `not-authorized` a client uses its password; after `malformed-request` xmpp.js gives up.
       if (end < 1 || username === undefined || proof.length !== hashLength.sha256) return failure('not-authorized');
-      const account = accountOf(username, channel.domain);
+      const account = accountOf(username, channel);
       const redeemed =
         account && (await redeem(account, (token) => timingSafeEqual(proofOf(token, 'Initiator'), proof)));
       // A token that was good once can't be told from one that never was: whoever shows it is to log in by other means

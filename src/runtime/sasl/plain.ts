@@ -23,9 +23,9 @@ export function plain(channel: SaslChannel, prove: Prove): Step {
   return clientFirst(async (message) => {
     const [, authzid, authcid = '', passwd = ''] = grammar.exec(message) ?? [];
     if (authzid === undefined) return failure('malformed-request');
-    const account = accountOf(authcid, channel.domain);
+    const account = accountOf(authcid, channel);
     if (account === undefined) return failure('not-authorized');
-    if (!mayActAs(account, authzid === '' ? undefined : authzid)) return failure('invalid-authzid');
+    if (!mayActAs(account, authzid === '' ? undefined : authzid, channel)) return failure('invalid-authzid');
     if (Buffer.byteLength(passwd) > longestPassword) return failure('not-authorized');
     const isProven = await prove(account, passwd);
     if (isProven === undefined) return failure('aborted');

@@ -52,9 +52,9 @@ export function scram(setting: ScramSetting): Step {
     const refusal = refuseBinding(first, setting);
     if (refusal !== undefined) return refusal;
     const { family, channel, findVerifier } = setting;
-    const account = accountOf(first.username, channel.domain);
+    const account = accountOf(first.username, channel);
     if (account === undefined) return failure('not-authorized');
-    if (!mayActAs(account, first.authzid)) return failure('invalid-authzid');
+    if (!mayActAs(account, first.authzid, channel)) return failure('invalid-authzid');
     const verifier = await findVerifier(account, family);
     const nonce = first.nonce + setting.nonce();
     const challenge = `r=${nonce},s=${verifier.keys.salt},i=${verifier.keys.iterations}${setting.isProtected === true ? protection(family, channel) : ''}`;

@@ -44,6 +44,7 @@ const byDefault: Config = {
   insecurePlain: false,
   registration: false,
   openRegistration: false,
+  nodeprep: false,
   strangersMayAsk: false,
   accounts: { ...accountLimits, registrationsPerHour: 100 },
   privacy: defaultConfig.privacy,

@@ -192,5 +192,5 @@ test.each([
   ['PLAIN', '\xff', undefined],
   ['ANONYMOUS', 'juliet', undefined],
 ])('the account in a message of %s', (mechanism, message, account) => {
-  expect(claimedAccount(mechanism, btoa(message), 'localhost')).toBe(account);
+  expect(claimedAccount(mechanism, btoa(message), { domain: 'localhost' })).toBe(account);
 });
