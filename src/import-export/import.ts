@@ -49,7 +49,7 @@ export async function importFrom(path: string, { config, now, open, onProgress }
   const { domain, auth: hashing } = config;
   let read = 0;
   const onRead = (bytes: number): void => onProgress(`Reading the export: ${Math.round((read += bytes) / 1e6)} MB`);
-  const collector = new Collector({ domain, roomDomain: config.rooms.domain, now, onRead });
+  const collector = new Collector({ domain, roomDomain: config.rooms.domain, now, onRead, onProgress });
   const { staging, tally, latest, otherDomains } = collector;
   try {
     const formats = readExport(collector, path);

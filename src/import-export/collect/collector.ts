@@ -18,6 +18,8 @@ export interface CollectorOptions {
   /** The time of the import, in milliseconds since the epoch. */
   readonly now: number;
   readonly onRead: OnRead;
+  /** Is told how far a step is that reads no file. */
+  readonly onProgress: (text: string) => void;
 }
 
 export class Collector {

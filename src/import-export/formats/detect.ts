@@ -2,6 +2,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Collector } from '../collect/collector.ts';
+import { databaseAt, readOpenfireDatabase } from '../openfire/database.ts';
 import { byteChunksOf, InputError } from '../syntax/input.ts';
 import { readEjabberdDump } from './ejabberd.ts';
 import { readOpenfire } from './openfire.ts';
@@ -12,6 +13,7 @@ import { Xep0227Reader } from './xep0227.ts';
 export const formats = {
   xep0227: 'XEP-0227',
   openfire: "Openfire's own export",
+  openfireDatabase: "Openfire's database",
   prosody: "Prosody's data directory",
   ejabberd: "ejabberd's dump",
 } as const;
@@ -22,12 +24,27 @@ export type Format = keyof typeof formats;
  *  format comes last, because its rosters are better than those of the same server's XEP-0227. */
 const roots = ['server-data', 'host', 'Openfire'];
 
-const expected = "XEP-0227, Openfire's own export, Prosody's data directory or a file from `ejabberdctl dump`";
+const expected =
+  "XEP-0227, Openfire's database or own export, Prosody's data directory or a file from `ejabberdctl dump`";
 
-/** Reads a file, a folder of XML files, or Prosody's data directory.
+/** Reads a file, a folder of XML files, Openfire's embedded database, or Prosody's data directory.
  *  @returns the formats that it had
  *  @throws InputError for the first mistake, and Node's error for a file that can't be read */
 export function readExport(collector: Collector, path: string): Format[] {
+  const found = readPath(collector, path);
+  if (found.includes('openfire') || found.includes('openfireDatabase')) {
+    const reason = 'Web pages reach Openfire by BOSH, at /http-bind. Leave this out if you have none.';
+    collector.settings.push({ key: 'bosh.enabled', value: true, reason });
+  }
+  return found;
+}
+
+function readPath(collector: Collector, path: string): Format[] {
+  const database = databaseAt(path);
+  if (database !== undefined) {
+    readOpenfireDatabase(collector, database);
+    return ['openfireDatabase'];
+  }
   if (!statSync(path).isDirectory()) {
     const kind = kindOf(path);
     if (kind === 'dump') readEjabberdDump(collector, path);
