@@ -6,7 +6,7 @@ import { link, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restrict } from '../runtime/tls/rights.ts';
 import { isDamaged, savedText } from '../runtime/saved-text.ts';
-import { makeDirectory } from '../stores/directory.ts';
+import { giveToOwnerOfParent, makeDirectory } from '../stores/directory.ts';
 import { readLimitedText } from './limited-file.ts';
 
 /** A larger file holds no secret that somebody has typed. */
@@ -78,6 +78,7 @@ async function makeKept(directory: string, file: string): Promise<string> {
   const draft = `${file}.${randomUUID()}`;
   try {
     await writeFile(draft, `${makeSecret()}\n`, { mode: 0o600, flag: 'wx', flush: true });
+    giveToOwnerOfParent(draft);
     await link(draft, file).catch((error: NodeJS.ErrnoException) => {
       // Where there are no links (FAT, exFAT, many shared folders) there is nothing that is as good: the last of two has its way.
       if (error.code !== 'EEXIST') return rename(draft, file);

@@ -447,6 +447,10 @@ export interface ServerSettings {
         readonly blocked?: number | undefined;
       }
     | undefined;
+  /** Map the names of accounts and rooms by Nodeprep (RFC 6122), as Openfire, Prosody and ejabberd do: weiß
+   *  then means weiss. An account or room that exists at the start keeps its own address. With ldap, only
+   *  the names of rooms are mapped. Default: `false`. */
+  readonly nodeprep?: boolean | undefined;
   /** Deliver requests (iq) to a client even if the sender may not see the client's presence. Many servers do
    *  so. Anybody who knows the client's address can then find out whether it is connected, so the RFC
    *  advises against it (RFC 6121 §8.5.3.1). Default: `false`. */

@@ -2,10 +2,11 @@
  *  changes nothing. Not here: the command and its output (src/cli/commands/import.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Store } from '../core/store/store.ts';
+import { addAvatars } from './collect/avatars.ts';
 import { Collector } from './collect/collector.ts';
 import { readExport } from './formats/detect.ts';
 import type { Format } from './formats/detect.ts';
-import { coverageOf } from './load/credentials.ts';
+import { coverageOf, dropOutdatedPasswords } from './load/credentials.ts';
 import type { Hashing, KeyCoverage } from './load/credentials.ts';
 import { load } from './load/load.ts';
 import type { Target } from './load/load.ts';
@@ -22,6 +23,7 @@ export interface ImportOptions {
     readonly rooms: { readonly domain: string | false };
     readonly auth: Hashing;
     readonly ldap?: object;
+    readonly without?: readonly string[];
   };
   /** In milliseconds since the epoch. */
   readonly now: number;
@@ -59,9 +61,11 @@ export async function importFrom(path: string, { config, now, open, onProgress }
         otherDomains.size === 0 ? '' : `; it has ${[...otherDomains].join(', ')}. Choose one with --domain`;
       throw new InputError(path, undefined, `the export has no account at ${domain}${others}`);
     }
+    if (config.without?.includes('avatar-conversion') !== true) addAvatars(collector);
+    await dropOutdatedPasswords(collector, (done, all) => onProgress(`Checking passwords: ${done} of ${all}`));
     staging.sortMessages();
     const opened = await open();
-    const plan = await planOf(collector, opened.store, hashing);
+    const plan = await planOf(collector, opened.store, hashing, config.ldap !== undefined);
     const needs = await load(collector, plan, {
       target: 'secret' in opened ? opened : undefined,
       hashing,
@@ -80,6 +84,7 @@ export async function importFrom(path: string, { config, now, open, onProgress }
       family: hasKeys ? coverage.family : undefined,
       groups: collector.groups,
       admins: [...collector.admins].filter((admin) => plan.families.has(admin)),
+      addresses: [...(config.ldap === undefined ? plan.accounts.keys() : []), ...plan.rooms.keys()],
       further: collector.settings,
     };
     const settings = settingsFor(findings, config);

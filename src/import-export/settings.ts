@@ -46,6 +46,8 @@ export interface Findings {
   readonly family: ScramFamily | undefined;
   readonly groups: ReadonlyMap<string, readonly string[]>;
   readonly admins: readonly string[];
+  /** Those of the accounts and rooms. */
+  readonly addresses: readonly string[];
   /** What the format asks for. */
   readonly further: readonly Setting[];
 }
@@ -57,7 +59,7 @@ const dateOf = (at: number): string => new Date(at).toISOString().slice(0, 10);
 
 /** The settings that differ from a configuration. */
 export function settingsFor(findings: Findings, config: object): Setting[] {
-  const { peaks, oldest, now, roomDomain, family, groups, admins, further } = findings;
+  const { peaks, oldest, now, roomDomain, family, groups, admins, addresses, further } = findings;
   const valueOf = (key: string): unknown =>
     key.split('.').reduce<unknown>((group, name) => (group as Record<string, unknown> | undefined)?.[name], config);
   const settings: Setting[] = [];
@@ -78,6 +80,10 @@ export function settingsFor(findings: Findings, config: object): Setting[] {
   }
   if (roomDomain !== undefined) advise('rooms.domain', roomDomain, 'Rooms and bookmarks have this domain.');
   advise('strangersMayAsk', true, 'The old server delivers requests from people who are not contacts.');
+  // People type ß, a final sigma or a ligature, and so have another spelling only of these names.
+  const respelled = addresses.find((address) => /^[^@]*(ss|[^\0-\x7f]).*@/.test(address));
+  if (respelled !== undefined)
+    advise('nodeprep', true, `The old server takes other spellings of names such as ${respelled}: ß for ss, ς for σ.`);
   const mechanisms = valueOf('auth.mechanisms') as readonly string[];
   if (family !== undefined && !mechanisms.includes(family)) {
     const offered = [...new Set([`${family}-PLUS`, family, ...mechanisms])];

@@ -13,6 +13,8 @@ import type { RoomRecord, RosterRecord, ScramKeys } from '../core/store/store.ts
  *  one. */
 export interface Parts {
   account: true;
+  /** By the name of the account, as the export has it. */
+  spelling: true;
   disabled: true;
   password: string;
   /** By mechanism. */
@@ -80,6 +82,21 @@ export class Staging {
     const select = this.#prepared('SELECT value FROM part WHERE kind = ? AND owner = ? AND scope = ? AND key = ?');
     const row = select.get(kind, owner, scope, key);
     return row && (JSON.parse(row['value'] as string) as Parts[K]);
+  }
+
+  /** Whether an owner has any part of one kind. */
+  has(kind: keyof Parts, owner: string, scope = ''): boolean {
+    const select = this.#prepared('SELECT 1 FROM part WHERE kind = ? AND owner = ? AND scope = ? LIMIT 1');
+    return select.get(kind, owner, scope) !== undefined;
+  }
+
+  remove(kind: keyof Parts, owner: string, { scope = '', key = '' }: PartName = {}): void {
+    this.#prepared('DELETE FROM part WHERE kind = ? AND owner = ? AND scope = ? AND key = ?').run(
+      kind,
+      owner,
+      scope,
+      key,
+    );
   }
 
   /** An owner's parts of one kind. Loops may be nested only for different kinds. */

@@ -39,16 +39,24 @@ export function folderWith(files: Files): string {
   return folder;
 }
 
-export const importPath = (path: string, store: FullStore, isDryRun = false): Promise<Imported> =>
-  importFrom(path, { config, now, open: async () => (isDryRun ? { store } : { store, secret }), onProgress: () => {} });
+/** @param keys those in which the configuration differs */
+export const importPath = (path: string, store: FullStore, isDryRun = false, keys = {}): Promise<Imported> =>
+  importFrom(path, {
+    config: { ...config, ...keys },
+    now,
+    open: async () => (isDryRun ? { store } : { store, secret }),
+    onProgress: () => {},
+  });
 
 /** Imports the one file, or the folder of several.
- *  @returns with the counts by noun, and what was skipped as lines */
-export async function imported(files: Files, store: FullStore = memoryStore(), isDryRun = false) {
+ *  @returns with the counts by noun, what was skipped and the warnings as lines, and the settings by key */
+export async function imported(files: Files, store: FullStore = memoryStore(), isDryRun = false, keys = {}) {
   const [first = '', ...others] = Object.keys(files);
-  const result = await importPath(join(folderWith(files), others.length === 0 ? first : ''), store, isDryRun);
+  const result = await importPath(join(folderWith(files), others.length === 0 ? first : ''), store, isDryRun, keys);
   const skipped = result.tally.skipped.map(({ count, noun, reason }) => `${count} ${noun}: ${reason}`);
-  return { ...result, store, counts: Object.fromEntries(result.tally.imported), skipped };
+  const warnings = [...result.tally.warnings].map(([text, subjects]) => [text, ...subjects].join(' '));
+  const advice = Object.fromEntries(result.settings.map(({ key, value }) => [key, value]));
+  return { ...result, store, counts: Object.fromEntries(result.tally.imported), skipped, warnings, advice };
 }
 
 /** All that a store has of an account, as XEP-0227. */
@@ -187,10 +195,18 @@ const tables = {
   pubsub_item: 'itemid,modification,payload',
   pubsub_node: 'nodeid,id,options',
   archive_msg: 'us,id,timestamp,peer,packet,nick,type,origin_id',
-  sr_group: 'group_host,opts',
+  muc_registered: 'us_host,nick',
 };
 
 const head = Object.entries(tables).map(([name, fields]) => `{${name},[{attributes,[${fields}]}]}`);
+
+/** A dump of these records. */
+export const dumpOf = (fields: Readonly<Record<string, string>>, ...records: readonly string[]): Files => {
+  const list = Object.entries({ passwd: 'us,password', ...fields }).map(
+    ([name, its]) => `{${name},[{attributes,[${its}]}]}`,
+  );
+  return { 'dump.txt': [`{tables,[${list.join()}]}`, ...records, ''].join('.\n') };
+};
 
 export const ejabberd = `{tables,[${head.join()}]}.
 {passwd,${us},{scram,<<"${sha256.storedKey}">>,<<"${sha256.serverKey}">>,<<"${sha256.salt}">>,sha256,4096}}.
@@ -208,5 +224,5 @@ export const ejabberd = `{tables,[${head.join()}]}.
 {archive_msg,${us},<<"3">>,{1795,168801,0},${his},{xmlel,<<"a b">>,[],[]},<<>>,chat,<<>>}.
 {archive_msg,{<<"verona">>,<<"chat.localhost">>},<<"4">>,{1795,168802,0},${his},
   ${packet('<<"hail">>')},<<"Romeo">>,groupchat,<<>>}.
-{sr_group,{<<"all">>,<<"localhost">>},[]}.
+{muc_registered,{${us},<<"chat.localhost">>},<<"Jules">>}.
 `;

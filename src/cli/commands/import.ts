@@ -1,11 +1,11 @@
 /** `waystate import`: brings the accounts and rooms of another server into the store, and reports on that. Not here:
  *  reading and writing them (src/import-export). @module */
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import type { FullStore } from '../../core/store/operations.ts';
 import { formats } from '../../import-export/formats/detect.ts';
 import { importFrom, type Imported } from '../../import-export/import.ts';
 import { configurationOf } from '../../import-export/settings.ts';
-import { InputError } from '../../import-export/syntax/input.ts';
+import { exists, InputError } from '../../import-export/syntax/input.ts';
 import { nouns } from '../../import-export/tally.ts';
 import { memoryStore } from '../../stores/memory/memory.ts';
 import type { Config } from '../../config/config.ts';
@@ -23,11 +23,12 @@ export async function runImport(
   output: ProgressOutput,
 ): Promise<Outcome> {
   if (config.memory) return misused('With the key memory, nothing is kept. Choose a data directory with --data.');
-  if (!existsSync(path)) return failed(`There is no file or folder ${printable(path)}.`);
   const progress = new Progress(output);
   let store: FullStore | undefined;
-  let stage: 'opening' | 'reading' | 'writing' = 'opening';
+  let stage: 'opening' | 'reading' | 'writing' = 'reading';
   try {
+    if (!exists(path)) return failed(`There is no file or folder ${printable(path)}.`);
+    stage = 'opening';
     // A server that runs is noticed before the long read, and a new store is made only after it.
     if (hasStore(config)) store = await openStopped(config);
     stage = 'reading';
@@ -58,7 +59,8 @@ const explanations = {
   opening: explainStopped,
   reading(error: NodeJS.ErrnoException): string {
     if (error instanceof InputError) return `${error.message}. Nothing was imported.`;
-    if (error.path !== undefined) return `${error.path} can't be read (${error.code}). Nothing was imported.`;
+    const advice = error.code === 'EACCES' ? ' Run the command as root, or on a copy that this user can read.' : '';
+    if (error.path !== undefined) return `${error.path} can't be read (${error.code}). Nothing was imported.${advice}`;
     if (!('errcode' in error)) throw error;
     return `The temporary copy of the export can't be written (${error.message}). Set TMPDIR to a folder with room.`;
   },
@@ -68,8 +70,14 @@ const explanations = {
 
 const list = (lines: readonly string[]): string => lines.map((line) => `\n  ${printable(line)}`).join('');
 
+/** What root creates in a directory gets the owner of that directory, so only the directory itself can be wrong. */
+const belongsToRoot = (directory: string): boolean =>
+  process.getuid?.() === 0 && statSync(directory, { throwIfNoEntry: false })?.uid === 0;
+
 function reportOf(imported: Imported, config: Config, isDryRun: boolean): string {
-  const { tally, locked, disabled, coverage, settings } = imported;
+  const { tally, disabled, coverage, settings } = imported;
+  // A directory checks each login, whatever keys the store has.
+  const [locked, lacking] = config.ldap === undefined ? [[...imported.locked], coverage.lacking] : [[], []];
   const counts = nouns.flatMap((noun) =>
     tally.imported.has(noun) ? [counted(tally.imported.get(noun) ?? 0, noun)] : [],
   );
@@ -85,16 +93,17 @@ function reportOf(imported: Imported, config: Config, isDryRun: boolean): string
     ...[...tally.warnings].map(([text, subjects]) => printable(text) + list([...subjects])),
     disabled.length > 0
       && 'Disabled, as on the old server (`waystate account enable` lets one in again):' + list(disabled),
-    imported.formats.includes('openfire')
-      && "Openfire's export doesn't say who is locked out. Disable those accounts with `waystate account disable`.",
-    ...[...locked].map(([reason, accounts]) => `Locked, because ${reason}:${list(accounts)}`),
-    locked.size > 0
+    ...locked.map(([reason, accounts]) => `Locked, because ${reason}:${list(accounts)}`),
+    locked.length > 0
       && 'No password opens a locked account. Set one with `waystate account passwd`, or let the server check logins\n'
         + 'against your LDAP directory.',
-    coverage.lacking.length > 0
+    lacking.length > 0
       && 'The accounts have no SCRAM hash in common, so the server offers only PLAIN. It offers '
         + `${coverage.family}\nonce each of these has logged in with PLAIN, or has a new password:`
-        + list(coverage.lacking),
+        + list(lacking),
+    !isDryRun
+      && belongsToRoot(config.data)
+      && `${config.data} belongs to root. If the server runs as another user: chown -R USER ${config.data}`,
     settings.length > 0
       && "To keep the old server's behaviour, add this to the configuration before you start the server:\n"
         + configurationOf(settings),

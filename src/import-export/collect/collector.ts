@@ -22,6 +22,9 @@ export interface CollectorOptions {
   readonly onProgress: (text: string) => void;
 }
 
+/** Nodeprep allows symbols, and RFC 7622 §3.3 does not. */
+const invalidNames = 'These addresses are not valid here (RFC 7622), so their users and rooms stay behind:';
+
 export class Collector {
   readonly options: CollectorOptions;
   readonly staging = new Staging();
@@ -49,11 +52,20 @@ export class Collector {
     const account = this.account(name, host);
     if (account !== undefined) {
       this.staging.put('account', account, true);
+      this.staging.put('spelling', account, true, { key: name });
       return account;
     }
-    if (this.isDomain(host)) return this.tally.skip('account', 'not a valid user name', name);
-    if (this.otherDomains.size < 10) this.otherDomains.add(detached(host));
+    if (this.isDomain(host)) {
+      this.tally.warn(invalidNames, `${name}@${host}`);
+      return this.tally.skip('account', 'not a valid user name', name);
+    }
+    this.noteDomain(host);
     return this.tally.skip('account', 'of another domain', host);
+  }
+
+  /** Notes a domain that has users. A server that asks a directory has their rosters, and no accounts. */
+  noteDomain(host: string): void {
+    if (this.otherDomains.size < 10 && !this.isDomain(host)) this.otherDomains.add(detached(host));
   }
 
   /** The address of the account to which a record belongs; undefined if that is invalid or of another domain. */
@@ -63,7 +75,8 @@ export class Collector {
 
   /** The same for a room. */
   room(name: string, host: string): BareJid | undefined {
-    return this.isRoomDomain(host) ? addressOf(name, host) : undefined;
+    if (!this.isRoomDomain(host)) return undefined;
+    return addressOf(name, host) ?? this.tally.warn(invalidNames, `${name}@${host}`);
   }
 
   isDomain(host: string): boolean {

@@ -10,6 +10,7 @@ import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import type { Collector } from './collector.ts';
+import { exportedTimeOf } from './stamps.ts';
 
 /** A message of an archive, unchecked. */
 export interface Archived {
@@ -33,9 +34,20 @@ function remove(message: Element, ...namespaces: readonly string[]): void {
 }
 
 /** The store keeps stanzas without their namespace. `<archived/>` is ejabberd's older form of `<stanza-id/>`. */
-function prepare(message: Element): void {
+function prepare({ tally }: Collector, message: Element): void {
   delete message.attrs.xmlns;
   remove(message, 'urn:xmpp:mam:tmp');
+  // Clients can read only the times of XEP-0082.
+  for (const delay of message.getChildren('delay', NS.delay)) {
+    const { stamp = '' } = delay.attrs;
+    if (timeOf(stamp) !== undefined) continue;
+    const at = exportedTimeOf(tally, stamp);
+    if (at !== undefined) delay.attrs.stamp = stampOf(at);
+    else {
+      message.remove(delay);
+      tally.skip('other record', 'the time of a message, in an unknown form', stamp);
+    }
+  }
 }
 
 /** Stages an offline message.
@@ -45,10 +57,12 @@ export function addOffline(collector: Collector, account: BareJid, message: Elem
   if (message.name !== 'message') return tally.skip('offline message', 'not a message', account);
   if (parseJid(message.attrs.from ?? account) === undefined)
     return tally.skip('offline message', 'not a valid address', `${message.attrs.from} to ${account}`);
-  prepare(message);
+  prepare(collector, message);
   message.attrs.to ??= account;
   const delays = message.getChildren('delay', NS.delay);
-  const own = delays.find(({ attrs }) => attrs.from === options.domain);
+  // Openfire's plugin adds a delay to a message that has the server's already.
+  const [own, ...repeated] = delays.filter(({ attrs }) => attrs.from === options.domain);
+  for (const delay of repeated) message.remove(delay);
   const stamped = timeOf((own ?? (at === undefined ? delays[0] : undefined))?.attrs.stamp);
   const since = Math.floor(bounded(stamped ?? (Number.isFinite(at) ? (at as number) : options.now), collector));
   if (own === undefined)
@@ -56,6 +70,14 @@ export function addOffline(collector: Collector, account: BareJid, message: Elem
   const formerId = formerIdOf(idIn(message, account));
   const key = formerId ?? collector.nextKey();
   staging.put('offline', account, { at: since, xml: serialize(message), formerId }, { key, rank: at ?? 0 });
+}
+
+/** Notes that a user has kept messages out of the archive (XEP-0441), which nobody can do here. */
+export function noteArchivePreference({ tally }: Collector, account: BareJid): void {
+  const text =
+    'These users had switched off their archive, for all contacts or for some. This server archives all messages, so '
+    + 'tell them, or set archive.accounts to false:';
+  tally.warn(text, account);
 }
 
 /** Stages a message of an account's archive. */
@@ -90,7 +112,7 @@ function add(
   if (message.name !== 'message') return tally.skip(noun, 'not a message', owner);
   if (peer === undefined) return tally.skip(noun, 'not a valid address', `${addresses.peer} in ${owner}`);
   if (at === undefined || !Number.isFinite(at)) return tally.skip(noun, 'without a valid time', owner);
-  prepare(message);
+  prepare(collector, message);
   dropClaims(message, owner);
   const time = bounded(at, collector);
   // Times repeat and may go back; the order of the export is the one that clients have seen.

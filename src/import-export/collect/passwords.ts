@@ -59,6 +59,10 @@ export function addPassword({ staging }: Collector, account: BareJid, password: 
 /** Stages a password from a file that Openfire may have written. Where Openfire can't read a password back it writes
  *  the user name, without a mark, and anybody could log in with that. */
 export function addExportedPassword(collector: Collector, account: BareJid, name: string, password: string): void {
+  collector.tally.warn(
+    "Openfire's export doesn't say who is locked out. If this is one, disable those accounts with "
+      + '`waystate account disable`.',
+  );
   if (password.trim().toLowerCase() !== name.toLowerCase()) return addPassword(collector, account, password);
   collector.staging.put(
     'locked',

@@ -6,7 +6,8 @@ import { databaseAt, readOpenfireDatabase } from '../openfire/database.ts';
 import { byteChunksOf, InputError } from '../syntax/input.ts';
 import { readEjabberdDump } from './ejabberd.ts';
 import { readOpenfire } from './openfire.ts';
-import { prosodyHostsIn, readProsodyHost } from './prosody.ts';
+import { prosodyHostsIn } from './prosody-folders.ts';
+import { readProsodyHost } from './prosody.ts';
 import { Xep0227Reader } from './xep0227.ts';
 
 /** The formats, named as a sentence of the report needs them. */

@@ -1,16 +1,17 @@
 /** Reads what `ejabberdctl dump` writes: a term that lists the tables with their fields, and then each record. Fields
  *  are found by name, since releases add some. Not here: the syntax (../syntax/erlang.ts), rooms (ejabberd-rooms.ts),
- *  PEP (ejabberd-nodes.ts). @module */
+ *  PEP (ejabberd-nodes.ts), shared rosters (ejabberd-groups.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Collector } from '../collect/collector.ts';
 import { addContact, addPrivacy, addRequest } from '../collect/contacts.ts';
 import { addPrivate, addVcard } from '../collect/documents.ts';
-import { addArchived, addOffline, addRoomMessage } from '../collect/messages.ts';
+import { addArchived, addOffline, addRoomMessage, noteArchivePreference } from '../collect/messages.ts';
 import { addKeys, addPassword } from '../collect/passwords.ts';
 import { atomOf, isTuple, listOf, numberOf, parseErlang, propertiesOf, textOf, tupleOf } from '../syntax/erlang.ts';
 import type { Term } from '../syntax/erlang.ts';
 import { Malformed, readStatements } from '../syntax/input.ts';
+import { DumpedGroups } from './ejabberd-groups.ts';
 import { DumpedNodes } from './ejabberd-nodes.ts';
 import { readRoom } from './ejabberd-rooms.ts';
 import { addressOf, millisecondsOf, userOf, xmlOf } from './ejabberd-terms.ts';
@@ -22,7 +23,7 @@ const internal = /^(last_activity|vcard_search|roster_version|pubsub_index|pubsu
 /** Reads a dump.
  *  @throws InputError for the first mistake */
 export function readEjabberdDump(collector: Collector, file: string): void {
-  const nodes = new DumpedNodes(collector);
+  const pending = { nodes: new DumpedNodes(collector), groups: new DumpedGroups(collector) };
   let tables: ReadonlyMap<string | undefined, readonly string[]> | undefined;
   readStatements(file, '.', collector.options.onRead, (source, place) => {
     for (const term of parseErlang(source)) {
@@ -34,10 +35,11 @@ export function readEjabberdDump(collector: Collector, file: string): void {
       const names = tables.get(atomOf(table));
       if (names?.length !== values.length) throw new Malformed('a record does not match the list of tables');
       const fields = Object.fromEntries(names.map((name, index) => [name, values[index]]));
-      readRecord(collector, nodes, atomOf(table) ?? '', fields, place);
+      readRecord(collector, pending, atomOf(table) ?? '', fields, place);
     }
   });
-  nodes.finish();
+  pending.nodes.finish();
+  pending.groups.finish();
 }
 
 function tablesOf(list: Term | undefined): Map<string | undefined, readonly string[]> {
@@ -46,7 +48,14 @@ function tablesOf(list: Term | undefined): Map<string | undefined, readonly stri
   return new Map([...propertiesOf(list)].map(([name, table]) => [name, namesOf(table)]));
 }
 
-function readRecord(collector: Collector, nodes: DumpedNodes, table: string, fields: Fields, place: string): void {
+/** What is complete only after the last record. */
+interface Pending {
+  readonly nodes: DumpedNodes;
+  readonly groups: DumpedGroups;
+}
+
+function readRecord(collector: Collector, pending: Pending, table: string, fields: Fields, place: string): void {
+  const { nodes, groups } = pending;
   const ofAccount = (read: (collector: Collector, account: BareJid, fields: Fields) => void): void => {
     const account = collector.account(...userOf(fields['us'] ?? fields['usns']));
     if (account !== undefined) read(collector, account, fields);
@@ -55,6 +64,7 @@ function readRecord(collector: Collector, nodes: DumpedNodes, table: string, fie
     case 'passwd':
       return readCredentials(collector, fields);
     case 'roster':
+      collector.noteDomain(userOf(fields['us'])[1]);
       return ofAccount(readContact);
     case 'privacy':
       return ofAccount(readPrivacy);
@@ -66,6 +76,12 @@ function readRecord(collector: Collector, nodes: DumpedNodes, table: string, fie
       return collector.tolerating('offline message', place, () => ofAccount(readOffline));
     case 'archive_msg':
       return collector.tolerating('archived message', place, () => readArchived(collector, fields));
+    case 'archive_prefs':
+      return ofAccount(readArchivePreferences);
+    case 'sr_group':
+      return groups.readGroup(fields);
+    case 'sr_user':
+      return groups.readMember(fields);
     case 'muc_room':
       return readRoom(collector, fields);
     case 'pubsub_node':
@@ -100,15 +116,23 @@ function readContact(collector: Collector, account: BareJid, fields: Fields): vo
     if (status !== '') request.c('status').t(status);
     addRequest(collector, account, jid, request);
   }
+  const approved = atomOf(fields['approved']) === 'true';
+  const isBare = subscription === 'none' && !approved && fields['name'] === '' && listOf(fields['groups']).length === 0;
   // ejabberd keeps a stranger's request as an item that the user does not see.
-  if (ask === 'in' && subscription === 'none' && fields['name'] === '' && listOf(fields['groups']).length === 0) return;
+  if (ask === 'in' && isBare) return;
   addContact(collector, account, {
     jid,
     name: textOf(fields['name']),
     groups: listOf(fields['groups']).map(textOf),
     subscription: subscription ?? '',
     isAsked: ask === 'out' || ask === 'both' || ask === 'subscribe',
+    approved,
   });
+}
+
+function readArchivePreferences(collector: Collector, account: BareJid, fields: Fields): void {
+  if (atomOf(fields['default']) !== 'always' || listOf(fields['never']).length > 0)
+    noteArchivePreference(collector, account);
 }
 
 /** The last fields of the record `listitem`, after `match_all`. */

@@ -2,6 +2,8 @@
 
 export const pie = {
   data: 'urn:xmpp:pie:0',
+  /** What `data` was called in the drafts of the XEP. */
+  draft: 'http://www.xmpp.org/extensions/xep-0227.html#ns',
   scram: 'urn:xmpp:pie:0#scram',
   archive: 'urn:xmpp:pie:0#mam',
   include: 'http://www.w3.org/2001/XInclude',

@@ -1,18 +1,21 @@
 /** Reads Prosody's data directory: `HOST/STORE/NAME.dat` has one table, and `HOST/STORE/NAME.list` a sequence of them.
- *  Not here: the syntax (../syntax/lua.ts), rooms (prosody-rooms.ts). @module */
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+ *  Not here: the syntax (../syntax/lua.ts), rooms (prosody-rooms.ts), which folders are read (prosody-folders.ts).
+ *  @module */
+import { readdirSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Collector } from '../collect/collector.ts';
 import { addBlockList, addContact, addRequest } from '../collect/contacts.ts';
 import { addPrivate, addVcard } from '../collect/documents.ts';
-import { addArchived, addOffline, addRoomMessage } from '../collect/messages.ts';
+import { addAdmin } from '../collect/groups.ts';
+import { addArchived, addOffline, addRoomMessage, noteArchivePreference } from '../collect/messages.ts';
 import { addItem, addNode, addNodeAffiliation, addSubscriber } from '../collect/nodes.ts';
 import { addKeys, addPassword } from '../collect/passwords.ts';
 import { readStatements, utf8Of } from '../syntax/input.ts';
 import { LuaTable, parseLua, tableOf } from '../syntax/lua.ts';
 import type { LuaValue } from '../syntax/lua.ts';
 import type { Noun } from '../tally.ts';
+import { has, warnIfStale } from './prosody-folders.ts';
 import { readRoom } from './prosody-rooms.ts';
 import { recordOf, stanzaOf } from './prosody-stanzas.ts';
 import { percentDecoded } from './xep0227.ts';
@@ -46,6 +49,10 @@ const accountStores = new Map<string, Store>([
   ['offline', [readOffline, 'offline message']],
   ['archive', [readArchived, 'archived message']],
   ['archive2', [readArchived, 'archived message']],
+  ['archive_prefs', [readArchivePreferences]],
+  ['archive2_prefs', [readArchivePreferences]],
+  ['roles', [readRoles]],
+  ['account_roles', [readRoles]],
   ['pep', [readNodes]],
 ]);
 
@@ -53,44 +60,27 @@ const roomStores = new Map<string, Store>([
   ['config', [readRoom]],
   ['muc_log', [(collector, room, table) => addRoomMessage(collector, room, recordOf(table)), 'room message']],
   ['vcard', [readVcard]],
+  ['vcard_muc', [readVcard]],
 ]);
 
 /** Stores with nothing that a user would miss: caches, counters and times. */
-const internal = /^(account_details|state|cron|smacks_h|lastlog2?|.*_cleanup|upload_stats)$/;
-
-const has = (folder: string, ...stores: readonly string[]): boolean =>
-  stores.some((store) => existsSync(join(folder, store)));
-
-/** Whether a folder is that of a host with accounts. With LDAP there is no store `accounts`. */
-const isHost = (folder: string): boolean => has(folder, 'accounts', 'roster');
-
-/** The names of the folders in a folder, sorted. So the store `pep` comes before the items in `pep_NODE`. */
-const foldersIn = (folder: string): string[] =>
-  readdirSync(folder)
-    .filter((name) => existsSync(`${join(folder, name)}/`))
-    .sort();
-
-/** The folders of hosts in a data directory; none if it is not Prosody's. For the folder of one host that is itself,
- *  and those of its rooms beside it. */
-export function prosodyHostsIn(collector: Collector, path: string): string[] {
-  const own = isHost(path) ? resolve(path) : undefined;
-  const data = own === undefined ? path : dirname(own);
-  const hosts = foldersIn(data)
-    .map((name) => [join(data, name), percentDecoded(name)] as const)
-    .filter(([folder, host]) => {
-      if (folder === own || collector.isDomain(host) || collector.isRoomDomain(host)) return true;
-      return own === undefined && (isHost(folder) || has(folder, 'config'));
-    })
-    .map(([folder]) => folder);
-  return hosts.some(isHost) ? hosts : [];
-}
+const internal =
+  /^(account_details|account_activity|state|persistent|cron|smacks_h|lastlog2?|.*_cleanup|upload_stats)$/;
 
 /** Reads the folder of one host.
  *  @throws InputError for the first mistake */
 export function readProsodyHost(collector: Collector, folder: string): void {
   const host = percentDecoded(basename(folder));
   const isRooms = !collector.isDomain(host) && has(folder, 'config');
-  for (const directory of foldersIn(folder)) {
+  const isOwn = collector.isDomain(host) || collector.isRoomDomain(host);
+  if (has(folder, 'roster')) collector.noteDomain(host);
+  let changedAt = 0;
+  // Sorted, the store `pep` comes before the items in `pep_NODE`.
+  for (const directory of readdirSync(folder).sort()) {
+    if (!statSync(join(folder, directory)).isDirectory()) {
+      if (isOwn) readHostFile(collector, join(folder, directory));
+      continue;
+    }
     const name = percentDecoded(directory);
     const isItems = !isRooms && name.startsWith('pep_');
     const store: Store | undefined = isItems
@@ -100,13 +90,26 @@ export function readProsodyHost(collector: Collector, folder: string): void {
       // Other files are indexes, uploads and what a crash has left.
       const user = /^([^.].*)\.(?:dat|list)$/.exec(file)?.[1];
       if (user === undefined || internal.test(name)) continue;
+      changedAt = Math.max(changedAt, statSync(join(folder, directory, file)).mtimeMs);
       const owner = ownerOf(collector, percentDecoded(user), host, name, isRooms);
       if (owner !== undefined && store !== undefined)
         readFile(collector, join(folder, directory, file), owner, name, store);
-      else if (store === undefined && (collector.isDomain(host) || collector.isRoomDomain(host)))
+      else if (store === undefined && isOwn)
         collector.tally.skip('other record', 'in a store that is not imported', name);
     }
   }
+  if (collector.isDomain(host)) warnIfStale(collector, changedAt);
+}
+
+/** Reads a store that belongs to no user. */
+function readHostFile({ tally, options }: Collector, file: string): void {
+  const name = /^([^.].*)\.(?:dat|list)$/.exec(basename(file))?.[1];
+  if (name === undefined || internal.test(name)) return;
+  if (name !== 'tombstones') return tally.skip('other record', 'in a store that is not imported', name);
+  const text = 'Prosody let nobody register the names of these deleted accounts again. Here they are free:';
+  readStatements(file, undefined, options.onRead, (source) => {
+    for (const [user] of parseLua(source).flatMap((table) => tableOf(table).named())) tally.warn(text, user);
+  });
 }
 
 function ownerOf(
@@ -139,7 +142,7 @@ function readFile(collector: Collector, file: string, owner: BareJid, name: stri
 function readCredentials(collector: Collector, account: BareJid, table: LuaTable): void {
   if (table.fields.get('disabled')) collector.staging.put('disabled', account, true);
   const password = table.text('password');
-  if (password !== undefined) return addPassword(collector, account, password);
+  if (password !== undefined) addPassword(collector, account, password);
   const salt = table.fields.get('salt');
   if (typeof salt !== 'string') return;
   const keyOf = (name: string): string => Buffer.from(table.text(name) ?? '', 'hex').toString('base64');
@@ -168,9 +171,21 @@ function readRoster(collector: Collector, account: BareJid, roster: LuaTable): v
         .map(([group]) => group),
       subscription: item.text('subscription') ?? 'none',
       isAsked: item.text('ask') === 'subscribe',
-      approved: item.text('approved') === 'true',
+      approved: String(item.fields.get('approved')) === 'true',
     });
   }
+}
+
+/** The default is under the key `false`, and the rule for a contact under its address; `true` is "always". */
+function readArchivePreferences(collector: Collector, account: BareJid, { fields }: LuaTable): void {
+  if ([...fields.values()].some((rule) => rule === false || rule === 'roster'))
+    noteArchivePreference(collector, account);
+}
+
+/** Prosody 13 has the primary role under `_default`; other roles are keys. */
+function readRoles(collector: Collector, account: BareJid, roles: LuaTable): void {
+  const isAdmin = (role: string): boolean => roles.text('_default') === role || roles.fields.get(role) === true;
+  if (['prosody:admin', 'prosody:operator'].some(isAdmin)) addAdmin(collector, account);
 }
 
 function readPrivate(collector: Collector, account: BareJid, table: LuaTable): void {

@@ -6,7 +6,6 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { booleanOf, formIn } from '../../core/stanzas/forms.ts';
 import { childElements, childIn, ownChildren, ownText } from '../../core/stanzas/stanza.ts';
-import { timeOf } from '../../core/stanzas/time.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import type { Collector } from '../collect/collector.ts';
 import { addContact, addPrivacy, addRequest } from '../collect/contacts.ts';
@@ -14,7 +13,8 @@ import { addPrivate, addVcard } from '../collect/documents.ts';
 import { addArchived, addOffline } from '../collect/messages.ts';
 import { addItem, addNode, addNodeAffiliation, addSubscriber } from '../collect/nodes.ts';
 import { addExportedPassword, addKeys } from '../collect/passwords.ts';
-import { Malformed } from '../syntax/input.ts';
+import { exportedTimeOf } from '../collect/stamps.ts';
+import { exists, Malformed } from '../syntax/input.ts';
 import { readXml } from '../syntax/xml.ts';
 import type { Visitor } from '../syntax/xml.ts';
 import { pie } from './namespaces.ts';
@@ -41,9 +41,13 @@ export class Xep0227Reader {
    *  @throws InputError for the first mistake */
   read(file: string): void {
     const hosts: Visitor = this.#including((start) =>
-      start.name === 'host' && start.attrs.xmlns === pie.data ? this.#host(start) : this.#unknown(start),
+      start.name === 'host' && namespaceOf(start) === pie.data ? this.#host(start) : this.#unknown(start),
     );
-    this.#readFile(file, (root) => (root.name === 'server-data' ? { enter: hosts } : hosts(root)));
+    this.#readFile(file, (root) => {
+      if (namespaceOf(root) !== pie.data)
+        throw new Malformed(`the namespace "${root.attrs.xmlns}" is not that of XEP-0227, which is "${pie.data}"`);
+      return root.name === 'server-data' ? { enter: hosts } : hosts(root);
+    });
   }
 
   #readFile(file: string, root: Visitor): void {
@@ -80,8 +84,8 @@ export class Xep0227Reader {
     // An href is a URI, but some exporters write the name of the file as it is.
     for (const file of [resolve(from, percentDecoded(path)), resolve(from, path)]) {
       if (!isInside(file)) throw outside;
-      const real = realPathOf(file);
-      if (real === undefined) continue;
+      if (!exists(file)) continue;
+      const real = realpathSync(file);
       if (!isInside(real)) throw outside;
       if (this.#open.some((open) => realpathSync(open) === real)) throw new Malformed(`${href} includes itself`);
       return real;
@@ -116,6 +120,8 @@ export class Xep0227Reader {
   }
 }
 
+const namespaceOf = ({ attrs: { xmlns } }: Element): string | undefined => (xmlns === pie.draft ? pie.data : xmlns);
+
 const isDisabledByProsody = (attrs: Element['attrs']): boolean =>
   Object.entries(attrs).some(([key, value]) => {
     const [prefix, name] = key.split(':');
@@ -131,19 +137,12 @@ export function percentDecoded(text: string): string {
   }
 }
 
-function realPathOf(file: string): string | undefined {
-  try {
-    return realpathSync(file);
-  } catch {
-    return undefined;
-  }
-}
-
 const eachChild = (take: (child: Element) => void): Visit => ({ enter: () => ({ take }) });
 
 /** How a child of `<user/>` is read; undefined for one that is not known. */
-function partOf(collector: Collector, account: BareJid, { name, attrs }: Element): Visit {
-  switch (`${attrs.xmlns} ${name}`) {
+function partOf(collector: Collector, account: BareJid, start: Element): Visit {
+  const { name, attrs } = start;
+  switch (`${namespaceOf(start)} ${name}`) {
     case `${pie.scram} scram-credentials`:
       return { take: (keys) => readKeys(collector, account, keys) };
     case `${pie.disabled} disabled`:
@@ -195,7 +194,7 @@ function readResult(collector: Collector, account: BareJid, result: Element): vo
   const message = forwarded && childElements(forwarded).find(({ name }) => name === 'message');
   if (forwarded === undefined || message === undefined)
     return collector.tally.skip('archived message', 'not a message', account);
-  const at = timeOf(childIn(forwarded, 'delay', NS.delay)?.attrs.stamp);
+  const at = exportedTimeOf(collector.tally, childIn(forwarded, 'delay', NS.delay)?.attrs.stamp);
   addArchived(collector, account, { id: result.attrs.id, at, message });
 }
 

@@ -4,7 +4,9 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { credentialsFrom, keysIn, scramFamilies } from '../../core/store/keys.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials } from '../../core/store/store.ts';
-import { deriveCredentials, familiesFor } from '../../runtime/sasl/credentials.ts';
+import { deriveCredentials, familiesFor, scramKeys } from '../../runtime/sasl/credentials.ts';
+import { saslprep } from '../../runtime/sasl/password.ts';
+import type { Collector } from '../collect/collector.ts';
 import type { Staging } from '../staging.ts';
 
 /** How the server hashes passwords. */
@@ -24,6 +26,32 @@ export const isUnfinished = (credentials: Credentials): boolean =>
 
 export const familiesIn = (credentials: Credentials): readonly ScramFamily[] =>
   Object.keys(keysIn(credentials)) as ScramFamily[];
+
+/** How many passwords are hashed at once. */
+export const passwordBatch = 64;
+
+/** Drops each password that does not give the keys beside it. After a change to SCRAM, ejabberd keeps the plain
+ *  password of that time, and writes only keys for later ones. A password that does give them is kept, since it gives
+ *  the keys for all hashes. */
+export async function dropOutdatedPasswords(
+  { staging, tally }: Collector,
+  onProgress: (done: number, all: number) => void,
+): Promise<void> {
+  const check = async (account: BareJid): Promise<void> => {
+    const password = saslprep(staging.get('password', account) ?? '');
+    for (const [family, { salt, iterations, storedKey }] of [...staging.all('keys', account)]) {
+      const derived = await scramKeys(family as ScramFamily, password, Buffer.from(salt, 'base64'), iterations);
+      if (derived.storedKey === storedKey) continue;
+      staging.remove('password', account);
+      return tally.skip('other record', 'a password that does not match the SCRAM keys beside it', account);
+    }
+  };
+  const accounts = staging.owners('password').filter((account) => staging.has('keys', account));
+  for (let from = 0; from < accounts.length; from += passwordBatch) {
+    await Promise.all(accounts.slice(from, from + passwordBatch).map(check));
+    onProgress(from, accounts.length);
+  }
+}
 
 /** The hashes that a staged account will have keys for; none if it will be locked. */
 export function familiesOf(staging: Staging, account: BareJid, { mechanisms }: Hashing): readonly ScramFamily[] {

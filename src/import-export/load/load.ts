@@ -11,7 +11,7 @@ import { Peaks } from '../settings.ts';
 import type { Noun } from '../tally.ts';
 import { loadAccount } from './account.ts';
 import type { Loading } from './account.ts';
-import { credentialsOf, unfinished } from './credentials.ts';
+import { credentialsOf, passwordBatch, unfinished } from './credentials.ts';
 import type { Hashing } from './credentials.ts';
 import { unfinishedRoom } from './plan.ts';
 import type { Plan } from './plan.ts';
@@ -40,7 +40,7 @@ export interface Needs {
 }
 
 /** How many messages are one request, and how many passwords are hashed at once. */
-const batch = { messages: 250, passwords: 64 };
+const batch = { messages: 250, passwords: passwordBatch };
 
 /** Imports what the plan says, and counts it in the collector's tally.
  *  @throws (rejects) when the store fails; a second run then completes the import */

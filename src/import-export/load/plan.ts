@@ -1,6 +1,7 @@
 /** Decides which staged accounts and rooms are imported. What the store has is never overwritten, unless an interrupted
  *  import has left it unfinished. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { RoomRecord, Store } from '../../core/store/store.ts';
 import type { Collector } from '../collect/collector.ts';
@@ -9,6 +10,15 @@ import type { Hashing } from './credentials.ts';
 
 /** The option that marks a room until its archive is written. */
 export const unfinishedRoom = 'waystate#importing';
+
+const warnings = {
+  banned:
+    'The old server keeps out these users, but their accounts exist here already and are enabled. Disable them with '
+    + '`waystate account disable`:',
+  spellings: 'These accounts would have one address here, so none of them is imported. Rename one in the export:',
+  undeclared:
+    'The export has data of users without an account. If they are in LDAP, set the key ldap and import again.',
+};
 
 export interface Plan {
   /** The accounts and rooms in the export, each with the reason for which it is skipped, or undefined. */
@@ -24,8 +34,14 @@ export interface Plan {
 
 const domainOf = (jid: BareJid): string => jid.slice(jid.indexOf('@') + 1);
 
-export async function planOf(collector: Collector, store: Store, hashing: Hashing): Promise<Plan> {
-  const { staging, options } = collector;
+/** @param hasDirectory whether the server checks logins against LDAP */
+export async function planOf(
+  collector: Collector,
+  store: Store,
+  hashing: Hashing,
+  hasDirectory: boolean,
+): Promise<Plan> {
+  const { staging, tally, options } = collector;
   const leftovers = new Set<BareJid>();
   const families = new Map<BareJid, readonly ScramFamily[]>();
   const accounts = new Map<BareJid, string | undefined>();
@@ -35,20 +51,37 @@ export async function planOf(collector: Collector, store: Store, hashing: Hashin
     if (credentials !== null && isUnfinished(credentials)) leftovers.add(account);
     else families.set(account, credentials === null ? [] : familiesIn(credentials));
   }
-  // A server that asks a directory such as LDAP has no accounts of its own, only their data.
-  const declared = new Set(staging.owners('account'));
+  // A server that asks a directory such as LDAP has no accounts of its own, only their data. It may have a
+  // few beside them, such as Openfire's `admin`.
+  const declared = new Set(hasDirectory ? [] : staging.owners('account'));
   const owners = staging.owners('account', 'contact', 'request', 'vcard', 'private', 'privacy', 'offline', 'node');
   for (const account of new Set([...owners, ...collector.latest.keys()].sort())) {
     if (domainOf(account) !== options.domain) continue;
-    if (families.has(account)) accounts.set(account, 'the account exists already');
-    else if (declared.size > 0 && !declared.has(account)) accounts.set(account, 'the old server has no such account');
-    else {
+    const spellings = [...staging.all('spelling', account)].map(([name]) => name);
+    if (families.has(account)) {
+      accounts.set(account, 'the account exists already');
+      if (staging.get('disabled', account) && !isDisabledMark(await store.perform(readDisabled(account))))
+        tally.warn(warnings.banned, account);
+    } else if (spellings.length > 1) {
+      // One account for both would give each person the other's messages.
+      accounts.set(account, 'several accounts of the export have this address');
+      tally.warn(warnings.spellings, spellings.join(', '));
+    } else if (declared.size > 0 && !declared.has(account)) {
+      accounts.set(account, 'the old server has no such account');
+      tally.warn(warnings.undeclared);
+    } else {
       accounts.set(account, undefined);
       families.set(account, familiesOf(staging, account, hashing));
     }
   }
   const staged = staging.owners('room');
   const roomDomain = roomDomainOf(collector, staged);
+  const given = options.roomDomain;
+  if (given !== false && roomDomain !== undefined && roomDomain !== given)
+    if ((await store.perform({ op: 'room.list', domain: given })).length > 0)
+      tally.warn(
+        `This server has rooms at ${given}. It has one domain for rooms, so changing rooms.domain hides them.`,
+      );
   const rooms = new Map<BareJid, string | undefined>();
   for (const room of staged) {
     const record = await store.perform({ op: 'room.read', room });

@@ -51,6 +51,18 @@ export function linesIn(text: string, end = text.length): number {
   return lines;
 }
 
+/** Whether there is a file or a folder. `existsSync` also denies one that this user may not look for.
+ *  @throws Node's error if that can't be known */
+export function exists(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    if (['ENOTDIR', 'ENAMETOOLONG', 'ERR_INVALID_ARG_VALUE'].includes((error as NodeJS.ErrnoException).code ?? ''))
+      return false;
+    throw error;
+  }
+}
+
 /** The content of a file. A chunk is valid until the next one is asked for. */
 export function* chunksOf(file: string, onRead: OnRead = () => {}): Generator<Buffer> {
   // Opening a named pipe would wait for ever.

@@ -13,6 +13,6 @@ const caseFolded = (text: string): string =>
 export function foldLocalpart(text: string): string | undefined {
   if (text.length > 2_046) return undefined;
   // SASLprep removes the same characters, and has the same normal form, which can bring out further capitals.
-  const folded = caseFolded(saslprep(caseFolded(text))).normalize('NFKC');
+  const folded = caseFolded(saslprep(caseFolded(text.normalize('NFC')))).normalize('NFKC');
   return prepareLocalpart(folded) ?? prepareLocalpart(text);
 }

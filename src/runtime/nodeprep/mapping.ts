@@ -41,7 +41,8 @@ export function nodeprepMapping({ domain, domains, existing }: NodeprepOptions):
   const kept = new Set([...existing].filter((address) => beyondAscii.test(address)));
 
   function address(text: string): string {
-    const [, name = '', host = '', resource = ''] = (beyondAscii.test(text) && /^([^@/]*)@([^/]*)(.*)$/s.exec(text)) || [];
+    const [, name = '', host = '', resource = ''] =
+      (beyondAscii.test(text) && /^([^@/]*)@([^/]*)(.*)$/s.exec(text)) || [];
     const prepared = beyondAscii.test(name) ? prepareDomainpart(host) : undefined;
     if (prepared === undefined || !domains.includes(prepared)) return text;
     if (kept.has(parseJid(`${name}@${host}`)?.bare ?? '')) return text;

@@ -26,6 +26,9 @@ export function explainError(error: unknown, config: Config): string {
 /** What SQLite says of a file that can't be written, by the low byte of its code (sqlite.org/rescode.html). */
 const ofStore: ReadonlyMap<number, string> = new Map([[8, 'EROFS'], [13, 'ENOSPC'], [14, 'EACCES']]);
 
+const storeCodeOf = (error: unknown): string | undefined =>
+  error instanceof Error && 'errcode' in error ? ofStore.get(Number(error.errcode) & 0xff) : undefined;
+
 const remedies: Readonly<Record<Matter, string>> = {
   address: 'check that database, or name another with --store or the key store',
   password: 'check the key store.passwordFile, --store-password-file or the environment variable PGPASSWORD',
@@ -37,14 +40,14 @@ const remedies: Readonly<Record<Matter, string>> = {
  *  @returns undefined when it is another error */
 export function explainStore(error: unknown, { data }: Config): string | undefined {
   if (error instanceof DatabaseFailure) return `${error.message.slice(0, -1)}: ${remedies[error.matter]}.`;
-  const code = error instanceof Error && 'errcode' in error ? ofStore.get(Number(error.errcode) & 0xff) : undefined;
+  const code = storeCodeOf(error);
   return code && `The data directory ${data} ${troubleOf(code)}.`;
 }
 
 function explain(error: SystemError, config: Config): string | undefined {
   const store = explainStore(error, config);
   if (error instanceof DatabaseFailure) return store;
-  if (store !== undefined) return `${store} Choose another with --data or the key data.`;
+  if (store !== undefined) return `${store} ${remedyFor(storeCodeOf(error))}`;
   if (isOwned(error)) return `${error.message.replace(/\.$/, '')}: stop that process, or choose another directory with --data or the key data.`;
   if (error.syscall === 'listen' || error.syscall === 'bind') return explainListen(error, config);
   if (error.path === undefined || error.code === undefined) return undefined;
@@ -52,8 +55,16 @@ function explain(error: SystemError, config: Config): string | undefined {
   if (key !== undefined) return `${error.path} (${key}) ${troubleOf(error.code)}.`;
   const inside = resolve(error.path) === config.data || resolve(error.path).startsWith(config.data + sep);
   if (!inside) return undefined;
-  return `The data directory ${config.data} ${troubleOf(error.code)}. Choose another with --data or the key data.`;
+  const isFile = resolve(error.path) !== config.data && isDenied(error.code);
+  if (isFile) return `${error.path} ${troubleOf(error.code)}. Check the owner and mode of this file and of its directory.`;
+  return `The data directory ${config.data} ${troubleOf(error.code)}. ${remedyFor(error.code)}`;
 }
+
+const isDenied = (code: string | undefined): boolean => code === 'EACCES' || code === 'EPERM';
+
+/** A directory that root has filled has the data, and another one would give an empty server. */
+const remedyFor = (code: string | undefined): string =>
+  `${isDenied(code) ? 'Check its owner and mode, or choose' : 'Choose'} another with --data or the key data.`;
 
 /** The files that a configuration names, by key. */
 const filesNamedIn = ({ tls, s2s, calls, groups, components }: Config): readonly (readonly [key: string, file: unknown])[] => [

@@ -143,7 +143,8 @@ describe('serve: why it did not start', () => {
 
   test.each([
     ['a privileged port', system({ syscall: 'listen', code: 'EACCES', address: '127.0.0.1', port: 5222 }), config, 'This user may not open 127.0.0.1 port 5222; ports below 1024 need special rights. Choose another port with --c2s-port or the key ports.c2s.'],
-    ['a directory that may not be written', system({ syscall: 'mkdir', code: 'EACCES', path: '/srv/data' }), configOf({ data }), 'The data directory /srv/data is not accessible to this user. Choose another with --data or the key data.'],
+    ['a directory that may not be written', system({ syscall: 'mkdir', code: 'EACCES', path: '/srv/data' }), configOf({ data }), 'The data directory /srv/data is not accessible to this user. Check its owner and mode, or choose another with --data or the key data.'],
+    ['a file in it that belongs to root', system({ syscall: 'open', code: 'EACCES', path: '/srv/data/secret' }), configOf({ data }), '/srv/data/secret is not accessible to this user. Check the owner and mode of this file and of its directory.'],
     ['a file in it that may not be written', system({ syscall: 'open', code: 'EROFS', path: '/srv/data/cert.pem' }), configOf({ data }), 'The data directory /srv/data is on a read-only disk. Choose another with --data or the key data.'],
     ['a store on a full disk', system({ errcode: 13 }), configOf({ data }), 'The data directory /srv/data is on a full disk. Choose another with --data or the key data.'],
     ['a store on a read-only disk', system({ errcode: 1_032 }), configOf({ data }), 'The data directory /srv/data is on a read-only disk. Choose another with --data or the key data.'],
