@@ -47,6 +47,11 @@ test("a stranger's request in both of Openfire's formats is no contact", async (
   expect(counts).toEqual({ account: 1, 'subscription request': 1 });
 });
 
+test('a dump beside XML files is named, since it has more than they do', async () => {
+  const { warnings } = await imported({ 'a.xml': serverData(wholeUser), ...dumpOf({}) });
+  expect(warnings).toEqual([expect.stringMatching(/only the XML files.* dump.txt$/)]);
+});
+
 describe('a Prosody on SQL', () => {
   test.each<[string, Files]>([
     ['beside files', { ...prosody, 'prosody.sqlite': '' }],

@@ -60,6 +60,11 @@ function readPath(collector: Collector, path: string): Format[] {
     return ['prosody'];
   }
   if (files.length === 0) throw new InputError(path, undefined, `this folder has no XML file; expected is ${expected}`);
+  for (const name of readdirSync(path).filter((each) => /\.(txt|dump|sql)$/i.test(each)))
+    collector.tally.warn(
+      'Of a folder only the XML files are read. If one of these is a dump, import it instead:',
+      name,
+    );
   const kinds = files.sort().map((name) => [join(path, name), kindOf(join(path, name))] as const);
   const [unknown] = kinds.find(([, kind]) => kind !== 'user' && !roots.includes(kind ?? '')) ?? [];
   if (unknown !== undefined) throw new InputError(unknown, 1, "this is not XEP-0227 or Openfire's own export");
