@@ -2,7 +2,7 @@
  *  @module */
 import fc from 'fast-check';
 import { parse } from 'ltx';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { addAccount } from '../../src/cli/commands/account.ts';
 import { invite } from '../../src/cli/commands/invite.ts';
 import { loadConfig } from '../../src/config/config.ts';
@@ -12,9 +12,10 @@ import type { EmbeddedServerOptions } from '../../src/index.ts';
 import { claimedAccount } from '../../src/runtime/logins/claimed-account.ts';
 import { foldLocalpart } from '../../src/runtime/nodeprep/fold.ts';
 import { nodeprepMapping } from '../../src/runtime/nodeprep/mapping.ts';
+import { serve, site } from '../cli/site.ts';
 import { drain, embedded, joining, temporaryFolder, until } from '../embedded/embedded.ts';
 import { imported, serverData } from '../import-export/fixtures.ts';
-import type { Connection } from '../world/connection.ts';
+import { Connection } from '../world/connection.ts';
 import { decode, encode, scramClient } from './sasl/client.ts';
 
 test.each([
@@ -162,6 +163,21 @@ test('without the key the two spellings are two names, and an import without suc
   const { connect } = await moved(['weiss'], { nodeprep: undefined });
   await expect((await connect()).logIn(bytes('weiß'), 'weiss!')).rejects.toThrow('not-authorized');
   expect((await imported({ a: serverData('<user name="juliet"/>') })).advice).not.toHaveProperty('nodeprep');
+});
+
+test('with workers, both spellings lead to one home', async () => {
+  const { c2s } = await serve(site({ workers: 2, nodeprep: true }).config).addresses;
+  const connect = async (): Promise<Connection> => {
+    const client = await Connection.open(c2s, 'plain');
+    onTestFinished(() => client.drop());
+    return client;
+  };
+  for (const name of ['weiß', 'romeo']) await (await connect()).register(name, 'secret');
+  const [weiss, romeo] = [await connect(), await connect()];
+  expect(await weiss.logIn(bytes('Weiß'), 'secret', 'here')).toBe('weiss@localhost/here');
+  await romeo.logIn('romeo', 'secret');
+  romeo.send(chat('weiß'));
+  expect((await until(weiss, 'for weiß')).attrs.to).toBe('weiss@localhost');
 });
 
 test('the commands create no account that nobody could reach', async () => {

@@ -1,8 +1,10 @@
 /** Respells the addresses of this server's accounts and rooms as a server with Nodeprep does, before the core sees
  *  them (docs/decisions/0038-nodeprep-at-the-edge.md). Not here: the mappings of a name (fold.ts). @module */
 import type { Element } from 'ltx';
+import { Recent } from '../../core/recent.ts';
 import { parseJid, prepareDomainpart } from '../../core/stanzas/jid.ts';
 import { childElements } from '../../core/stanzas/stanza.ts';
+import { detached } from '../../core/xml/detached.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import type { AddressMapping } from '../driver/address-mapping.ts';
 import { foldLocalpart } from './fold.ts';
@@ -37,17 +39,29 @@ const addressField = /^(with|accountjids?|roomjid|muc#roomconfig_room(admins|own
 /** Both profiles make the same of a name in ASCII. */
 const beyondAscii = /[\u0080-\uffff]/;
 
+/** No longer text is a bare address, however it is composed (RFC 7622 §3.1). */
+const longestBare = 3_072;
+
 export function nodeprepMapping({ domain, domains, existing }: NodeprepOptions): AddressMapping {
   const kept = new Set([...existing].filter((address) => beyondAscii.test(address)));
+  // Folding a name takes longer than routing a message, so it is done once.
+  const known = new Recent<string>(5_000);
+
+  function respelled(bare: string): string {
+    const at = bare.indexOf('@');
+    const [name, host] = [bare.slice(0, Math.max(at, 0)), bare.slice(at + 1)];
+    if (!domains.includes(prepareDomainpart(host) ?? '') || kept.has(parseJid(bare)?.bare ?? '')) return bare;
+    const local = foldLocalpart(name);
+    return local === undefined ? bare : `${local}@${host}`;
+  }
 
   function address(text: string): string {
-    const [, name = '', host = '', resource = ''] =
-      (beyondAscii.test(text) && /^([^@/]*)@([^/]*)(.*)$/s.exec(text)) || [];
-    const prepared = beyondAscii.test(name) ? prepareDomainpart(host) : undefined;
-    if (prepared === undefined || !domains.includes(prepared)) return text;
-    if (kept.has(parseJid(`${name}@${host}`)?.bare ?? '')) return text;
-    const local = foldLocalpart(name);
-    return local === undefined ? text : `${local}@${host}${resource}`;
+    if (!beyondAscii.test(text)) return text;
+    const [bare = ''] = text.split('/', 1);
+    if (bare.length > longestBare || !beyondAscii.test(bare)) return text;
+    let mapped = known.get(bare);
+    if (mapped === undefined) known.set(bare, (mapped = detached(respelled(bare))));
+    return mapped === bare ? text : mapped + text.slice(bare.length);
   }
 
   const username = (name: string): string => address(`${name}@${domain}`).slice(0, -domain.length - 1);
