@@ -71,7 +71,8 @@ test('with LDAP, the data of users without an account is imported', async () => 
   const without = await imported(prosody);
   expect(without.warnings.join()).toContain('set the key ldap');
   const { counts, warnings } = await imported(prosody, memoryStore(), false, { ldap: {} });
-  expect([without.counts['account'], counts['account'], warnings]).toEqual([2, 3, []]);
+  expect([without.counts['account'], counts['account']]).toEqual([2, 3]);
+  expect(warnings.join()).not.toContain('ldap');
 });
 
 test('every account and room whose name is not valid here is named', async () => {

@@ -66,6 +66,16 @@ test("ejabberd's approval of a future request is kept", async () => {
   ]);
 });
 
+test("ejabberd's history with a contact is found under the stored spelling of the name", async () => {
+  const packet = '{xmlel,<<"message">>,[{<<"from">>,<<"weiß@localhost/desk">>}],[]}';
+  const record = `{archive_msg,${us('juliet')},<<"1">>,{1795,168800,0},${us('weiss', ',<<"desk">>')},${packet},chat}`;
+  const { store } = await imported(
+    dumpOf({ archive_msg: 'us,id,timestamp,peer,packet,type' }, passwd('juliet'), record),
+  );
+  const query = { op: 'archive.read', owner: juliet, isLast: false, limit: 9, maxLength: 999 } as const;
+  expect((await store.perform({ ...query, with: 'weiss@localhost' }))?.messages).toHaveLength(1);
+});
+
 describe("ejabberd's shared rosters", () => {
   const group = (name: string, sees: readonly string[], more = ''): string =>
     `{sr_group,${us(name)},[${more}{displayed_groups,[${sees.map((each) => `<<"${each}">>`).join()}]}]}`;

@@ -18,6 +18,8 @@ export interface Archived {
   /** In milliseconds since the epoch, with a fraction where the export has one. */
   readonly at: number | undefined;
   readonly message: Element;
+  /** The other party as the old server prepared it; the message may have the spelling that a user typed. */
+  readonly peer?: string;
   /** The export lists this archive in no order, so only the time tells the message's place. */
   readonly isUnordered?: boolean;
 }
@@ -83,7 +85,7 @@ export function noteArchivePreference({ tally }: Collector, account: BareJid): v
 /** Stages a message of an account's archive. */
 export function addArchived(collector: Collector, account: BareJid, archived: Archived): void {
   const { from = account, to = account } = archived.message.attrs;
-  const peer = parseJid(from)?.bare === account ? to : from;
+  const { peer = parseJid(from)?.bare === account ? to : from } = archived;
   add(collector, 'archived message', archived, { owner: account, peer });
 }
 

@@ -169,7 +169,7 @@ function readArchived(collector: Collector, { us, id, timestamp, peer, packet, n
   const owner = account ?? (atomOf(type) === 'groupchat' ? collector.room(...userOf(us)) : undefined);
   if (owner === undefined) return;
   const archived = { id: textOf(id), at: millisecondsOf(timestamp), message: xmlOf(packet), isUnordered: true };
-  if (account !== undefined) return addArchived(collector, account, archived);
+  if (account !== undefined) return addArchived(collector, account, { ...archived, peer: addressOf(peer) });
   // A room's message is stored as the occupant sent it, from the real address.
   archived.message.attrs.from = nick === '' ? owner : `${owner}/${textOf(nick)}`;
   addRoomMessage(collector, owner, archived, addressOf(peer));
