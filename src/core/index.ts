@@ -13,7 +13,7 @@ export type { InvitationsConfig, ReloadableConfig } from './config.ts';
 export type { Call, CallResult } from './call.ts';
 export type { CallAnswer, EnteringMessage, LinkFailureReport } from './kernel/observer.ts';
 export type { LinkCause } from './kernel/link-cause.ts';
-export type { Groups } from './groups.ts';
+export type { DisplayNames, Groups } from './groups.ts';
 export type { Channel, ConnectFailure, Input, LoginToken, Order, PeerKind, StreamHeader, StreamId } from './input.ts';
 export type { SubscriptionRequest } from './kernel/feature.ts';
 export type { AnyOrder, CertificateFault, ConnectCause, UpgradeStep } from './input.ts';

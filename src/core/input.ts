@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid, SaslFailureCondition, StreamErrorCondition } from '../../machines/vocabulary.ts';
 import type { Call } from './call.ts';
 import type { ReloadableConfig } from './config.ts';
-import type { Groups } from './groups.ts';
+import type { DisplayNames, Groups } from './groups.ts';
 import type { Credentials, StoreReply } from './store/store.ts';
 
 /** The name of one connection, given by the runtime or, for a connection that the core has asked for, by the
@@ -139,8 +139,9 @@ export type AnyOrder =
   /** It has another password: whoever got in with the old one is out. With `isDisabled` no password lets anybody
    *  in, and the sessions are told that. */
   | { readonly type: 'password.changed'; readonly account: BareJid; readonly isDisabled?: boolean }
-  /** Other accounts are to see each other without asking; without `groups` there are other accounts than before. */
-  | { readonly type: 'groups.changed'; readonly groups?: Groups }
+  /** Other accounts are to see each other without asking; without `groups` there are other accounts than before.
+   *  `names` come with `groups`, and are shown unless a user has given the contact a name. */
+  | { readonly type: 'groups.changed'; readonly groups?: Groups; readonly names?: DisplayNames }
   /** These keys of the configuration have other values from now on. */
   | { readonly type: 'config.changed'; readonly config: ReloadableConfig }
   /** Backend code asks for something. Observers are told the result under this `id` (`onCallResult`). */

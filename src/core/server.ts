@@ -279,7 +279,7 @@ function dispatch(
     case 'password.changed':
       return lockOut(kernel, input.account, undefined, input.isDisabled);
     case 'groups.changed':
-      return regroupLater(kernel, input.groups);
+      return regroupLater(kernel, input.groups, input.names);
     case 'call.made':
       return takeCall(kernel, input.id, input.call);
     case 'errand.arrived': // only a home has a request queue

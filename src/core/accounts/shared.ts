@@ -50,13 +50,15 @@ export function ownPart(roster: Roster, shown: RosterRecord): RosterRecord {
   if (given === undefined) return shown;
   const { subscription = 'none', approved = false, groups: before = [], request } = roster.own.get(jid) ?? {};
   const own = groups.filter((group) => !given.groups.includes(group) || before.includes(group));
+  // Clients send the whole item back, and a name that was stored so would no longer follow the server's.
+  const isOwnName = name !== given.name || name === roster.own.get(jid)?.name;
   return {
     jid,
     subscription,
     approved,
     groups: own,
     listed: true,
-    ...(name !== undefined && { name }),
+    ...(name !== undefined && isOwnName && { name }),
     ...(request !== undefined && { request }),
   };
 }

@@ -21,7 +21,7 @@ export const packShard = (kernel: Kernel): MovedShard => ({
   lastLogin: kernel.lastLogin.entries(),
   departures: kernel.departures.accounts,
   audience: audienceOf(kernel).pack(),
-  groups: { wanted: kernel.groups.wanted, accounts: kernel.groups.accounts },
+  groups: { wanted: kernel.groups.wanted, names: kernel.groups.wantedNames, accounts: kernel.groups.accounts },
 });
 
 /** Restores the shard's state, after its sessions.

@@ -3,8 +3,8 @@
  *  (../groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, pushContact, shareContact, staysSubscriber } from '../accounts/contacts.ts';
-import { isSame } from '../groups.ts';
-import type { Groups } from '../groups.ts';
+import { isSameItem } from '../groups.ts';
+import type { DisplayNames, Groups } from '../groups.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Account } from '../state/resources.ts';
 import type { Roster } from '../state/presence-records.ts';
@@ -16,11 +16,11 @@ import { sendPresence } from './subscriptions.ts';
 const MOST_PUSHES = 500;
 
 /** Puts the accounts that there are into groups.
- *  @param groups those that there are already, unless given */
-export function* regroup(kernel: Kernel, groups: Groups = kernel.groups.wanted): Task {
-  kernel.groups.wanted = groups;
-  const accounts =
-    Object.keys(groups).length === 0 ? [] : yield* ask({ op: 'account.list', domain: kernel.config.domain });
+ *  @param groups those that there are already, with their names, unless given */
+export function* regroup(kernel: Kernel, groups?: Groups, names?: DisplayNames): Task {
+  if (groups !== undefined) [kernel.groups.wanted, kernel.groups.wantedNames] = [groups, names];
+  const hasGroups = Object.keys(kernel.groups.wanted).length > 0;
+  const accounts = hasGroups ? yield* ask({ op: 'account.list', domain: kernel.config.domain }) : [];
   fill(
     kernel,
     accounts.filter((account) => kernel.accounts.get(account)?.isLeaving !== true),
@@ -28,8 +28,8 @@ export function* regroup(kernel: Kernel, groups: Groups = kernel.groups.wanted):
 }
 
 /** Runs {@link regroup} in the background. After a failure, the next change of groups or accounts tries again. */
-export function regroupLater(kernel: Kernel, groups?: Groups): void {
-  kernel.run(regroup(kernel, groups));
+export function regroupLater(kernel: Kernel, groups?: Groups, names?: DisplayNames): void {
+  kernel.run(regroup(kernel, groups, names));
 }
 
 /** Fills the groups of every home again, after accounts were added or removed. */
@@ -50,21 +50,23 @@ export function leaveGroups(kernel: Kernel, account: BareJid): void {
 /** The groups as they are, for the next core. */
 export interface FilledGroups {
   readonly wanted: Groups;
+  readonly names?: DisplayNames | undefined;
   readonly accounts: readonly BareJid[];
 }
 
 /** Restores sessions under the groups that their clients know, and then tells them what has changed since. */
 export function underFormerGroups(kernel: Kernel, former: FilledGroups | undefined, restore: () => void): void {
-  const { wanted, accounts } = kernel.groups;
+  const { wanted, wantedNames: names, accounts } = kernel.groups;
   const use = (groups: FilledGroups): void => {
     kernel.groups.wanted = groups.wanted;
+    kernel.groups.wantedNames = groups.names;
     fill(kernel, groups.accounts);
   };
   if (former !== undefined) use(former);
   try {
     restore();
   } finally {
-    if (former !== undefined) use({ wanted, accounts });
+    if (former !== undefined) use({ wanted, names, accounts });
   }
 }
 
@@ -84,7 +86,7 @@ function share(kernel: Kernel, account: Account, roster: Roster, changed: Readon
     ? new Set([...roster.shared.keys(), ...[...groups.of(jid)].map((record) => record.jid)])
     : changed;
   const contacts = [...concerned].filter(
-    (contact) => !isSame(roster.shared.get(contact)?.groups, groups.between(jid, contact)?.groups),
+    (contact) => !isSameItem(roster.shared.get(contact), groups.between(jid, contact)),
   );
   if (contacts.length === 0) return;
   roster.groupsVersion = groups.version;

@@ -131,6 +131,43 @@ describe('members', () => {
   });
 });
 
+describe('display names', () => {
+  const name = async (nurse?: string): Promise<void> => {
+    const names = { ...(nurse !== undefined && { 'nurse@localhost': nurse }), 'romeo@localhost': 'Romeo' };
+    world.feed({ type: 'groups.changed', groups: { Capulets: family }, names });
+    await world.settle();
+  };
+  const rename = async (to: string): Promise<void> => {
+    const item = `<item jid="nurse@localhost" name="${to}"><group>Capulets</group></item>`;
+    await ask(juliet, 'set', `<query xmlns="${NS.roster}">${item}</query>`);
+    await all(juliet);
+  };
+
+  test('a new name is pushed without presence, changes the version, and outlasts a change of accounts', async () => {
+    await name('Angelica');
+    await both();
+    const { items, ver } = await rosterOf(juliet);
+    expect(items).toEqual(['nurse@localhost Angelica both Capulets']);
+    await name('Angie');
+    expect([await hears(juliet), await hears(nurse)]).toEqual([['nurse@localhost Angie both Capulets'], []]);
+    await regroup();
+    expect((await rosterOf(juliet, ver)).items).toEqual(['nurse@localhost Angie both Capulets']);
+    await name();
+    expect(await hears(juliet)).toEqual(['nurse@localhost both Capulets']);
+  });
+
+  test("a name that a client only sends back follows the server's, and one that the user gives stays", async () => {
+    await name('Angelica');
+    await both();
+    await rename('Angelica');
+    await name('Angie');
+    expect(await hears(juliet)).toEqual(['nurse@localhost Angie both Capulets']);
+    await rename('Nanny');
+    await name('Angelica');
+    expect((await rosterOf(juliet)).items).toEqual(['nurse@localhost Nanny both Capulets']);
+  });
+});
+
 describe("a user's own contacts", () => {
   const befriend = async (): Promise<void> => {
     for (const [one, other] of [
