@@ -27,6 +27,7 @@ interface Member {
 class Members {
   readonly all: readonly Member[];
   #groups: Readonly<Record<string, readonly string[]>> = {};
+  #names: Readonly<Record<string, string>> = {};
   readonly #stage: Stage;
   readonly #faults: StoreFaults;
   /** Several homes look for accounts after each removal. */
@@ -50,7 +51,10 @@ class Members {
     this.#groups = Object.fromEntries(
       ['House', 'Town'].flatMap((name) => (random.chance(0.6) ? [[name, some()]] : [])),
     );
-    await this.#feed({ type: 'groups.changed', groups: this.#groups });
+    this.#names = Object.fromEntries(
+      this.all.flatMap(({ jid }) => (random.chance(0.6) ? [[jid, random.pick(['Ann', 'Bo & <Co>'])]] : [])),
+    );
+    await this.#feed({ type: 'groups.changed', groups: this.#groups, names: this.#names });
     this.#notice();
   }
 
@@ -141,7 +145,8 @@ class Members {
           '',
           contacts.get(other.jid) === 'approved' ? 'true' : '',
         ];
-        if (subscription !== undefined) items.push([other.jid, '', ...state, ...shared].join(' | '));
+        const name = shared.length > 0 ? (this.#names[other.jid] ?? '') : '';
+        if (subscription !== undefined) items.push([other.jid, name, ...state, ...shared].join(' | '));
         if (subscription === 'both' && other.session !== undefined) seen.push(other.session.jid);
       }
       run.expect(`the roster of ${session.name}`, [...session.view.roster.values()].sort(), items.sort());

@@ -122,7 +122,10 @@ export const byOperator: Performers<'password' | 'remove' | 'groups' | 'reload' 
   },
   groups: (world, { server, is }) => {
     world.conditions.hasGroups = true;
-    serverOf(world, server).server.driver.feed({ type: 'groups.changed', groups: is ? { All: ['@all'] } : {} });
+    // Each act gives other names, so one that leaves the groups as they are still renames the members.
+    const names = Object.fromEntries(world.accounts.map((account) => [account, `${account} at ${world.loop.now}`]));
+    const groups = is ? { All: ['@all'] } : {};
+    serverOf(world, server).server.driver.feed({ type: 'groups.changed', groups, names });
   },
   reload: (world, { server, hasAdmin }) => {
     const site = serverOf(world, server);
