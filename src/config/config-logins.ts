@@ -16,6 +16,12 @@ export interface LdapSettings {
   readonly attribute: string;
   readonly filter?: string;
   readonly timeoutMs: number;
+  /** Whether accounts, display names and groups are taken from the directory, every `syncSeconds`. */
+  readonly sync?: boolean;
+  readonly syncSeconds?: number;
+  readonly nameAttribute?: string;
+  readonly groupBase?: string;
+  readonly groupFilter?: string;
 }
 
 /** Who may invite, and for how long an invitation is valid.

@@ -306,7 +306,8 @@ export interface ServerSettings {
         readonly tokenLimit?: number | undefined;
       }
     | undefined;
-  /** Check passwords against an LDAP directory instead of the store: docs/guides/ldap.md. */
+  /** Check passwords against an LDAP directory instead of the store, and take users and groups from it:
+   *  docs/guides/ldap.md. */
   readonly ldap?:
     | {
         /** The directory: ldaps://host, or ldap://host for StartTLS. With it, clients log in with PLAIN only,
@@ -328,8 +329,22 @@ export interface ServerSettings {
         readonly attribute?: string | undefined;
         /** A filter that the entry of a user must also match (RFC 4515). */
         readonly filter?: string | undefined;
-        /** How long a login waits for the directory, in milliseconds. Default: `5000`. */
+        /** How long a login, or one request of a synchronization, waits for the directory, in milliseconds.
+         *  Default: `5000`. */
         readonly timeoutMs?: number | undefined;
+        /** Take accounts and display names from the directory, and end the sessions of those who have left it.
+         *  Default: `false`. */
+        readonly sync?: boolean | undefined;
+        /** The time between two synchronizations, in seconds. Default: `300`. */
+        readonly syncSeconds?: number | undefined;
+        /** The attribute that has the display name. An entry without it is shown by its cn. Default:
+         *  `"displayName"`. */
+        readonly nameAttribute?: string | undefined;
+        /** The entry below which groups are searched. It needs sync. Without it, no groups are read. */
+        readonly groupBase?: string | undefined;
+        /** A filter that selects the groups (RFC 4515). Without it, they are the entries of the classes
+         *  groupOfNames, groupOfUniqueNames, posixGroup and group. */
+        readonly groupFilter?: string | undefined;
       }
     | undefined;
   /** Links with which one person can create an account or become a contact (XEP-0401):

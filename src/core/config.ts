@@ -181,6 +181,8 @@ export interface CoreConfig extends AccountLimits {
   /** Whether administrators get commands that disable accounts. Set it only where logins of such accounts are refused,
    *  as `startServer` does with `loginProtection`. */
   readonly disablesAccounts?: boolean;
+  /** Whether logins ignore stored passwords, as with a directory. Then administrators can't change a password. */
+  readonly hasExternalPasswords?: boolean;
   /** How many messages an account takes from strangers in an hour; any number unless given. */
   readonly strangerMessagesPerHour?: number;
   /** Without it there are no invitations (XEP-0401). It needs `secret`, and a store that keeps nodes. */

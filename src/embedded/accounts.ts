@@ -2,12 +2,14 @@
  *  @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { accountsOf, audited } from '../server/control/accounts.ts';
+import type { Config } from '../config/config.ts';
+import { accountsOf, audited, passwordsAreExternal } from '../server/control/accounts.ts';
 import type { ServerParts } from '../server/program-parts.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';
 import type { Log } from '../runtime/log.ts';
 import { localOf } from './addresses.ts';
+import { BackendError } from './backend-error.ts';
 import type { Calls } from './calls.ts';
 
 /** The accounts of a server. An account is given as `juliet` or `juliet@capulet.lit`. A change is stored when its
@@ -19,7 +21,8 @@ export interface ServerAccounts {
    *  @returns false, with nothing changed, when it exists */
   create(account: string, password?: string): Promise<boolean>;
   /** Sets a new password, and ends the sessions unless `keepSessions` is set.
-   *  @returns false when there is no such account */
+   *  @returns false when there is no such account
+   *  @throws (rejects) BackendError `not-allowed` with the key `ldap`, since the directory has the passwords */
   setPassword(account: string, password: string, options?: { readonly keepSessions?: boolean }): Promise<boolean>;
   /** Ends the sessions and refuses logins. The data stays.
    *  @returns false when there is no such account */
@@ -41,7 +44,7 @@ export interface ServerAccounts {
 }
 
 /** @internal */
-export function serverAccounts(domain: string, parts: ServerParts, calls: Calls, log: Log): ServerAccounts {
+export function serverAccounts({ domain, ldap }: Config, parts: ServerParts, calls: Calls, log: Log): ServerAccounts {
   const { store, runtime, engine, deriveCredentials } = parts;
   const inner = accountsOf(store, runtime);
   const accounts = audited(engine.accounts?.(inner) ?? inner, log, 'program');
@@ -56,8 +59,10 @@ export function serverAccounts(domain: string, parts: ServerParts, calls: Calls,
   return {
     create: async (account, password = randomBytes(32).toString('base64url')) =>
       accounts.add(jidOf(account), await credentialsOf(password)),
-    setPassword: async (account, password, { keepSessions = false } = {}) =>
-      accounts.changePassword(jidOf(account), await credentialsOf(password), !keepSessions),
+    async setPassword(account, password, { keepSessions = false } = {}) {
+      if (ldap !== undefined) throw new BackendError('not-allowed', passwordsAreExternal);
+      return accounts.changePassword(jidOf(account), await credentialsOf(password), !keepSessions);
+    },
     disable: async (account) => accounts.setDisabled(jidOf(account), true),
     enable: async (account) => accounts.setDisabled(jidOf(account), false),
     remove: async (account) => accounts.remove(jidOf(account)),

@@ -118,6 +118,8 @@ export function configOf(
   if (store === undefined) return config;
   if (config.nodes !== undefined)
     conflict(sourceOf('nodes'), ['nodes'], 'contradicts a store of your own', 'Set store to the URL of PostgreSQL.');
+  if (config.ldap?.sync === true && !('keepsNodes' in store))
+    conflict(sourceOf('ldap'), ['ldap', 'sync'], 'needs a store that keeps nodes', 'Use such a store, or remove it.');
   return withinMeansOf(store, config);
 }
 

@@ -84,7 +84,7 @@ function serverOf(started: Started): EmbeddedServer {
     domain,
     addresses: running.addresses,
     inspector: running.inspector,
-    accounts: serverAccounts(domain, parts, calls, log),
+    accounts: serverAccounts(config, parts, calls, log),
     contacts: serverContacts(domain, calls),
     rooms: serverRooms(config, calls),
     archive: serverArchive(config, calls),

@@ -40,6 +40,11 @@ export interface Engine {
   metrics(): Promise<readonly Metric[]>;
   /** Wraps the account operations so that they reach the other processes. */
   accounts?(inner: Accounts): Accounts;
+  /** Whether this process has the first shard, and with it the work that only one process is to do. */
+  isFirst?(): boolean;
+  /** Listens to a signal of this name from any process.
+   *  @returns a function that sends it to all processes, this one included; one that is unreachable misses it */
+  openSignal?(name: string, listener: () => void): () => Promise<void>;
   /** Called once the ports are open. */
   begin?(): Promise<void>;
 }

@@ -9,7 +9,7 @@ import type { KeptDomain } from '../stores/sqlite/domains.ts';
 import { describe, ownerOf } from '../stores/sqlite/owner.ts';
 import { databaseFile } from '../stores/sqlite/sqlite-database.ts';
 import { removeOffline, sendUnsent } from './control/offline-removal.ts';
-import { accountsOf, audited } from './control/accounts.ts';
+import { accountsOf, audited, passwordsAreExternal } from './control/accounts.ts';
 import type { Config } from '../config/config.ts';
 import { openControl } from './control/control.ts';
 import { keyStatus } from './control/keys.ts';
@@ -62,6 +62,7 @@ export async function startOperatorServices(
       ...audited(engine.accounts?.(accounts) ?? accounts, log, 'command line'),
       // The command may have read another configuration than the server's.
       ...(invitations?.enabled !== true && { invite: () => Promise.reject(new Error(invitationsOff)) }),
+      ...(config.ldap && { changePassword: () => Promise.reject(new Error(passwordsAreExternal)) }),
       status: async () => ({ ...(await engine.status()), ...(await keyStatus(store, config)) }),
     },
     data,

@@ -26,6 +26,6 @@ export interface RunningServer {
   reconfigure(config: Config): Promise<void>;
   /** Reads the certificate's files again, for connections from now on. */
   renewCertificates(): Promise<void>;
-  /** Reads the file with groups again, where there is one; what goes wrong is in the log. */
+  /** Reads the file with groups and the directory again, where there are any; what goes wrong is in the log. */
   readGroups?(): Promise<void>;
 }

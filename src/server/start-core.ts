@@ -66,6 +66,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     strangersMayAsk,
     ...(admins.length > 0 && { admins }),
     disablesAccounts: true,
+    ...(config.ldap && { hasExternalPasswords: true }),
     ...invitationsOf(config),
     streamManagement,
     // A page has up to three bytes for each character.

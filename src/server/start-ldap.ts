@@ -1,20 +1,20 @@
-/** The authenticator for the key `ldap`. This file and the LDAP library are loaded only when the key is set. @module */
+/** The parts of a server for the key `ldap`. This file and the LDAP library are loaded only when it is set. @module */
 import { readFile } from 'node:fs/promises';
 import { credentialsFrom } from '../core/store/keys.ts';
+import type { NodeStore } from '../core/store/node-operations.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
 import { ldapAuthenticator } from '../runtime/ldap/authenticator.ts';
 import { Directory } from '../runtime/ldap/directory.ts';
-import type { Log } from '../runtime/log.ts';
 import { certificatesOf } from '../runtime/tls/pem.ts';
 import type { LdapSettings } from '../config/config-logins.ts';
 import type { Accounts } from './control/accounts.ts';
+import { DirectorySync, type SyncHost } from './ldap-sync.ts';
 import { readSecret } from '../config/secret.ts';
 
-/** The server that the authenticator is for. */
-export interface LdapHost {
+/** The server that the parts are for. */
+export interface LdapHost extends Omit<SyncHost, 'store'> {
   readonly store: Store;
-  readonly log: Log;
   /** Creates an account as an operator does, so that it joins its groups in every process. */
   readonly add: Accounts['add'];
 }
@@ -30,15 +30,25 @@ export async function directoryOf(settings: LdapSettings): Promise<Directory> {
   });
 }
 
-/** Makes the authenticator. A directory that is down doesn't stop the start, and gets a line in the log.
- *  @throws (rejects) as {@link directoryOf} does */
-export async function startLdap(settings: LdapSettings, { store, log, add }: LdapHost): Promise<Authenticator> {
+/** Makes the authenticator and, with `ldap.sync`, the synchronization, which has the stored groups already. A directory
+ *  that is down doesn't stop the start, and gets a line in the log.
+ *  @throws (rejects) as {@link directoryOf} does, and when the store fails */
+export async function startLdap(
+  settings: LdapSettings,
+  host: LdapHost,
+): Promise<{ readonly authenticator: Authenticator; readonly sync: DirectorySync | undefined }> {
+  const { store, log, add } = host;
   const { timeoutMs } = settings;
   const directory = await directoryOf(settings);
+  // A program's store that keeps no nodes has been refused with the configuration.
+  const sync = settings.sync
+    ? new DirectorySync(directory, settings, { ...host, store: store as NodeStore })
+    : undefined;
+  await sync?.load();
   await directory
     .probe(AbortSignal.timeout(timeoutMs))
     .catch((error: Error) => log.warn({}, `nobody can log in while ${error.message}`));
-  return ldapAuthenticator({
+  const authenticator = ldapAuthenticator({
     directory,
     timeoutMs,
     async admit(account) {
@@ -46,6 +56,7 @@ export async function startLdap(settings: LdapSettings, { store, log, add }: Lda
       if (!(await store.perform({ op: 'account.read', account })).exists) await add(account, credentialsFrom({}));
     },
   });
+  return { authenticator, sync };
 }
 
 async function authoritiesIn(file: string): Promise<string> {

@@ -5,7 +5,7 @@ import { nodeOf } from '../cluster/node/admin-queries.ts';
 import { RunningMember } from '../cluster/node/member.ts';
 import type { NodeState } from '../cluster/node/status.ts';
 import { createCore, type Core } from '../core/server.ts';
-import { PRE_AUTH, type HomeConfig } from '../core/shards.ts';
+import { FIRST_SHARD, PRE_AUTH, type HomeConfig } from '../core/shards.ts';
 import { HomeInspector } from '../inspector/cluster/home-inspector.ts';
 import { answerersOf } from '../inspector/cluster/questions.ts';
 import type { InspectedCluster } from '../inspector/cluster/server.ts';
@@ -20,6 +20,8 @@ import { stopTimeoutOf } from './start-runtime.ts';
 
 /** How long a page waits for a node. */
 const inspectorTimeoutMs = 3_000;
+/** How long the sender of a signal waits for a node. */
+const signalTimeoutMs = 1_000;
 
 export async function startMember(
   config: Config,
@@ -83,6 +85,19 @@ export async function startMember(
     status: () => overview.status(),
     metrics: () => overview.metrics(),
     accounts: (inner) => overview.accounts(inner),
+    isFirst: () => cluster.hasLease() && ['opening', 'serving'].includes(node.stateOf(FIRST_SHARD)),
+    openSignal(name, listener) {
+      const answer = (): null => {
+        listener();
+        return null;
+      };
+      const send = adminQueries.open<Record<string, (given: null) => null>>(
+        { [name]: answer },
+        signalTimeoutMs,
+        failed,
+      );
+      return async () => void (await send(name, null));
+    },
     async begin() {
       await cluster.begin(member);
       hasBegun = true;

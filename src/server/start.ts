@@ -2,7 +2,8 @@
 import type { Cluster } from '../cluster/node/cluster.ts';
 import type { Feature } from '../core/kernel/feature.ts';
 import type { Observer } from '../core/kernel/observer.ts';
-import type { Groups } from '../core/groups.ts';
+import type { DisplayNames, Groups } from '../core/groups.ts';
+import type { AnyOrder } from '../core/input.ts';
 import { keepsNotes } from '../core/shards.ts';
 import type { Driver } from '../runtime/driver/driver.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
@@ -102,22 +103,25 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const { secret } = coreConfig;
   const certificates = new Certificates(config, log, ownCertificate);
   let feed: Driver['feed'] = () => {};
-  let members: Groups | undefined;
-  const setGroups = (read: Groups): void => feed({ type: 'groups.changed', groups: (members = read) });
+  let members: AnyOrder | undefined;
+  const regroup = (groups: Groups, names?: DisplayNames): void =>
+    feed((members = { type: 'groups.changed', groups, ...(names && { names }) }));
+  const add: Accounts['add'] = (account, credentials) => {
+    const own = accountsOf(store, server);
+    return (engine.accounts?.(own) ?? own).add(account, credentials);
+  };
+  const ldapHost = { domain: config.domain, store, log, engine, add, regroup };
+  const ldap = config.ldap && await (await import('./start-ldap.ts')).startLdap(config.ldap, ldapHost);
+  const setGroups = (read: Groups): void => (ldap?.sync ? ldap.sync.setGroups(read) : regroup(read));
   const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
   // Before the core recovers: restored sessions have their groups' members as contacts already.
   await groups.read();
   const onDriver: Engine['driven']['onDriver'] = (driver) => {
     feed = (input) => driver.feed(input);
     engine.driven.onDriver?.(driver);
-    if (members !== undefined) feed({ type: 'groups.changed', groups: members });
+    if (members !== undefined) feed(members);
   };
-  const add: Accounts['add'] = (account, credentials) => {
-    const own = accountsOf(store, server);
-    return (engine.accounts?.(own) ?? own).add(account, credentials);
-  };
-  const ldap = config.ldap && await (await import('./start-ldap.ts')).startLdap(config.ldap, { store, log, add });
-  const authenticator = program?.authenticator?.(store) ?? ldap;
+  const authenticator = program?.authenticator?.(store) ?? ldap?.authenticator;
   const options = {
     ...(await runtimeOptionsOf(config, store, secret, surroundings.countLogin)),
     ...(authenticator && { authenticator }),
@@ -134,6 +138,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
 
   await engine.begin?.();
   atStop(groups.keep());
+  if (ldap?.sync) atStop(ldap.sync.keep(server));
   atStop(certificates.keep((pair) => server.renew(pair)));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
 
@@ -153,7 +158,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
       feed({ type: 'config.changed', config: reloadableOf(changed) });
     },
     renewCertificates: async () => server.renew(await certificates.read(), (await authoritiesOf(config)).authorities),
-    readGroups: () => groups.look(),
+    readGroups: () => groups.look().then(() => ldap?.sync?.refresh()),
   };
 }
 

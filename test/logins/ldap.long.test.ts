@@ -5,7 +5,9 @@ import { Attribute, Change, Client } from 'ldapts';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { checkLdap } from '../../src/cli/check/ldap.ts';
 import { parseConfig } from '../../src/config/config.ts';
+import { createServer as createEmbedded } from '../../src/embedded/create-server.ts';
 import { directoryOf } from '../../src/server/start-ldap.ts';
+import { waystate } from '../cli/command-line.ts';
 import { pair } from '../operators/pair.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { closed, configWith, serve, stranger, tryPlain, verdict } from './served.ts';
@@ -21,6 +23,20 @@ const people = [
   ['leaver', 'leaver'],
 ] as const;
 
+const entryOf = (uid: string, line: string) =>
+  `dn: uid=${uid},${suffix}\nobjectClass: inetOrgPerson\ncn: x\nsn: x\nuid: ${uid}\nuserPassword: secret\n${line}\n`;
+const withPolicy = {
+  settings: `overlay ppolicy\nppolicy_default "cn=policy,${suffix}"`,
+  entries: [
+    `dn: cn=policy,${suffix}\nobjectClass: device\nobjectClass: pwdPolicy\ncn: policy\n`
+      + 'pwdAttribute: 2.5.4.35\npwdMustChange: TRUE\npwdMaxAge: 86400\npwdExpireWarning: 86400\n',
+    entryOf('reset', 'pwdReset: TRUE'),
+    entryOf('expired', 'pwdChangedTime: 20010101000000Z'),
+    entryOf('warned', `pwdChangedTime: ${new Date(Date.now() - 60_000).toISOString().replace(/[-:T]|\.\d+/g, '')}`),
+    entryOf('german', 'ou;lang-de: Vertrieb'),
+  ],
+};
+
 test.runIf(process.env['WAYSTATE_REQUIRE_ALL'])('slapd is installed', () => expect(hasSlapd).toBe(true));
 
 test.each([
@@ -35,7 +51,7 @@ test.each([
 
 describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not installed)", () => {
   let slapd: Awaited<ReturnType<typeof startSlapd>>;
-  beforeAll(async () => void (slapd = await startSlapd(people)), 60_000);
+  beforeAll(async () => void (slapd = await startSlapd(people, withPolicy)), 60_000);
   afterAll(() => slapd.remove());
 
   const settingsWith = (ldap: object = {}) => ({
@@ -87,7 +103,7 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
     const client = new Client({ url: slapd.urls.ldaps, tlsOptions: { ca: slapd.authority } });
     await client.bind(dnOf(0), '');
     await client.unbind();
-    expect(await check('juliet', '')).toBe(false);
+    expect(await check('juliet', '')).toBe('refused');
     expect(await tryPlain((await served()).address, 'juliet', '')).toBe('malformed-request');
   });
 
@@ -96,9 +112,9 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
     expect(await tryPlain(address, 'mary\\20o\\27brien', 'mary')).toBe('success');
     expect(await tryPlain(address, ...people[3])).toBe('success');
     for (const name of ['*', 'jul*', 'juliet)(uid=*', '\\6auliet', '\\20juliet', 'juliet\\20'])
-      expect([name, await check(name, 'balcony')]).toEqual([name, false]);
-    expect(await check('mary\\20\\20o\\27brien', 'mary')).toBe(false);
-    expect(await check('twin', 'twin')).toBe(false);
+      expect([name, await check(name, 'balcony')]).toEqual([name, 'refused']);
+    expect(await check('mary\\20\\20o\\27brien', 'mary')).toBe('refused');
+    expect(await check('twin', 'twin')).toBe('refused');
   });
 
   test('a user whom the directory disables is refused at the next login; nothing is left to log in with', async () => {
@@ -142,7 +158,73 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
         const directory = await directoryOf(configWith(settingsWith({ filter })).ldap!);
         return directory.check(...people[3], AbortSignal.timeout(30_000));
       };
-      expect([await admits(`(uid=${value})`), await admits(`(!(uid=${value}))`)]).toEqual([true, false]);
+      expect([await admits(`(uid=${value})`), await admits(`(!(uid=${value}))`)]).toEqual(['accepted', 'refused']);
+    },
+  );
+
+  test.each(['(2.5.4.11=Vertrieb)', '(ou;lang-de=Vert*)', '2.5.4.11;lang-de=*', '(2.5.4.11:2.5.13.5:=Vertrieb)'])(
+    'the filter %s, with an OID or an option, selects its entry (RFC 4512 §2.5)',
+    async (filter) => {
+      const directory = await directoryOf(configWith(settingsWith({ filter })).ldap!);
+      const verdictOf = (name: string) => directory.check(name, 'secret', AbortSignal.timeout(30_000));
+      expect([await verdictOf('german'), await verdictOf('warned')]).toEqual(['accepted', 'refused']);
+    },
+  );
+
+  test('a password that must be changed opens nothing, and only its owner learns why', async () => {
+    const { address } = await served();
+    for (const name of ['reset', 'expired']) {
+      expect(await tryPlain(address, name, 'secret')).toBe('credentials-expired');
+      expect(await check(name, 'wrong')).toBe('refused');
+    }
+    expect(await tryPlain(address, 'warned', 'secret')).toBe('success');
+  });
+
+  test('no command reports that it has changed a password', async () => {
+    const settings = { ...closed, ...settingsWith(), admins: ['juliet@localhost'] };
+    const { address, config } = await serve(configWith(settings));
+    const juliet = await session(address, 'juliet', 'balcony');
+    async function command(name: string, accountjid: string) {
+      const ask = (attributes: string, content = '') =>
+        juliet.ask(
+          '<iq type="set" id="c" to="localhost"><command xmlns="http://jabber.org/protocol/commands" '
+            + `node="http://jabber.org/protocol/admin#${name}" ${attributes}>${content}</command></iq>`,
+        );
+      const fields = Object.entries({ accountjid, password: 'a new password' }).map(
+        ([field, value]) => `<field var="${field}"><value>${value}</value></field>`,
+      );
+      const { sessionid } = (await ask('')).getChild('command')!.attrs;
+      return String(
+        await ask(`sessionid="${sessionid}"`, `<x xmlns="jabber:x:data" type="submit">${fields.join('')}</x>`),
+      );
+    }
+    expect(await command('change-user-password', 'juliet@localhost')).toMatch(/error.*has to be set there/);
+    expect(await command('add-user', 'paris@localhost')).toMatch(/warn.*Created.*has to be set there/);
+
+    // The first command line has the key, and a data directory without a server. The second has only the server's.
+    const file = slapd.file('waystate.json', JSON.stringify({ ...settingsWith(), data: configWith().data }));
+    for (const place of [
+      ['--config', file],
+      ['--data', config.data],
+    ]) {
+      const { stderr, code } = await waystate(['account', 'passwd', 'juliet@localhost', '--generate', ...place]);
+      expect([code, stderr]).toEqual([1, expect.stringContaining('has to be set there')]);
+    }
+    expect(verdict(await juliet.ask('<iq type="get" id="p"><ping xmlns="urn:xmpp:ping"/></iq>'))).toBe('result');
+
+    const ports = { c2s: false, c2sTls: false, http: false, https: false } as const;
+    const embedded = await createEmbedded({ memory: true, ports, logLevel: 'silent', ldap: settingsWith().ldap });
+    onTestFinished(() => embedded.stop());
+    await embedded.accounts.create('juliet');
+    await expect(embedded.accounts.setPassword('juliet', 'new')).rejects.toMatchObject({ condition: 'not-allowed' });
+  });
+
+  test.each([{ filter: '(ou=ofice)' }, { attribute: 'mail' }])(
+    'with %j nobody matches, which is said',
+    async (ldap) => {
+      const [finding] = await checkLdap(configWith(settingsWith(ldap)));
+      expect(`${finding?.level} ${finding?.text}`).toMatch(/^error .*no entry in ldap\.base matches/);
+      expect(JSON.stringify((await served(ldap)).log.lines)).toMatch(/nobody can log in .*no entry/);
     },
   );
 

@@ -2,7 +2,7 @@
 import type { Element } from 'ltx';
 import { onTestFinished } from 'vitest';
 import type { Config } from '../../src/config/config.ts';
-import { startServer } from '../../src/server/start.ts';
+import { startHere } from '../../src/server/processes.ts';
 import { configIn } from '../operators/pair.ts';
 import { KeptLog } from '../runtime/running.ts';
 import { encode } from '../runtime/sasl/client.ts';
@@ -21,9 +21,10 @@ export const configWith = (settings: object = {}) => configIn({ ...closed, ...se
 
 export async function serve(config: Config) {
   const log = new KeptLog();
-  const server = await startServer(config, { log });
+  const server = await startHere(config, { log });
   onTestFinished(() => server.stop());
-  return { config, log, address: server.addresses.c2sTls!, stop: () => server.stop() };
+  const readGroups = () => server.readGroups!();
+  return { config, log, address: server.addresses.c2sTls!, stop: () => server.stop(), readGroups };
 }
 
 /** `result` or `success`, or the condition of an error. */

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { vi } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createAuthority } from '../peers/authority.ts';
 
 export const hasSlapd = existsSync('/usr/sbin/slapd');
@@ -22,9 +22,20 @@ export async function freePort() {
   return port;
 }
 
+async function accepts(port: number) {
+  const socket = connect(port, '127.0.0.1');
+  const isOpen = await once(socket, 'connect').then(Boolean, () => false);
+  socket.destroy();
+  return isOpen;
+}
+
 /** Only the manager may search, and only under TLS. A bind with a name and no password succeeds, as it does in Active
- *  Directory. */
-export async function startSlapd(people: readonly (readonly [uid: string, password: string])[]) {
+ *  Directory.
+ *  @param more further entries as LDIF, and further lines for the database's configuration */
+export async function startSlapd(
+  people: readonly (readonly [uid: string, password: string])[],
+  more: { readonly entries?: readonly string[]; readonly settings?: string } = {},
+) {
   const folder = mkdtempSync(join(tmpdir(), 'waystate-slapd-'));
   const file = (name: string, text: string) => {
     writeFileSync(join(folder, name), text);
@@ -36,11 +47,12 @@ export async function startSlapd(people: readonly (readonly [uid: string, passwo
   const settings = file(
     'slapd.conf',
     [
-      ...['core', 'cosine', 'inetorgperson'].map((schema) => `include /etc/ldap/schema/${schema}.schema`),
-      'modulepath /usr/lib/ldap\nmoduleload back_mdb\nallow bind_anon_dn',
+      ...['core', 'cosine', 'inetorgperson', 'nis'].map((schema) => `include /etc/ldap/schema/${schema}.schema`),
+      'modulepath /usr/lib/ldap\nmoduleload back_mdb\nmoduleload ppolicy\nallow bind_anon_dn',
       `TLSCertificateFile ${file('cert.pem', cert)}\nTLSCertificateKeyFile ${file('key.pem', key)}`,
       `database mdb\nsuffix "${suffix}"\ndirectory ${folder}/db\nsecurity tls=1`,
-      `rootdn "${manager.dn}"\nrootpw "${manager.password}"\naccess to * by * auth\n`,
+      `rootdn "${manager.dn}"\nrootpw "${manager.password}"`,
+      `${more.settings ?? ''}\naccess to * by * auth\n`,
     ].join('\n'),
   );
   const base64 = (text: string) => Buffer.from(text).toString('base64');
@@ -50,7 +62,8 @@ export async function startSlapd(people: readonly (readonly [uid: string, passwo
       + `uid:: ${base64(uid)}\nuserPassword:: ${base64(password)}\n`,
   );
   const root = `dn: ${suffix}\nobjectClass: dcObject\nobjectClass: organization\ndc: example\no: Example\n`;
-  execFileSync('/usr/sbin/slapadd', ['-f', settings, '-l', file('all.ldif', [root, ...entries].join('\n'))]);
+  const ldif = file('all.ldif', [root, ...entries, ...(more.entries ?? [])].join('\n'));
+  execFileSync('/usr/sbin/slapadd', ['-q', '-f', settings, '-l', ldif]);
 
   const [plain, secure] = [await freePort(), await freePort()];
   let stop = async () => {};
@@ -62,11 +75,10 @@ export async function startSlapd(people: readonly (readonly [uid: string, passwo
       child.kill();
       await ended;
     };
-    await vi.waitFor(async () => {
-      const socket = connect(secure, '127.0.0.1');
-      await once(socket, 'connect');
-      socket.destroy();
-    }, 30_000);
+    while (!(await accepts(secure))) {
+      if (child.exitCode !== null) throw new Error(`slapd has ended with ${child.exitCode}`);
+      await sleep(20);
+    }
   }
   await start();
   return {

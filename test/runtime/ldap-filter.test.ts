@@ -41,3 +41,19 @@ test('a binary value is sent as it is in an equality, and refused elsewhere', ()
   expect(sent('(!(objectGUID=\\ff\\00A\\c3))').toString('hex')).toMatch(/04ff0041c3$/);
   expect(() => parseFilter('(!(ou=B\\fcro*))')).toThrow('not UTF-8');
 });
+
+test.each(['2.5.4.11', 'ou;lang-de', '2.5.4.11;binary;x-a', 'my_2e_name'])(
+  'the attribute %s is sent as it is written, and so is a value that looks like it (RFC 4512 §2.5)',
+  (attribute) => {
+    const count = (form: string) =>
+      sent(form.replaceAll('#', attribute))
+        .toString('hex')
+        .split(withLength(Buffer.from(attribute))).length - 1;
+    const forms = ['#=#', '(#=#*)', '(!(#>=#))', '(#<=#)', '(#~=#)', '(#:dn:2.5.13.5:=#)', '(&(#=*)(|(#=*)))'];
+    expect(forms.map(count)).toEqual(forms.map(() => 2));
+  },
+);
+
+test.each(['(2.5.=a)', '(ou;=a)', '(o.u=a)', '(ou;lang-de)'])('%s is refused', (filter) => {
+  expect(() => parseFilter(filter)).toThrow(filter.slice(1, -1));
+});

@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
 import { deriveCredentials, familiesFor } from '../../runtime/sasl/credentials.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
-import type { Accounts } from '../../server/control/accounts.ts';
+import { passwordsAreExternal, type Accounts } from '../../server/control/accounts.ts';
 import type { Config } from '../../config/config.ts';
 import { localServers } from '../../server/control/local-servers.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
@@ -46,13 +46,13 @@ export const addAccount = (context: AccountContext, text: string, options: Passw
       : other && `Note: the account is in ${placeOf(config)}, but the running server for this domain uses another data directory: --data ${other}`;
     return withPassword(context, account, options, async (accounts, credentials) =>
       (await accounts.add(account, credentials))
-        ? done(`Created the account ${account}.`, strangerTo(config, account) ?? note)
+        ? done(`Created the account ${account}.`, strangerTo(config, account) ?? note ?? (config.ldap && `Note: ${passwordsAreExternal}`))
         : failed(`The account ${account} already exists. To change its password: waystate account passwd ${account}`));
   });
 
 /** `account passwd`: gives an account another password. */
 export const changePassword = (context: AccountContext, text: string, options: AccountOptions): Promise<Outcome> =>
-  withAccount(text, (account) => existing(context.config) ?? withPassword(context, account, options, async (accounts, credentials) => {
+  withAccount(text, (account) => external(context.config) ?? existing(context.config) ?? withPassword(context, account, options, async (accounts, credentials) => {
     const endsSessions = options.keepSessions === undefined;
     if (!(await accounts.changePassword(account, credentials, endsSessions))) return unknown(context.config, account);
     return done(`Changed the password of ${account}. ${endsSessions ? 'Its sessions have ended.' : 'Its open sessions continue.'}`);
@@ -157,6 +157,8 @@ async function servedElsewhere(data: string, account: BareJid): Promise<string |
   const servers = (await localServers()).filter(({ owner: { domain } }) => account.endsWith(`@${domain}`));
   return servers.some((each) => each.data === data) ? undefined : servers[0]?.data;
 }
+
+const external = ({ ldap }: Config): Outcome | undefined => ldap && failed(passwordsAreExternal);
 
 const unknown = (config: Config, account: BareJid): Outcome =>
   failed(`There is no account ${account} in ${placeOf(config)}. To list the accounts: waystate account list`);

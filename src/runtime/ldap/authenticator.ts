@@ -4,10 +4,10 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Authenticator } from '../authenticator.ts';
 import { FairQueue } from '../driver/fair-queue.ts';
-import { runExchange } from '../sasl/exchange.ts';
+import { failure, runExchange } from '../sasl/exchange.ts';
 import { plain, suitsPlain } from '../sasl/plain.ts';
 import type { Prove } from '../sasl/plain.ts';
-import type { Directory } from './directory.ts';
+import type { Directory, Verdict } from './directory.ts';
 
 /** The most connections that one process has to the directory. */
 const mostConnections = 32;
@@ -27,10 +27,11 @@ export function ldapAuthenticator({ directory, timeoutMs, admit }: LdapAuthentic
   const queue = new FairQueue(mostConnections);
   const prove: Prove = async (account, password) => {
     const signal = AbortSignal.timeout(timeoutMs);
-    const check = (): Promise<boolean> => directory.check(account.slice(0, account.indexOf('@')), password, signal);
-    const isProven = await queue.run('', () => true, check);
-    if (isProven === true) await admit(account);
-    return isProven;
+    const check = (): Promise<Verdict> => directory.check(account.slice(0, account.indexOf('@')), password, signal);
+    const verdict = await queue.run('', () => true, check);
+    if (verdict === 'expired') return failure('credentials-expired', 'Change your password in the directory first.');
+    if (verdict === 'accepted') await admit(account);
+    return verdict && verdict === 'accepted';
   };
   return {
     mechanisms: (channel) => (suitsPlain(channel) ? ['PLAIN'] : []),

@@ -1,13 +1,16 @@
-/** Checks a password against an LDAP directory: searches for the user's entry, then binds as it. Spec: RFC 4511, RFC
- *  4513. Not here: SASL and accounts (authenticator.ts). @module */
+/** The connections to an LDAP directory. To check a password, one searches for the user's entry, then binds as it.
+ *  Spec: RFC 4511, RFC 4513. Not here: SASL and accounts (authenticator.ts), reading all users (listing.ts). @module */
 import { connect as connectPlain, isIP } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
-import { AndFilter, Client, EqualityFilter, ResultCodeError } from 'ldapts';
+import { AndFilter, Client, EqualityFilter, PresenceFilter, ResultCodeError } from 'ldapts';
 import type { Entry, Filter } from 'ldapts';
-import { prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { parseFilter } from './filter.ts';
+import { nobodyMatches, readListing, type Listing, type Query } from './listing.ts';
+import { localpartOf, nameOf } from './names.ts';
+import { PasswordPolicyControl } from './password-policy.ts';
+import { searchOf } from './search.ts';
 
 /** Where the directory is, and how users are found in it. */
 export interface DirectoryOptions {
@@ -24,68 +27,105 @@ export interface DirectoryOptions {
   readonly attribute: string;
   /** What an entry must also match (RFC 4515). */
   readonly filter?: string;
+  /** The attribute that has the display name. */
+  readonly nameAttribute?: string;
+  /** Where the groups are; none are read unless given. */
+  readonly groupBase?: string;
+  readonly groupFilter?: string;
 }
 
 /** Results of a bind that refuse the user (RFC 4511 §4.1.9): constraintViolation and unwillingToPerform, which some
  *  servers answer for a locked account; inappropriateAuthentication, invalidCredentials, insufficientAccessRights. */
 const refusals: ReadonlySet<number> = new Set([19, 53, 48, 49, 50]);
 
-/** A localpart can't have these characters, so clients escape them (XEP-0106 §3.2), as Openfire does. */
-const escapes = /\\(20|22|26|27|2f|3a|3c|3e|40|5c)/g;
-const needingEscape = /[ "&'/:<>@]|\\(?=20|22|26|27|2f|3a|3c|3e|40|5c)/g;
+const groupClasses = ['groupOfNames', 'groupOfUniqueNames', 'posixGroup', 'group'];
+const anyGroup = `(|${groupClasses.map((name) => `(objectClass=${name})`).join('')})`;
 
-const nameOf = (localpart: string): string =>
-  localpart.replace(escapes, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
-
-const localpartOf = (name: string): string | undefined =>
-  prepareLocalpart(name.replace(needingEscape, (character) => `\\${character.charCodeAt(0).toString(16)}`));
+/** What a directory says of a password. An `expired` one is right, but has to be changed first. */
+export type Verdict = 'accepted' | 'refused' | 'expired';
 
 /** A directory. Each check has a connection of its own, so nothing has to be repaired after an outage. */
 export class Directory {
   readonly #options: DirectoryOptions;
   readonly #filters: readonly Filter[];
+  readonly #query: Query;
 
-  /** @throws Error when the filter is malformed */
+  /** @throws Error when a filter is malformed */
   constructor(options: DirectoryOptions) {
+    const { base, attribute, filter, nameAttribute = 'displayName', groupBase, groupFilter = anyGroup } = options;
     this.#options = options;
-    try {
-      this.#filters = options.filter === undefined ? [] : [parseFilter(options.filter)];
-    } catch (error) {
-      throw new Error(`The key ldap.filter is not an LDAP filter: ${(error as Error).message}`, { cause: error });
-    }
+    this.#filters = filter === undefined ? [] : [filterIn('filter', filter)];
+    this.#query = {
+      attribute,
+      nameAttribute,
+      users: { base, filter: new AndFilter({ filters: [new PresenceFilter({ attribute }), ...this.#filters] }) },
+      groups: groupBase === undefined ? undefined : { base: groupBase, filter: filterIn('groupFilter', groupFilter) },
+    };
   }
 
-  /** Whether this is the password of the user.
+  /** Checks the password of a user.
    *  @param password as the user has typed it; the directory has its own rules for comparing it
    *  @param signal ends the attempt
    *  @throws (rejects) when the directory can't be reached or trusted, or refuses the search */
-  async check(localpart: string, password: string, signal: AbortSignal): Promise<boolean> {
+  async check(localpart: string, password: string, signal: AbortSignal): Promise<Verdict> {
     // A bind without a password is anonymous, and succeeds for every name (RFC 4513 §5.1.2).
-    if (password === '') return false;
+    if (password === '') return 'refused';
     return this.#connected(signal, async (client) => {
       const entry = await this.#find(client, localpart);
+      const policy = new PasswordPolicyControl();
       try {
         // An unknown name costs a bind too, so that the time of the answer doesn't give it away.
         if (entry === undefined) await client.bind(`cn=no such user,${this.#options.base}`, 'no password');
-        else await client.bind(entry.dn, password);
-        return entry !== undefined;
+        else await client.bind(entry.dn, password, policy);
       } catch (error) {
-        if (error instanceof ResultCodeError && (entry === undefined || refusals.has(error.code))) return false;
-        throw error;
+        if (!(error instanceof ResultCodeError) || (entry !== undefined && !refusals.has(error.code))) throw error;
+        return entry !== undefined && policy.demandsChange(error) ? 'expired' : 'refused';
       }
+      if (entry === undefined) return 'refused';
+      return policy.demandsChange() ? 'expired' : 'accepted';
     });
   }
 
-  /** Connects and searches, to find mistakes in the options.
-   *  @throws (rejects) as {@link check} does */
-  async probe(signal: AbortSignal): Promise<void> {
+  /** Searches as a login does, and then for any user, to find mistakes in the options.
+   *  @returns why it is not known whether there is a user: a directory may answer only searches for one name
+   *  @throws (rejects) as {@link check} does, and when no entry matches */
+  async probe(signal: AbortSignal): Promise<string | undefined> {
+    const { attribute, users } = this.#query;
     await this.#connected(signal, (client) => this.#find(client, 'nobody'));
+    const options = { filter: users.filter, attributes: [attribute], sizeLimit: 10 };
+    const found = await this.#connected(signal, (client) =>
+      client.search(users.base, options).catch(explained('a search for any user')),
+    ).catch((error: Error) => error);
+    if (found instanceof Error) return ((found.cause ?? found) as Error).message;
+    if (found.searchEntries.some((entry) => namesIn(entry).length > 0)) return undefined;
+    throw new Error(nobodyMatches(attribute));
+  }
+
+  /** Reads all users and groups.
+   *  @param timeoutMs how long each request may take
+   *  @param signal ends the attempt
+   *  @param hasAccount decides among the names of an entry that has several
+   *  @throws (rejects) as {@link check} does, and when no user is found */
+  async list(
+    timeoutMs: number,
+    signal?: AbortSignal,
+    hasAccount: (name: string) => boolean = () => false,
+  ): Promise<Listing> {
+    const silence = new AbortController();
+    const timer = setTimeout(() => silence.abort(), timeoutMs);
+    try {
+      return await this.#connected(AbortSignal.any([silence.signal, ...(signal ? [signal] : [])]), (client) => {
+        const search = searchOf(client, () => timer.refresh());
+        return readListing(search, this.#query, hasAccount);
+      });
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   /** The user's entry, if there is exactly one. The name is a value of the filter, and is never parsed as one. */
   async #find(client: Client, localpart: string): Promise<Entry | undefined> {
-    const { searcher, base, attribute } = this.#options;
-    if (searcher !== undefined) await client.bind(searcher.dn, searcher.password).catch(explained('ldap.bindDn'));
+    const { base, attribute } = this.#options;
     const byName = new EqualityFilter({ attribute, value: nameOf(localpart) });
     const filter = new AndFilter({ filters: [byName, ...this.#filters] });
     const { searchEntries } = await client
@@ -94,13 +134,11 @@ export class Directory {
     const [entry, second] = searchEntries;
     if (entry === undefined || second !== undefined) return undefined;
     // A directory ignores extra spaces and more. One entry must not open several accounts by such spellings.
-    const { dn, ...attributes } = entry;
-    const names = Object.values(attributes).flat();
-    return dn !== '' && names.some((name) => localpartOf(String(name)) === localpart) ? entry : undefined;
+    return entry.dn !== '' && namesIn(entry).some((name) => localpartOf(name) === localpart) ? entry : undefined;
   }
 
   async #connected<T>(signal: AbortSignal, work: (client: Client) => Promise<T>): Promise<T> {
-    const { url, startTls, authorities } = this.#options;
+    const { url, startTls, authorities, searcher } = this.#options;
     const { protocol, hostname } = new URL(url);
     const host = hostname.replace(/^\[|\]$/g, '');
     const tls: ConnectionOptions = { host, ...(isIP(host) === 0 && { servername: host }), ca: authorities };
@@ -116,6 +154,7 @@ export class Directory {
     const giveUp = (): void => timeout.reject(new Error('there was no answer in time'));
     const conversation = async (): Promise<T> => {
       if (!isDirect && startTls) await client.startTLS(tls).catch(explained('StartTLS'));
+      if (searcher !== undefined) await client.bind(searcher.dn, searcher.password).catch(explained('ldap.bindDn'));
       const result = await work(client);
       await client.unbind().catch(() => {});
       return result;
@@ -131,6 +170,18 @@ export class Directory {
       signal.removeEventListener('abort', giveUp);
       socket?.destroy();
     }
+  }
+}
+
+/** The values of the one attribute that was asked for, under whichever of its names the directory has sent them. */
+const namesIn = (entry: Entry): readonly string[] =>
+  Object.entries(entry).flatMap(([key, values]) => (key === 'dn' ? [] : [values].flat().map(String)));
+
+function filterIn(key: string, text: string): Filter {
+  try {
+    return parseFilter(text);
+  } catch (error) {
+    throw new Error(`The key ldap.${key} is not an LDAP filter: ${(error as Error).message}`, { cause: error });
   }
 }
 

@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InTurn, SaslChannel } from '../authenticator.ts';
 import { scramKeys } from './credentials.ts';
 import { clientFirst, failure } from './exchange.ts';
-import type { Step } from './exchange.ts';
+import type { Failure, Step } from './exchange.ts';
 import { accountOf, mayActAs } from './identity.ts';
 import { longestPassword, saslprep } from './password.ts';
 import type { FindVerifier, Verifier } from './verifier.ts';
@@ -14,8 +14,9 @@ import type { FindVerifier, Verifier } from './verifier.ts';
 /** `[authzid] NUL authcid NUL passwd` (RFC 4616 §2). */
 const grammar = /^([^\0]*)\0([^\0]+)\0([^\0]+)$/;
 
-/** Whether this is the password of the account, as the client has sent it; undefined when the exchange is over. */
-export type Prove = (account: BareJid, password: string) => Promise<boolean | undefined>;
+/** Whether this is the password of the account, as the client has sent it; undefined when the exchange is over, and a
+ *  failure where the client is to learn more than that it was refused. */
+export type Prove = (account: BareJid, password: string) => Promise<boolean | Failure | undefined>;
 
 /** Begins a PLAIN exchange.
  *  @spec RFC 4616 §2 */
@@ -29,6 +30,7 @@ export function plain(channel: SaslChannel, prove: Prove): Step {
     if (Buffer.byteLength(passwd) > longestPassword) return failure('not-authorized');
     const isProven = await prove(account, passwd);
     if (isProven === undefined) return failure('aborted');
+    if (typeof isProven === 'object') return isProven;
     return isProven ? { type: 'success', account } : failure('not-authorized');
   });
 }

@@ -30,17 +30,23 @@ export interface Accounts extends Invitations {
   remove(account: BareJid): Promise<boolean>;
 }
 
+/** Notes in the store that the sessions and push notifications of an account have ended. No server may be running that
+ *  would forget the push services of a lost telephone, and end its session. */
+export async function lockOut(store: Store, account: BareJid): Promise<void> {
+  await store.perform(revocationOf(account));
+  await store.perform(writeLockout(account, Date.now()));
+}
+
+/** Why no password can be changed with the key `ldap`. */
+export const passwordsAreExternal =
+  'Logins are checked by the directory of the key ldap, so the password has to be set there.';
+
 /** The accounts of a store.
  *  @param server knows which of the accounts are connected */
 export function accountsOf(
   store: Store,
   server: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>,
 ): Accounts {
-  // No server may be running that would forget the push services of a lost telephone, and end its session.
-  const lockOut = async (account: BareJid): Promise<void> => {
-    await store.perform(revocationOf(account));
-    await store.perform(writeLockout(account, Date.now()));
-  };
   return {
     list: (domain) => store.perform({ op: 'account.list', domain }),
     lacking: (domain, wanted) => lackingKeys(store, domain, wanted),
@@ -53,7 +59,7 @@ export function accountsOf(
     async changePassword(account, credentials, endsSessions) {
       const isKnown = await store.perform({ op: 'credentials.write', account, credentials });
       if (!isKnown || !endsSessions) return isKnown;
-      await lockOut(account);
+      await lockOut(store, account);
       server.endSessions(account);
       return isKnown;
     },
@@ -61,7 +67,7 @@ export function accountsOf(
       if (!(await store.perform({ op: 'account.read', account })).exists) return false;
       await store.perform(writeDisabled(account, isDisabled));
       if (!isDisabled) return true;
-      await lockOut(account);
+      await lockOut(store, account);
       server.endSessions(account, 'disabled');
       return true;
     },

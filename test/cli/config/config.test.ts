@@ -115,7 +115,7 @@ describe('configuration: what holds', () => {
         const isOfNode = key.startsWith('nodes.');
         const nodes = { nats: 'nats://localhost', name: 'one', secretFile: 'secret', [key.slice('nodes.'.length)]: value };
         const directory = { url: 'ldap://localhost', base: 'o=a', bindDn: 'cn=a', bindPasswordFile: 'secret' };
-        const ldap = { ...directory, [key.slice('ldap.'.length)]: value };
+        const ldap = { ...directory, sync: true, groupBase: 'o=a', [key.slice('ldap.'.length)]: value };
         const alone = key.startsWith('ldap.') ? { ldap } : nested(key, value);
         const text = JSON.stringify(isOfNode ? { store: 'postgres://localhost/waystate', nodes } : alone);
         // The file of a key alone is refused for the lack of the other, not for its value.

@@ -31,6 +31,8 @@ const again: FormField = { var: 'password-verify', type: 'text-private', label: 
 /** The stream error for a session that an administrator ends; the client may log in again. */
 const ended: StreamErrorContent = { condition: 'undefined-condition', text: 'An administrator has ended the session.' };
 
+const external = 'Logins are checked by the directory, so the password has to be set there.';
+
 type Outcome = Task<CommandResult | StanzaError>;
 
 export const accountCommands: readonly Command[] = [
@@ -59,12 +61,13 @@ function* add(host: Host, call: CommandCall): Outcome {
   const credentials = yield* credentialsOf(chosen);
   if (credentials instanceof StanzaError) return credentials;
   const isNew = yield* createAccount(host, account, credentials);
-  return isNew
-    ? { note: `Created the account ${account}.` }
-    : new StanzaError('conflict', `The account ${account} already exists.`);
+  if (!isNew) return new StanzaError('conflict', `The account ${account} already exists.`);
+  const note = `Created the account ${account}.`;
+  return host.config.hasExternalPasswords === true ? { note: `${note} ${external}`, isWarning: true } : { note };
 }
 
 function* changePassword(host: Host, call: CommandCall): Outcome {
+  if (host.config.hasExternalPasswords === true) return new StanzaError('not-allowed', external);
   const accounts = accountsIn(host, call);
   if (accounts instanceof StanzaError) return accounts;
   const [account] = accounts;
