@@ -23,7 +23,7 @@ test('a dry run reports locked accounts and those that need PLAIN, and like a br
   expect(stdout).toMatch(/^This would import from XEP-0227 and Openfire's own export, .*\n {2}4 accounts\n/);
   expect(stdout).toContain('1 account: not a valid user name (\\u202e)');
   expect(stdout).toMatch(/Locked, because the password in the export is the user name.*\n {2}romeo@localhost\n/);
-  expect(stdout).toMatch(/Disabled, as on the old server.*\n {2}a@localhost\n\nOpenfire's export doesn't say who/);
+  expect(stdout).toMatch(/doesn't say who is locked out.*\n\nDisabled, as on the old server.*\n {2}a@localhost\n/);
   expect(stdout).toMatch(/offers only PLAIN[^]*a new password:\n {2}b@localhost\n/);
   expect(stdout).toMatch(/"strangersMayAsk": true\n}\n\nNothing was changed.\n$/);
   expect(await waystate(['import', join(folder, 'dump'), '--data', data])).toMatchObject({
