@@ -135,9 +135,9 @@ Examples:
 
 /** Under the help of `import`. */
 export const importText = `
-Stop both servers first. The command detects the format: XEP-0227, Openfire's own export,
-Prosody's data directory, or a file from "ejabberdctl dump". It never changes an existing
-account, and a broken file imports nothing. See docs/guides/import.md.
+Stop both servers first. The command detects the format: XEP-0227, Openfire's database or own
+export, Prosody's data directory, or a file from "ejabberdctl dump". It never changes an
+existing account, and a broken file imports nothing. See docs/guides/import.md.
 
 Examples:
   waystate import /var/lib/prosody --domain example.org --data /var/lib/waystate --dry-run

@@ -11,7 +11,7 @@ const { values } = parseArgs({
   options: {
     messages: { type: 'string', default: '1000000' },
     users: { type: 'string', default: '10' },
-    formats: { type: 'string', default: 'xep0227,prosody,ejabberd' },
+    formats: { type: 'string', default: 'xep0227,prosody,ejabberd,hsqldb,postgres,mysql' },
   },
 });
 const [messages, users] = [Number(values.messages), Number(values.users)];
@@ -32,6 +32,24 @@ interface Format {
   message(message: Message): string;
   readonly tail: string;
 }
+
+const openfireTables =
+  'CREATE TABLE ofUser (username text);\nCREATE TABLE ofMessageArchive '
+  + '(messageID bigint, fromJID text, toJID text, sentDate bigint, stanza text, body text);\n';
+
+/** A row of the archive of Openfire's plugin Monitoring. The peer is of another server, so it is one message. */
+const openfireRow = ({ id, seconds, user, peer }: Message): string[] => [
+  ...[String(seconds), `${peer}@verona.test`, `${user}@localhost`, String(seconds * 1000)],
+  `<message type="chat" id="${id}" from="${peer}@verona.test/phone" to="${user}@localhost">`
+    + `<body>${body}</body></message>`,
+  body,
+];
+const valuesOf = (message: Message): string => `('${openfireRow(message).join("','")}')`;
+
+/** @param first the line by which the format is recognised
+ *  @param rows what stands before an account's messages */
+const openfireHead = (first: string, rows: string) => (user: string, isFirst: boolean) =>
+  `${isFirst ? `${first}\n${openfireTables}` : ''}INSERT INTO ofUser VALUES('${user}');\n${rows}`;
 
 const formats: Readonly<Record<string, Format>> = {
   xep0227: {
@@ -67,6 +85,28 @@ const formats: Readonly<Record<string, Format>> = {
       + `        {<<"from">>,<<"${peer}@localhost/phone">>},{<<"to">>,<<"${user}@localhost">>}],\n`
       + `        [{xmlel,<<"body">>,[],[{xmlcdata,<<"${body}">>}]}]}}.\n`,
     tail: '',
+  },
+  hsqldb: {
+    path: '',
+    file: () => 'openfire.script',
+    head: openfireHead('CREATE SCHEMA PUBLIC AUTHORIZATION DBA', ''),
+    message: (message) => `INSERT INTO OFMESSAGEARCHIVE VALUES${valuesOf(message)}\n`,
+    tail: '',
+  },
+  postgres: {
+    path: 'dump',
+    file: () => 'dump',
+    head: openfireHead("SET client_encoding = 'UTF8';", 'COPY ofmessagearchive FROM stdin;\n'),
+    message: (message) => `${openfireRow(message).join('\t')}\n`,
+    tail: '\\.\n',
+  },
+  // All messages of an account are one statement, which its row without a text ends.
+  mysql: {
+    path: 'dump',
+    file: () => 'dump',
+    head: openfireHead('/*!40101 SET NAMES utf8mb4 */;', 'INSERT INTO `ofMessageArchive` VALUES '),
+    message: (message) => `${valuesOf(message).replaceAll('"', '\\"')},`,
+    tail: "(0,'','',0,NULL,NULL);\n",
   },
 };
 

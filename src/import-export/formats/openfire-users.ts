@@ -1,6 +1,7 @@
 /** Stages the parts of a user that Openfire's database and its export plugin have in the same form. @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { parseBare } from '../../core/stanzas/jid.ts';
 import type { Collector } from '../collect/collector.ts';
 import { addContact, addRequest } from '../collect/contacts.ts';
 import { addVcard } from '../collect/documents.ts';
@@ -27,8 +28,9 @@ export function addRosterItem(collector: Collector, account: BareJid, item: Rost
   const isAsked = ask === '0';
   if (recv === '1' && sub !== '-1') {
     addRequest(collector, account, jid, request);
-    // Openfire keeps a stranger's request as an item that the user does not see.
-    if (sub === '0' && !isAsked && name === '' && groups.join('') === '') return;
+    // Openfire keeps a stranger's request as an item that the user does not see. Its XEP-0227 lists that as a contact.
+    if (sub === '0' && !isAsked && name === '' && groups.join('') === '')
+      return collector.staging.remove('contact', account, { key: parseBare(jid) ?? '' });
   }
   addContact(collector, account, { jid, name, groups, subscription: subscriptions[Number(sub)] ?? '', isAsked });
 }

@@ -1,19 +1,14 @@
 /** Reads the own format of Openfire's plugin "User Import/Export". It names no domain, so its accounts get the one of
  *  the import. Not here: the plugin's other format (xep0227.ts). @module */
-import { Element } from 'ltx';
+import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { parseBare } from '../../core/stanzas/jid.ts';
 import { ownChildren, ownText } from '../../core/stanzas/stanza.ts';
 import type { Collector } from '../collect/collector.ts';
-import { addContact, addRequest } from '../collect/contacts.ts';
-import { addVcard } from '../collect/documents.ts';
 import { addExportedPassword } from '../collect/passwords.ts';
 import { InputError } from '../syntax/input.ts';
 import { readXml } from '../syntax/xml.ts';
 import type { Visitor } from '../syntax/xml.ts';
-
-/** By `substatus`; -1 is an item that is to be removed. */
-const subscriptions = ['none', 'to', 'from', 'both'];
+import { addProfile, addRosterItem } from './openfire-users.ts';
 
 /** Reads a file whose root is `<Openfire/>`.
  *  @throws InputError for the first mistake, and if the users were at another domain */
@@ -58,23 +53,13 @@ function readUser(collector: Collector, user: Element): void {
   if (account === undefined) return;
   if (ownChildren(user, 'Password').length > 0)
     addExportedPassword(collector, account, name, ownText(user, 'Password'));
-  const fullName = ownText(user, 'Name').trim();
-  if (fullName !== '') addVcard(collector, account, new Element('vCard').c('FN').t(fullName).root(), 'fallback');
-  if (ownText(user, 'Email').trim() !== '')
-    collector.tally.skip('other record', 'an e-mail address, which a vCard would make public', account);
+  addProfile(collector, account, ownText(user, 'Name'), ownText(user, 'Email'));
   for (const roster of ownChildren(user, 'Roster'))
     for (const item of ownChildren(roster, 'Item')) readItem(collector, account, item);
 }
 
 function readItem(collector: Collector, account: BareJid, item: Element): void {
-  const { jid = '', name = '', substatus = '0', askstatus, recvstatus } = item.attrs;
+  const { jid = '', name = '', substatus: sub = '0', askstatus: ask, recvstatus: recv } = item.attrs;
   const groups = ownChildren(item, 'Group').map((group) => group.getText());
-  const isAsked = askstatus === '0';
-  if (recvstatus === '1' && substatus !== '-1') {
-    addRequest(collector, account, jid);
-    // Openfire keeps a stranger's request as an item that the user does not see. Its XEP-0227 lists that as a contact.
-    if (substatus === '0' && !isAsked && name === '' && groups.join('') === '')
-      return collector.staging.remove('contact', account, { key: parseBare(jid) ?? '' });
-  }
-  addContact(collector, account, { jid, name, groups, subscription: subscriptions[Number(substatus)] ?? '', isAsked });
+  addRosterItem(collector, account, { jid, name, groups, sub, ask, recv });
 }

@@ -102,7 +102,7 @@ export function readOpenfireDatabase(collector: Collector, { file, dialect }: Da
     const properties = new Properties(file, dirname(file), tables);
     const domain = properties.get('xmpp.domain');
     if (domain === undefined) tally.warn(`The database names no domain, so its accounts get ${options.domain}.`);
-    else if (!collector.isDomain(domain)) return void collector.otherDomains.add(domain.slice(0, 256));
+    else if (!collector.isDomain(domain)) return collector.noteDomain(domain.slice(0, 256));
     readTables(new Source(collector, tables, properties));
   } finally {
     tables.close();

@@ -14,8 +14,12 @@ interface Shared {
   readonly label: string;
   readonly members: readonly string[];
   /** The other groups that see it. */
-  readonly viewers: 'everybody' | readonly string[];
+  readonly viewers: 'everybody' | ReadonlySet<string>;
 }
+
+const oneWay =
+  'Openfire also showed these groups to users whom they did not see. Here members see each other, so add those users '
+  + 'to the group only if they may be seen ("@all" is everybody):';
 
 /** An address that stands for a group has this as its resourcepart. */
 export const hashOf = (group: string): string => createHash('md5').update(group).digest('hex');
@@ -47,37 +51,33 @@ function sharedOf({ collector, tables }: Source, name: string, members: Readonly
   const shown = property('showInRoster');
   if (shown !== 'everybody' && shown !== 'onlyGroup')
     return collector.tally.skip('other record', 'a group that is not shown in rosters', name);
-  const listed = property('groupList').split(',');
-  const viewers = shown === 'everybody' ? shown : listed.map((each) => each.trim()).filter((each) => each !== name);
+  const listed = new Set(
+    property('groupList')
+      .split(',')
+      .map((each) => each.trim()),
+  );
+  listed.delete(name);
+  const viewers = shown === 'everybody' ? shown : listed;
   return { name, label: property('displayName') || name, members: [...members], viewers };
 }
 
 function addShared({ collector }: Source, groups: Groups, shared: readonly Shared[]): void {
-  const isShownTo = ({ viewers }: Shared, name: string): boolean => viewers === 'everybody' || viewers.includes(name);
   for (const { label, members } of shared) addGroup(collector, label, members);
   // Groups that see each other get one more group together.
   const open = shared.filter(({ viewers }) => viewers === 'everybody');
   const seenByAll = new Set(open.flatMap(({ members }) => members));
   if (open.length > 1) addGroup(collector, 'Colleagues', seenByAll);
-  const accounts = collector.staging.owners('account');
-  const isAll = accounts.every((account) => seenByAll.has(account));
-  for (const [index, group] of shared.entries()) {
-    const mutual = shared.filter((other) => isShownTo(group, other.name) && isShownTo(other, group.name));
-    for (const other of mutual) {
-      if (shared.indexOf(other) <= index || (group.viewers === 'everybody' && other.viewers === 'everybody')) continue;
-      addGroup(collector, `${group.label}, ${other.label}`, [...group.members, ...other.members]);
+  if (collector.staging.owners('account').some((account) => !seenByAll.has(account)))
+    for (const { label } of open) collector.tally.warn(oneWay, `${label}: shown to everybody`);
+  const byName = new Map(shared.map((group) => [group.name, group]));
+  for (const { name, label, members, viewers } of shared) {
+    for (const viewer of viewers === 'everybody' ? [] : viewers) {
+      const other = byName.get(viewer);
+      if (other?.viewers === 'everybody' || other?.viewers.has(name)) {
+        // Where each lists the other, the pair comes twice.
+        if (other.viewers === 'everybody' || name < viewer)
+          addGroup(collector, `${label}, ${other.label}`, [...members, ...other.members]);
+      } else if (groups.has(viewer)) collector.tally.warn(oneWay, `${label}: shown to ${viewer}`);
     }
-    const oneWay =
-      group.viewers === 'everybody'
-        ? isAll
-          ? []
-          : ['everybody']
-        : group.viewers.filter((name) => groups.has(name) && !mutual.some((other) => other.name === name));
-    if (oneWay.length === 0) continue;
-    collector.tally.warn(
-      'Openfire also showed these groups to users whom they did not see. Here members see each other, so add those '
-        + 'users to the group only if they may be seen ("@all" is everybody):',
-      `${group.label}: shown to ${oneWay.join(', ')}`,
-    );
   }
 }

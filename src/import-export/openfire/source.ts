@@ -25,7 +25,7 @@ export class Source {
   }
 
   /** The class that Openfire asks for users, groups or the like, without its package; undefined for the database. */
-  providerOf(kind: 'user' | 'auth' | 'group' | 'admin' | 'lockout' | 'vcard'): string | undefined {
+  providerOf(kind: 'user' | 'auth' | 'group' | 'admin' | 'lockout'): string | undefined {
     const name = this.properties.get(`provider.${kind}.className`);
     return name === undefined || /^org\.jivesoftware\.openfire\.\w+\.Default\w+$/.test(name)
       ? undefined

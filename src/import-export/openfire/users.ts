@@ -15,21 +15,18 @@ export function readUsers(source: Source): void {
   const { collector, tables, properties } = source;
   const directory = directoryOf(source);
   const decrypt = properties.passwordCipher();
-  // SQL lets in names that differ only in case. Openfire finds the one in lower case, so that comes first.
-  for (const isLowerCase of [true, false]) {
-    for (const row of tables.rows('ofuser')) {
-      const { username = '', name = '', email = '' } = row;
-      if ((username === username.toLowerCase()) !== isLowerCase) continue;
-      if (source.has(collector.account(username, collector.options.domain))) {
-        collector.tally.skip('account', 'another spelling of a user name', username);
-        continue;
-      }
-      const account = collector.addAccount(username, collector.options.domain);
-      if (account === undefined) continue;
-      addProfile(collector, account, name, email);
-      if (directory === undefined) readCredentials(source, account, row, decrypt);
-      else collector.staging.put('locked', account, `Openfire checked passwords with ${directory}`);
+  for (const row of tables.rows('ofuser')) {
+    const { username = '', name = '', email = '' } = row;
+    // Of two rows whose names differ only in case, Openfire finds the one in lower case.
+    if (username !== username.toLowerCase() && tables.count('ofuser', { username: username.toLowerCase() }) > 0) {
+      collector.tally.skip('account', 'another spelling of a user name', username);
+      continue;
     }
+    const account = collector.addAccount(username, collector.options.domain);
+    if (account === undefined) continue;
+    addProfile(collector, account, name, email);
+    if (directory === undefined) readCredentials(source, account, row, decrypt);
+    else collector.staging.put('locked', account, `Openfire checked passwords with ${directory}`);
   }
   // Who has logged in once has a row here, and may have no other.
   for (const { username } of tables.rows('ofpresence')) source.account(username);

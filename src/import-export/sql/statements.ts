@@ -47,16 +47,15 @@ export function readList<T>(lexer: Lexer, read: (lexer: Lexer) => T): T[] {
 const bytesOfHex = (hex: string): string => Buffer.from(hex, 'hex').toString('latin1');
 
 export function readValue(lexer: Lexer): Value {
-  const sign = lexer.accept('-') ? '-' : '';
+  // MySQL names the character set of a string, as in `_binary '…'`, and writes bytes as `0x…` or `X'…'`.
+  if (lexer.peek().kind === 'word' && lexer.peek().text.startsWith('_')) lexer.next();
+  const [sign, isHex] = [lexer.accept('-') ? '-' : '', lexer.accept('x')];
   const { kind, text } = lexer.next();
   if (kind === 'number') return text.startsWith('0x') ? bytesOfHex(text.slice(2)) : sign + text;
-  if (kind === 'string') return text;
+  if (kind === 'string') return isHex ? bytesOfHex(text) : text;
   const constant = kind === 'word' ? constants.get(text) : undefined;
-  if (constant !== undefined) return constant;
-  // MySQL names the character set of a string, as in `_binary '…'`, or writes its bytes as `X'…'`.
-  if (kind === 'word' && (text === 'x' || text.startsWith('_')) && ['string', 'number'].includes(lexer.peek().kind))
-    return text === 'x' ? bytesOfHex(lexer.next().text) : readValue(lexer);
-  throw new Malformed(kind === 'end' ? 'a statement is cut off' : 'expected is a value');
+  if (constant === undefined) throw new Malformed(kind === 'end' ? 'a statement is cut off' : 'expected is a value');
+  return constant;
 }
 
 /** Skips a token, or all of a part in parentheses. */
