@@ -78,7 +78,7 @@ class DumpReader {
     const { lexer } = this;
     if (lexer.accept(';')) return;
     // A command of psql takes one line, and so does a warning of mysqldump that went into the file.
-    if (['\\', 'mysqldump', 'warning'].some((start) => lexer.accept(start))) return void lexer.readLine();
+    if (['\\', 'mysqldump', 'mariadb', 'warning'].some((start) => lexer.accept(start))) return void lexer.readLine();
     if (lexer.accept('delimiter')) return this.#skipRoutines();
     if (lexer.accept('copy')) return this.#readCopy();
     const known = this.#tables.all.size;
