@@ -122,7 +122,7 @@ describe('after an import with its advice', () => {
     const client = await (await moved(['weiss'])).connect();
     const openStream = async (): Promise<string> => {
       const { send } = client;
-      client.send = (header) => send.call(client, header.replace('<stream:stream', '$& from="weiß@localhost"'));
+      client.send = (header) => send.call(client, String(header).replace('<stream:stream', '$& from="weiß@localhost"'));
       return String(await client.openStream().finally(() => (client.send = send)));
     };
     await openStream();
