@@ -1,7 +1,7 @@
 /** Reads an Openfire database: the embedded one, or a dump of PostgreSQL or MySQL. All rows are read into temporary
  *  tables first (../sql), and columns are found by name, since versions differ. Not here: the files of its export
  *  plugin (../formats/openfire.ts). @module */
-import { existsSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Collector } from '../collect/collector.ts';
 import { dumpDialectOf, readDump } from '../sql/dump.ts';
@@ -9,7 +9,7 @@ import { lobTables, otherLobTables } from '../sql/hsqldb-lobs.ts';
 import { isHsqldbScript, readHsqldb } from '../sql/hsqldb.ts';
 import type { Dialect } from '../sql/lexer.ts';
 import { Tables } from '../sql/tables.ts';
-import { byteChunksOf, InputError } from '../syntax/input.ts';
+import { byteChunksOf, exists, InputError } from '../syntax/input.ts';
 import { readArchives } from './archives.ts';
 import { readGroups } from './groups.ts';
 import { readNodes } from './nodes.ts';
@@ -77,11 +77,12 @@ const packed = [
  *  @throws InputError for a dump in a form that is no text */
 export function databaseAt(path: string): Database | undefined {
   if (statSync(path).isDirectory()) {
-    const file = ['.', 'embedded-db'].map((folder) => join(path, folder, 'openfire.script')).find(existsSync);
-    return file === undefined ? undefined : { file, dialect: 'hsqldb' };
+    const folder = readdirSync(path).includes('embedded-db') ? join(path, 'embedded-db') : path;
+    const hasScript = readdirSync(folder).includes('openfire.script');
+    return hasScript ? { file: join(folder, 'openfire.script'), dialect: 'hsqldb' } : undefined;
   }
   const script = path.replace(/\.(?:log|lobs|properties)$/, '.script');
-  const file = existsSync(script) ? script : path;
+  const file = exists(script) ? script : path;
   const [start = ''] = byteChunksOf(file);
   const [, advice] = packed.find(([magic]) => start.startsWith(magic)) ?? [];
   if (advice !== undefined) throw new InputError(file, undefined, advice);
@@ -95,9 +96,11 @@ export function readOpenfireDatabase(collector: Collector, { file, dialect }: Da
   const { tally, options } = collector;
   const tables = new Tables([...Object.keys(schema), ...Object.keys(lobTables)]);
   try {
-    if (dialect !== 'hsqldb')
-      for (const warning of readDump(file, dialect, tables, options.onRead)) tally.warn(warning);
-    else readHsqldb(file, tables, options.onRead, (reason, place) => tally.skip('other record', reason, place));
+    const warnings =
+      dialect === 'hsqldb'
+        ? readHsqldb(file, tables, options.onRead, (reason, place) => tally.skip('other record', reason, place))
+        : readDump(file, dialect, tables, options.onRead);
+    for (const warning of warnings) tally.warn(warning);
     checkSchema(collector, file, tables);
     const properties = new Properties(file, dirname(file), tables);
     const domain = properties.get('xmpp.domain');

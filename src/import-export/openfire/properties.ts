@@ -1,10 +1,9 @@
 /** Openfire's settings in the table `ofProperty`, decrypted with the key in its file `security.xml`. @module */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Element } from 'ltx';
 import { ownChildren } from '../../core/stanzas/stanza.ts';
 import type { Tables } from '../sql/tables.ts';
-import { InputError } from '../syntax/input.ts';
+import { exists, InputError } from '../syntax/input.ts';
 import { readXml } from '../syntax/xml.ts';
 import { aes, blowfish } from './ciphers.ts';
 import type { Decrypt } from './ciphers.ts';
@@ -25,7 +24,7 @@ export class Properties {
   constructor(file: string, folder: string, tables: Tables) {
     this.#file = file;
     this.#tables = tables;
-    const security = ['.', '../conf', '..'].map((place) => join(folder, place, 'security.xml')).find(existsSync);
+    const security = ['.', '../conf', '..'].map((place) => join(folder, place, 'security.xml')).find(exists);
     const take = (root: Element): void => void (this.#encrypt = ownChildren(root, 'encrypt')[0] ?? this.#encrypt);
     if (security !== undefined)
       readXml(

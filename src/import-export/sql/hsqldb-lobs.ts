@@ -1,8 +1,8 @@
 /** Reads the long texts (CLOB) of an HSQLDB database. A row has only the number of such a text. The table `LOB_IDS`
  *  has its length, and `LOBS` the blocks of the file `.lobs` that hold it, in UTF-16. @module */
-import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { InputError, limits } from '../syntax/input.ts';
+import { exists, InputError, limits } from '../syntax/input.ts';
 import type { Tables } from './tables.ts';
 
 /** HSQLDB's own tables that locate the texts, which no script defines. */
@@ -47,7 +47,7 @@ export function resolveLobs(
 }
 
 function open(file: string): number {
-  if (existsSync(file) && statSync(file).isFile()) return openSync(file, 'r');
+  if (exists(file) && statSync(file).isFile()) return openSync(file, 'r');
   throw new InputError(file, undefined, 'this file is missing, and has the long texts; copy the whole folder');
 }
 

@@ -1,9 +1,9 @@
 /** Reads the tables of an HSQLDB database, as HSQLDB does when it starts: the script of the last checkpoint, and then
  *  the transactions that the log has as committed. Both files have a statement in each line. Not here: large objects
  *  (hsqldb-lobs.ts). @module */
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { byteChunksOf, InputError, Malformed } from '../syntax/input.ts';
+import { byteChunksOf, exists, InputError, Malformed } from '../syntax/input.ts';
 import type { Bytes, OnRead } from '../syntax/input.ts';
 import { defineLobTables, resolveLobs } from './hsqldb-lobs.ts';
 import { Lexer } from './lexer.ts';
@@ -25,22 +25,23 @@ const harmless = new Set(['checkpoint', 'comment', 'commit', 'connect', 'disconn
 const checkpoint = 'start the old server and stop it in order';
 
 /** Reads a database. The files beside the script have its name with other extensions.
+ *  @returns what may be missing, as sentences
  *  @throws InputError for the first mistake, and for a missing file */
-export function readHsqldb(script: string, tables: Tables, onRead: OnRead, onLost: OnLost): void {
+export function readHsqldb(script: string, tables: Tables, onRead: OnRead, onLost: OnLost): string[] {
   const stem = script.replace(/\.script$/, '');
-  const [properties = ''] = existsSync(`${stem}.properties`) ? byteChunksOf(`${stem}.properties`) : [];
+  const [properties = ''] = exists(`${stem}.properties`) ? byteChunksOf(`${stem}.properties`) : [];
   const state = /^modified=(\S*)/m.exec(properties)?.[1];
   // A checkpoint was interrupted after it had written the new script, which has all of the log.
   const isRenewed = state?.startsWith('yes-new-files') ?? false;
   const log = `${stem}.log`;
-  if (state === 'yes' && !existsSync(log))
+  if (state === 'yes' && !exists(log))
     throw new InputError(log, undefined, 'this file is missing, and has the latest changes; copy the whole folder');
-  const hasLog = !isRenewed && state !== 'no' && existsSync(log) && statSync(log).size > 0;
+  const hasLog = !isRenewed && state !== 'no' && exists(log) && statSync(log).size > 0;
   // Version 1 logs single statements without COMMIT.
   if (hasLog && /^version=1\./m.test(properties))
     throw new InputError(log, undefined, `the log of HSQLDB 1 can't be read; ${checkpoint}`);
   defineLobTables(tables);
-  const current = isRenewed && existsSync(`${script}.new`) ? `${script}.new` : script;
+  const current = isRenewed && exists(`${script}.new`) ? `${script}.new` : script;
   let kibibytes = 32;
   readLines(current, onRead, (line) => {
     kibibytes = Number(/^SET FILES LOB SCALE (\d\d?)\s/.exec(line)?.[1] ?? kibibytes);
@@ -48,6 +49,10 @@ export function readHsqldb(script: string, tables: Tables, onRead: OnRead, onLos
   });
   if (hasLog) replay(log, tables, onRead, onLost);
   resolveLobs(`${stem}.lobs`, kibibytes * 1_024, tables, onLost);
+  if (state !== undefined || hasLog) return [];
+  return [
+    'The script came without the rest of its folder. If the old server was running or killed, changes are missing.',
+  ];
 }
 
 /** Passes each line of a file to `read`, with its line break if it has one. */

@@ -173,5 +173,7 @@ test("a group's affiliation goes to its members, but for those who are banned, a
     'muc#roomconfig_roomsecret': ['ducats'],
     'muc#roomconfig_allowpm': ['moderators'],
   });
-  expect(warnings.join('\n')).toMatch(/locked these rooms.* verona@chat.localhost\n.*name a group.* verona@chat.localhost$/);
+  expect(warnings.join('\n')).toMatch(
+    /locked these rooms.* verona@chat.localhost\n.*name a group.* verona@chat.localhost$/,
+  );
 });

@@ -1,4 +1,4 @@
-/** What the samples lack: the tables of other versions and of the plugin Monitoring, and rows that are broken. @module */
+/** What the samples lack: the tables of other versions and of the plugin Monitoring, and broken rows. @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { FullStore } from '../../../src/core/store/operations.ts';
@@ -12,8 +12,8 @@ const rooms = {
 };
 
 async function archiveOf(store: FullStore, owner: BareJid): Promise<string[]> {
-  const { messages } = await store.perform({ op: 'archive.read', owner, isLast: false, limit: 99, maxLength: 99_999 });
-  return messages.map(({ formerId, xml }) => `${formerId} ${xml.replace(/<occupant-id[^>]*>/, '')}`);
+  const page = await store.perform({ op: 'archive.read', owner, isLast: false, limit: 99, maxLength: 99_999 });
+  return (page?.messages ?? []).map(({ formerId, xml }) => `${formerId} ${xml.replace(/<occupant-id[^>]*>/, '')}`);
 }
 
 const row = (messageID: number, toJID: string, body: string | null, more: Record<string, string | number> = {}) => ({
@@ -86,7 +86,9 @@ const node = { serviceID: juliet, nodeID: 'urn:example:notes' };
 test("older versions' private XML arrives, and yields to its copy in PEP", async () => {
   const ofPrivate = [{ username: 'juliet', privateData: notes('old') }];
   const privateOf = async (more: object) =>
-    /iq:private">\s*(.*?)\s*<\/query>/.exec(await exported((await importedRows({ ofPrivate, ...more })).store, juliet))?.[1];
+    /iq:private">\s*(.*?)\s*<\/query>/.exec(
+      await exported((await importedRows({ ofPrivate, ...more })).store, juliet),
+    )?.[1];
   expect(await privateOf({})).toBe(notes('old'));
   const ofPubsubNode = [{ ...node, leaf: 1, accessModel: 'whitelist' }];
   expect(await privateOf({ ofPubsubNode, ofPubsubItem: [{ ...node, id: 'current', payload: notes('new') }] })).toBe(

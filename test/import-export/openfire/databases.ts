@@ -58,4 +58,4 @@ export function scriptOf(rows: Rows, properties: Readonly<Record<string, string>
 
 /** Imports such a script. */
 export const importedRows = (rows: Rows, properties?: Readonly<Record<string, string>>, files: Files = {}) =>
-  imported({ 'openfire.script': scriptOf(rows, properties), ...files });
+  imported({ 'openfire.script': scriptOf(rows, properties), 'openfire.properties': 'modified=no', ...files });

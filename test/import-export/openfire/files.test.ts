@@ -76,12 +76,13 @@ test('a database of another domain names that', async () => {
   await expect(importPath(join(samples, 'stopped'), memoryStore())).rejects.toThrow(/delta\.example.*--domain/);
 });
 
-test('the report says what a dump or the file of long texts has lost', async () => {
+test('the report says what a dump, a lone script or the file of long texts may lack', async () => {
   const narrow = mariadb
     .replace('NAMES utf8mb4', 'NAMES latin1')
     .replace(/CREATE TABLE `ofUserFlag`[^]*?UNLOCK/, 'UNLOCK');
   const { warnings } = await imported(bytesOf({ a: narrow }), memoryStore(), true);
   expect(warnings.join()).toMatch(/emoji.* ofuserflag/);
+  expect((await imported({ a: scriptOf({}) })).warnings).toEqual([expect.stringContaining('without the rest')]);
   const short = { ...stopped, 'openfire.lobs': stopped['openfire.lobs']?.slice(0, 5 * 32_768 + 10) ?? '' };
   const { skipped, counts } = await imported(bytesOf(short), memoryStore(), true);
   expect(skipped).toContain('1 other record: a row whose text is not in openfire.lobs, or is too long');
