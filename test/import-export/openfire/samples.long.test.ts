@@ -11,6 +11,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { waystate } from '../../cli/command-line.ts';
 import { startServer } from '../../clients/server.ts';
+import { isWhole } from '../../effort.ts';
 import { samples } from './databases.ts';
 
 const domain = 'delta.example';
@@ -72,7 +73,8 @@ const enter = (nick: string): string => `<presence to="${room}/${nick}"><x xmlns
 const bodiesIn = ({ heard }: User, type: string): (string | null)[] =>
   heard.filter((each) => each.attrs.type === type && each.getChild('body')).map((each) => each.getChildText('body'));
 
-const all = ['killed', 'mariadb.sql', 'stopped', 'postgres.sql', 'postgres-inserts.sql'];
+/** Those that Openfire wrote, and in `npm run test:full` also those that were made of them. */
+const all = ['stopped', 'killed', 'postgres.sql', ...(isWhole ? ['mariadb.sql', 'postgres-inserts.sql'] : [])];
 
 test.each(all)('%s: users find all that they had', async (sample) => {
   const server = await startServer([], { domain, host: '127.0.0.1', port: 0 }, async (data) => {
