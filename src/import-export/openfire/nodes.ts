@@ -61,11 +61,8 @@ function readNode(source: Source, account: BareJid, row: Row): void {
   }
   // Openfire deletes the items beyond the most only now and then, but shows them to nobody.
   let left = tables.count('ofpubsubitem', where);
-  for (const { id = '', jid: publisher, creationdate, payload: xml } of tables.rows(
-    'ofpubsubitem',
-    where,
-    'creationdate',
-  )) {
+  for (const item of tables.rows('ofpubsubitem', where, 'creationdate')) {
+    const { id = '', jid: publisher, creationdate, payload: xml } = item;
     const place = `${node} of ${account}`;
     if ((left -= 1) >= most) {
       collector.tally.skip('PEP item', 'older than those that its node keeps', place);
