@@ -37,7 +37,7 @@ export function readNodes(source: Source): void {
 
 function readNode(source: Source, account: BareJid, row: Row): void {
   const { collector, tables } = source;
-  const { serviceid = '', nodeid: node = '', accessmodel, persistitems, maxitems } = row;
+  const { serviceid = '', nodeid: node = '', persistitems, maxitems } = row;
   const where = { serviceid, nodeid: node };
   // Openfire keeps the last item of a node that has no items otherwise.
   const most = persistitems === '0' ? 1 : Number(maxitems) > 0 ? Number(maxitems) : Infinity;
@@ -48,17 +48,7 @@ function readNode(source: Source, account: BareJid, row: Row): void {
     ['roster_groups_allowed', groups],
   ]);
   // The core shows the bookmarks under this name, and has no such node.
-  if (node !== NS.bookmarkStorage) {
-    for (const { jid = '', affiliation = '' } of tables.rows('ofpubsubaffiliation', where)) {
-      // Openfire has no members. Its whitelist is everybody with a row here who is no outcast.
-      const isMember = affiliation === 'none' && accessmodel === 'whitelist';
-      addNodeAffiliation(collector, account, node, jid, isMember ? 'member' : affiliation);
-    }
-    for (const { jid = '', state } of tables.rows('ofpubsubsubscription', where)) {
-      if (state === 'subscribed') addSubscriber(collector, account, node, jid);
-      else collector.tally.skip('other record', 'a subscription to a node that is not in force', `${jid} at ${node}`);
-    }
-  }
+  if (node !== NS.bookmarkStorage) readReaders(source, account, row);
   // Openfire deletes the items beyond the most only now and then, but shows them to nobody.
   let left = tables.count('ofpubsubitem', where);
   for (const item of tables.rows('ofpubsubitem', where, 'creationdate')) {
@@ -73,6 +63,22 @@ function readNode(source: Source, account: BareJid, row: Row): void {
       if (payload !== undefined && isPrivate(row, id, payload)) addPrivate(collector, account, payload);
       addItem(collector, account, node, { id, publisher, at: timeOf(creationdate), payload });
     });
+  }
+}
+
+function readReaders({ collector, tables }: Source, account: BareJid, row: Row): void {
+  const { serviceid = '', nodeid = '', accessmodel } = row;
+  const unlisted = new Set<string>();
+  for (const { jid = '', affiliation = '' } of tables.rows('ofpubsubaffiliation', { serviceid, nodeid })) {
+    addNodeAffiliation(collector, account, nodeid, jid, affiliation);
+    // Such a row outlasts a subscription. Older versions count it as a place on the whitelist, and newer ones don't.
+    if (affiliation !== 'none' || accessmodel !== 'whitelist') continue;
+    unlisted.add(jid);
+    collector.tally.skip('other record', 'a reader of a closed node who is no member', `${jid} at ${account}`);
+  }
+  for (const { jid = '', owner = jid, state } of tables.rows('ofpubsubsubscription', { serviceid, nodeid })) {
+    if (state === 'subscribed' && !unlisted.has(owner)) addSubscriber(collector, account, nodeid, jid);
+    else collector.tally.skip('other record', 'a subscription to a node that is not in force', `${jid} at ${account}`);
   }
 }
 

@@ -96,17 +96,25 @@ test("older versions' private XML arrives, and yields to its copy in PEP", async
   );
 });
 
-test('a node keeps its readers and its newest items', async () => {
+test('a node keeps its members and its newest items', async () => {
   const { store, skipped } = await importedRows({
     ofPubsubNode: [{ ...node, leaf: 1, accessModel: 'whitelist', persistItems: 1, maxItems: 2 }],
-    ofPubsubAffiliation: [{ ...node, jid: romeo, affiliation: 'none' }],
-    ofPubsubSubscription: [{ ...node, jid: romeo, state: 'subscribed' }],
+    ofPubsubAffiliation: [
+      { ...node, jid: romeo, affiliation: 'member' },
+      { ...node, jid: nurse, affiliation: 'none' },
+    ],
+    ofPubsubSubscription: [romeo, nurse].map((jid) => ({ ...node, jid, state: 'subscribed' })),
     ofPubsubItem: [10, 8, 9].map((id) => ({ ...node, id, creationDate: id, payload: notes('') })),
   });
   const xml = await exported(store, juliet);
   expect(xml.match(/(?<=<item id=")\d+/g)).toEqual(['9', '10']);
   expect(xml).toMatch(/jid="romeo@localhost" affiliation="member".*jid="romeo@localhost" subscription="subscribed"/s);
-  expect(skipped).toEqual(['1 PEP item: older than those that its node keeps']);
+  expect(xml).not.toContain(nurse);
+  expect(skipped).toEqual([
+    '1 PEP item: older than those that its node keeps',
+    '1 other record: a reader of a closed node who is no member',
+    '1 other record: a subscription to a node that is not in force',
+  ]);
 });
 
 test('the report names each row that stays behind', async () => {
