@@ -2,6 +2,7 @@
  *  each event, one for each way in which a guard can answer. For tests, pages and checkers. @module */
 import type { AnyStateMachine, EventFrom } from 'xstate';
 import { stepAcknowledged } from './acknowledged.ts';
+import { stepBosh } from './bosh.ts';
 import { stepComponent } from './component.ts';
 import { stepDelivery } from './delivery.ts';
 import { stepDirectedPresence } from './directed-presence.ts';
@@ -193,6 +194,22 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'xstate.after.closeTimeout.transport.ending.closed' },
       { type: 'xstate.after.stallTimeout.transport.ending.leaving' },
       { type: 'xstate.after.closeTimeout.transport.ending.lingering' },
+    ],
+  }),
+  entry({
+    name: 'bosh', about: 'One BOSH session: the requests that carry a stream, and what the client has read.',
+    spec: 'XEP-0124 §8-§14', step: stepBosh,
+    alphabet: [
+      { type: 'request.received' }, { type: 'terminate.received' }, { type: 'request.abandoned' }, { type: 'request.repeated' },
+      { type: 'output.ready', needsAck: true }, { type: 'output.ready', needsAck: false },
+      { type: 'answer.acknowledged' }, { type: 'stream.closed' }, { type: 'session.failed' }, { type: 'listener.closed' },
+      { type: 'xstate.after.inactivityTimeout.bosh.open.idle' },
+      { type: 'xstate.after.waitTimeout.bosh.open.holding' },
+      { type: 'xstate.after.inactivityTimeout.bosh.open.abandoned' },
+      { type: 'xstate.after.inactivityTimeout.bosh.open.unacknowledged' },
+      { type: 'xstate.after.inactivityTimeout.bosh.open.terminating' },
+      { type: 'xstate.after.inactivityTimeout.bosh.open.closing' },
+      { type: 'xstate.after.lingerTimeout.bosh.ended' },
     ],
   }),
   entry({

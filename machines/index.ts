@@ -61,6 +61,8 @@ export { stepStream, streamMachine } from './stream.ts';
 export type { StreamContext, StreamEvent } from './stream.ts';
 export { stepSubscription, subscriptionMachine } from './subscription.ts';
 export type { SubscriptionContext, SubscriptionEvent } from './subscription.ts';
+export { boshMachine, stepBosh } from './bosh.ts';
+export type { BoshEvent } from './bosh.ts';
 export { stepTransport, transportMachine } from './transport.ts';
 export type { TransportContext, TransportEvent } from './transport.ts';
 

@@ -3,5 +3,5 @@
  *  `node:http` costs nothing. @module */
 import type { ServerResponse as Response } from 'node:http';
 
-export const { createServer, ServerResponse, STATUS_CODES } = process.getBuiltinModule('node:http');
+export const { createServer, request, ServerResponse, STATUS_CODES } = process.getBuiltinModule('node:http');
 export type ServerResponse = Response;

@@ -7,7 +7,7 @@ import packageFile from '../../package.json' with { type: 'json' };
 import { knownXeps } from './extensions/known.ts';
 import type { KnownXep } from './extensions/known.ts';
 import { spoken } from './extensions/spoken.ts';
-import { leftOut, mainFiles, suites } from './extensions/suites.ts';
+import { mainFiles, suites } from './extensions/suites.ts';
 import type { SuiteRow } from './extensions/suites.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -64,7 +64,7 @@ function whereOf(provider: string, row: SuiteRow): string {
   const [first] = isSpoken.get(provider) ?? [];
   const file = first && (mainFiles.get(provider) ?? first);
   if (file !== undefined) return `${provider}: \`${file}\``;
-  return row.isForClients === true ? provider : `${provider}: ${leftOut.get(provider) ?? 'not yet'}`;
+  return row.isForClients === true ? provider : `${provider}: not yet`;
 }
 
 /** docs/reference/compliance.md. */

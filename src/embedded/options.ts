@@ -24,7 +24,7 @@ export interface EmbeddedServerOptions extends Omit<ServerSettings, 'store'> {
   readonly store?: ServerSettings['store'] | Store;
   /** Decides who may log in, in place of the passwords in the store. A function gets the server's store. */
   readonly authenticator?: Authenticator | ((store: Store) => Authenticator) | undefined;
-  /** Your HTTP or HTTPS server. It then serves the WebSocket, `host-meta` and files before your own handlers see a
+  /** Your HTTP or HTTPS server. It then serves WebSocket, BOSH, `host-meta` and files before your own handlers see a
    *  request, and `ports.http` and `ports.https` are off unless you set them. You open and close it. */
   readonly http?: Server | undefined;
   /** Extensions, which come after the standard ones. */

@@ -199,6 +199,7 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
     params: { reportFault: fault },
     events: [{ ...failed, type: 'peer.failed' }],
   },
+  bosh: { guards: { needsAck: all(on('output.ready'), event('needsAck')) } },
   room: {
     guards: {
       isPersistent: all(on('configuration.submitted'), event('persistent')),

@@ -2,6 +2,7 @@
  *  its guard, what it does in order, and the next state. XState itself is asked, with every answer that the guards can
  *  give, so levels, timers and priorities are right by construction. docs/reference/export.md describes the format.
  *  @module */
+import { boshDelays } from '../../machines/bosh.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { stepOf } from '../../machines/step.ts';
 import { lingerDelays } from '../../machines/transport.ts';
@@ -114,6 +115,6 @@ function deedOf(effect: unknown): Deed {
 
 /** How long a machine's timers run, by name. */
 export function delaysOf({ step }: CatalogueEntry): Readonly<Record<string, number>> {
-  const defaults: Readonly<Record<string, number>> = { ...defaultConfig.delays, ...lingerDelays };
+  const defaults: Readonly<Record<string, number>> = { ...defaultConfig.delays, ...lingerDelays, ...boshDelays };
   return Object.fromEntries(Object.keys(step.machine.implementations.delays).map((name) => [name, defaults[name] ?? 0]));
 }

@@ -52,7 +52,7 @@ export interface RunningServer {
   /** How many streams there are. */
   readonly streams: number;
   /** Answers a request that came in by an HTTP server of yours: `/.well-known/host-meta` and `host-meta.json`, which say where
-   *  the WebSocket is (XEP-0156), and files where there are any. Give such a server `requestTimeout: 0`, or Node ends each upload after five minutes.
+   *  the WebSocket is (XEP-0156), and files and BOSH where they are on. Give such a server `requestTimeout: 0`, or Node ends each upload after five minutes.
    *  @returns false, with nothing done, when it is for something else
    *  @example
    *  import { createServer } from 'node:http';

@@ -25,6 +25,8 @@ export function banner(config: Config, addresses: Addresses & { readonly inspect
     ['Clients', addresses.c2sTls && `${addresses.c2sTls} (TLS from the start)`],
     ['WebSocket', plainWebSocket && addresses.http && `ws://${addresses.http}/xmpp-websocket`],
     ['WebSocket', addresses.https && `wss://${addresses.https}/xmpp-websocket`],
+    ['BOSH', config.bosh?.enabled && plainWebSocket && addresses.http && `http://${addresses.http}/http-bind`],
+    ['BOSH', config.bosh?.enabled && addresses.https && `https://${addresses.https}/http-bind`],
     ['Servers', addresses.s2s && `${addresses.s2s} (STARTTLS)`],
     ['Servers', addresses.s2sTls && `${addresses.s2sTls} (TLS from the start)`],
     ['Components', addresses.component && `${addresses.component} (XEP-0114)`],

@@ -27,13 +27,14 @@ export async function runtimeOptionsOf(
   secret: string | undefined,
   count?: CountAttempt,
 ): Promise<Omit<ServerOptions, 'core' | 'log'>> {
-  const { auth, domain, limits, insecurePlain, webSocket } = config;
+  const { auth, domain, limits, insecurePlain, webSocket, bosh } = config;
   return {
     store,
     domain,
     limits,
     insecurePlain,
     webSocket,
+    ...(bosh && { bosh }),
     authenticator: saslAuthenticator(saslOptionsOf(config, store, secret)),
     loginProtection: { ...throttleOptionsOf(config), secret: secret ?? makeSecret(), ...(count && { count }) },
     deriveCredentials: (password) => deriveCredentials(password, auth.iterations, undefined, auth.mechanisms),

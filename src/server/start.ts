@@ -5,6 +5,7 @@ import type { Observer } from '../core/kernel/observer.ts';
 import type { DisplayNames, Groups } from '../core/groups.ts';
 import type { AnyOrder } from '../core/input.ts';
 import { keepsNotes } from '../core/shards.ts';
+import type { WorkerAddress } from '../runtime/bosh/relay.ts';
 import type { Driver } from '../runtime/driver/driver.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import type { FileStorage } from '../runtime/files/storage.ts';
@@ -52,6 +53,8 @@ export interface Surroundings {
   readonly ownCertificate?: () => Promise<KeyAndCertificate>;
   /** Where another process counts failed logins, for all workers together. */
   readonly countLogin?: CountAttempt;
+  /** Where other processes take connections on the same ports. */
+  readonly worker?: WorkerAddress;
 }
 
 /** Starts the server that a configuration describes.
@@ -126,6 +129,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(await runtimeOptionsOf(config, store, secret, surroundings.countLogin)),
     ...(authenticator && { authenticator }),
     ...(config.nodeprep === true && { addressMapping: await startNodeprep(config, store) }),
+    ...(surroundings.worker && { worker: surroundings.worker }),
     ...(program?.http && { sharedHttp: program.http.kind }),
   };
   const server = await startRuntime({

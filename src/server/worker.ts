@@ -66,6 +66,7 @@ export function runWorker(): void {
         log,
         cluster,
         fileStorage,
+        worker: { directory: slot.directory, number: slot.shard },
         store: Promise.resolve(store),
         servesOperators: slot.shard === FIRST_SHARD,
         ownCertificate: () => call('ownCertificate'),

@@ -27,7 +27,7 @@ export const referenceProgram = [process.execPath, new URL('programs/xmpp-client
 export const strophe = [process.execPath, new URL('programs/strophe.ts', import.meta.url).pathname];
 export const slixmpp = ['/usr/bin/python3', new URL('programs/slixmpp_client.py', import.meta.url).pathname];
 
-const transports = { starttls: 'TCP with STARTTLS', tls: 'TCP with direct TLS', ws: 'WebSocket', wss: 'WebSocket over TLS' };
+const transports = { starttls: 'TCP with STARTTLS', tls: 'TCP with direct TLS', ws: 'WebSocket', wss: 'WebSocket over TLS', bosh: 'BOSH' };
 
 /** What the title of a test that may be skipped ends with. */
 export const reasonOf = (lacks: string | undefined): string => (lacks === undefined ? '' : ` (skipped: ${lacks} is not installed)`);

@@ -1,4 +1,5 @@
-/** Converse.js, a client in the browser, does what a family does. The folder `dist` of its package is in
+/** Converse.js, a client in the browser, does what a family does: Juliet over BOSH, Romeo over WebSocket.
+ *  The folder `dist` of its package is in
  *  WAYSTATE_CONVERSE (`npm pack converse.js`, then `tar -xzf`). Without it the tests are skipped, with the reason in
  *  their title; where WAYSTATE_REQUIRE_ALL is set, as in CI, that is a failure. @module */
 import { once } from 'node:events';
@@ -34,7 +35,7 @@ const policy =
   + "connect-src 'self' https://localhost:* wss://localhost:*";
 const patience = { timeout: 20_000 };
 
-describe.skipIf(lacks)(`Converse.js over WebSocket with TLS${reasonOf(lacks)}`, () => {
+describe.skipIf(lacks)(`Converse.js over WebSocket and BOSH, with TLS${reasonOf(lacks)}`, () => {
   const { together } = browsing();
   const contexts: BrowserContext[] = [];
   let server: TestServer;
@@ -48,7 +49,7 @@ describe.skipIf(lacks)(`Converse.js over WebSocket with TLS${reasonOf(lacks)}`, 
       password,
       authentication: 'login',
       auto_login: true,
-      websocket_url: server.services.wss,
+      ...(username === 'juliet' ? { bosh_service_url: server.services.bosh } : { websocket_url: server.services.wss }),
       discover_connection_methods: false,
       view_mode: 'fullscreen',
       assets_path: '/',
@@ -104,10 +105,14 @@ describe.skipIf(lacks)(`Converse.js over WebSocket with TLS${reasonOf(lacks)}`, 
     );
 
   beforeAll(async () => {
-    server = await startServer(['romeo', 'juliet', stranger]);
+    // A stop waits a third of `lingerMs` for a BOSH client whose window was closed.
+    const settings = { bosh: { enabled: true }, limits: { lingerMs: 3_000 } };
+    const place = { domain: 'localhost', host: '127.0.0.1', port: 0, settings };
+    server = await startServer(['romeo', 'juliet', stranger], place);
     await once(pages.listen(0, '127.0.0.1'), 'listening');
     origin = `http://127.0.0.1:${(pages.address() as AddressInfo).port}`;
     [his, hers] = await Promise.all([open('romeo'), open('juliet')]);
+    expect(await ask(hers, "return api.connection.isType('bosh');")).toBe(true);
   });
   afterAll(async () => {
     await Promise.all(contexts.map((context) => context.close()));

@@ -14,6 +14,8 @@ export interface Services {
   readonly tls: string;
   readonly ws: string;
   readonly wss: string;
+  /** Served only with `bosh.enabled`. */
+  readonly bosh: string;
 }
 
 /** Which domain is served, and where: port 0 is any that is free. */
@@ -99,6 +101,7 @@ async function run(data: string, { domain, host, port, settings = {} }: Place, l
     services: {
       starttls: `xmpp://${name}:${portOf(c2s)}`, tls: `xmpps://${name}:${portOf(c2sTls)}`,
       ws: `ws://${name}:${portOf(http)}/xmpp-websocket`, wss: `wss://${name}:${portOf(https)}/xmpp-websocket`,
+      bosh: `https://${name}:${portOf(https)}/http-bind`,
     },
     end: server.stop,
   };

@@ -21,6 +21,8 @@ declare module 'strophe.js' {
     readonly jid: string;
     /** The transport, and in it the WebSocket while there is one. */
     readonly _proto: { readonly socket: { terminate(): void } | null };
+    /** Drops the open requests of BOSH, and tells the server nothing. */
+    _onDisconnectTimeout(): void;
     xmlOutput: (sent: DomElement) => void;
     addHandler(handler: (stanza: DomElement) => boolean, xmlns: string, name: string, type: string): void;
     connect(jid: string, password: string, told: (status: number, reason: string | null) => void): void;

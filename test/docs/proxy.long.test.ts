@@ -14,6 +14,8 @@ import { NS } from '../../src/core/xml/namespaces.ts';
 import { nameServer } from '../cli/check/name-server.ts';
 import { waystate } from '../cli/command-line.ts';
 import { serve, site } from '../cli/site.ts';
+import { strophe } from '../clients/claims.ts';
+import { startClient } from '../clients/client.ts';
 import { freePorts } from '../network/free-port.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { pages, root } from './pages.ts';
@@ -51,6 +53,7 @@ async function setUp() {
   const settings = {
     ...parse(localized(blockOf('run.md', '// /etc/waystate.json'))),
     ...parse(localized(blockOf('proxy.md', 'behindProxy'))),
+    bosh: { enabled: true },
   };
   const ports = { ...settings.ports, http, c2s, c2sTls, s2s, s2sTls };
   writeFileSync(config, JSON.stringify({ ...settings, ports, host: '127.0.0.1', workers: 2 }));
@@ -81,6 +84,7 @@ async function setUp() {
     proxy,
     http,
     resolver,
+    env,
     command: (...args: string[]) => waystate([...args, '--config', config], { env }),
     curl: (...args: string[]) =>
       run('curl', '-sSf', '--noproxy', '*', '--cacert', ca, '--resolve', `example.org:${proxy}:127.0.0.1`, ...args),
@@ -114,7 +118,7 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
   'a server from the guides passes the check behind nginx, and serves and defends itself there',
   { timeout: 300_000 },
   async () => {
-    const { folder, config, proxy, http, resolver, command, curl, logIn } = await setUp();
+    const { folder, config, proxy, http, resolver, env, command, curl, logIn } = await setUp();
     const passed = { code: 0, stderr: '', stdout: expect.stringMatching(/\n0 errors, 0 warnings\.\n$/) };
     expect((await command('account', 'add', 'juliet@example.org')).code).toBe(0);
     expect(await command('check', '--resolver', resolver)).toEqual(passed);
@@ -123,9 +127,24 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
     const running = await command('check', '--resolver', resolver);
     expect(running).toEqual(passed);
     expect(running.stdout).toMatch(/opens a WebSocket\n.*takes uploads\n/);
-    expect(await curl(`https://example.org:${proxy}/.well-known/host-meta.json`)).toContain(
-      `wss://example.org:${proxy}/xmpp-websocket`,
-    );
+    const { links } = JSON.parse(await curl(`https://example.org:${proxy}/.well-known/host-meta.json`));
+    const bosh = `https://example.org:${proxy}/http-bind`;
+    expect(links).toMatchObject([{ href: `wss://example.org:${proxy}/xmpp-websocket` }, { href: bosh }]);
+
+    // Strophe.js over BOSH, with requests that are lost, doubled and late.
+    const web = startClient(strophe, env);
+    onTestFinished(() => web.end());
+    const { jid } = await web.connect({
+      service: `${bosh}/?mishaps`,
+      username: 'juliet',
+      password: 'secret',
+      resource: 'web',
+    });
+    for (const body of ['one', 'two', 'three']) {
+      await web.message(jid, body);
+      expect(await web.see({ kind: 'message' })).toMatchObject({ body });
+    }
+    await web.disconnect();
 
     // Uploads, above nginx's default limit: through the proxy, and with curl's offer of HTTP/2 on the plain port.
     const juliet = await logIn('127.0.0.2', 'juliet', 'secret');

@@ -70,11 +70,6 @@ export const suites: readonly SuiteRow[] = [
   ]),
 ];
 
-/** Why a specification is left out for good. */
-export const leftOut: ReadonlyMap<string, string> = new Map([
-  ['XEP-0206', 'BOSH (XEP-0124) is left out on purpose: WebSocket does the same with less'],
-]);
-
 /** Where many files are about a specification, the one to begin with. */
 export const mainFiles: ReadonlyMap<string, string> = new Map([
   ['RFC 6120', 'machines/stream.ts'],
@@ -82,4 +77,5 @@ export const mainFiles: ReadonlyMap<string, string> = new Map([
   ['RFC 7395', 'src/runtime/connection/websocket.ts'],
   ['XEP-0045', 'machines/room.ts'],
   ['XEP-0163', 'src/core/features/pep/pep.ts'],
+  ['XEP-0206', 'src/runtime/bosh/connection.ts'],
 ]);

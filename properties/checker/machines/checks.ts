@@ -1,6 +1,7 @@
 /** The checks of single machines: what each must do, then that each is well-formed. @module */
 import type { Check } from '../check.ts';
 import { acknowledgedCheck } from './acknowledged.ts';
+import { boshCheck } from './bosh.ts';
 import { componentCheck } from './component.ts';
 import { deliveryCheck } from './delivery.ts';
 import { directedPresenceCheck } from './directed-presence.ts';
@@ -26,7 +27,7 @@ import { wellFormedChecks } from './well-formed.ts';
 export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck,
   deliveryCheck, inboxCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck,
-  transportCheck, roomCheck, occupantCheck, homeCheck, shutdownCheck,
+  transportCheck, boshCheck, roomCheck, occupantCheck, homeCheck, shutdownCheck,
 ];
 
 /** All checks of single machines. */

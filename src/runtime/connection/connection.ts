@@ -1,7 +1,7 @@
 /** One connection of a peer, whatever carries it: what goes out, what may still come in, and how
  *  it ends. Spec: RFC 6120 §4.4 (closing), §13.12 (limits). Not here: the rules of its end
  *  (machines/transport.ts), bytes and handshakes (tcp.ts,
- *  websocket.ts), how much may wait for a slow peer (pressure.ts), what any of it means (src/core).
+ *  websocket.ts, ../bosh), how much may wait for a slow peer (pressure.ts), what any of it means (src/core).
  *
  *  Sent is what `flush` writes, once a turn. What is read waits for its share of a turn (intake.ts), comes through `receive`, in order, and `spent`
  *  holds reading back when it came too fast. @module */
@@ -156,7 +156,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
         this.#throttle.cancel();
         this.#intake.clear();
         this.resumeReading();
-        return this.#askFlush();
+        return this.askFlush();
       case 'finishInput':
         this.#throttle.cancel();
         return this.#intake.finish(() => this.#lifecycle.advance({ type: 'input.finished' }));
@@ -309,7 +309,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
       this.spoke();
     }
     // TLS reports every write later, so only the next turn shows whether the socket is full.
-    if (!output.hasFailed && (output.waiting > 0 || (output.isWriting && this.unsent > 0))) this.#askFlush();
+    if (!output.hasFailed && (output.waiting > 0 || (output.isWriting && this.unsent > 0))) this.askFlush();
   }
 
   #wasWritten(error: Error | null | undefined): void {
@@ -386,7 +386,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   #push(frame: string, stanza?: string): void {
     this.#output.push(frame, stanza);
     if (this.#isGone) return;
-    this.#askFlush();
+    this.askFlush();
     this.checkQueue();
   }
 
@@ -395,7 +395,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     this.#pressure.check();
   }
 
-  #askFlush(): void {
+  protected askFlush(): void {
     if (this.#flushAsked) return;
     this.#flushAsked = true;
     this.surroundings.driver.turn.flushAtEnd(this);

@@ -48,6 +48,9 @@ export const webSocketFraming: Framing = {
   close: `<close xmlns='${NS.framing}'/>`,
 };
 
+/** Elements stand alone in a `<body/>`, whose attributes take the place of both tags of the stream (XEP-0206). */
+export const boshFraming: Framing = { open: () => '', element: standAlone, close: '</stream:stream>' };
+
 function attributesOf({ from, id, lang, version, to }: ServerHeader): string {
   const addressee = to === undefined ? '' : ` to='${escapeXML(to)}'`;
   const name = id === undefined ? '' : ` id='${escapeXML(id)}'`;

@@ -89,6 +89,12 @@ export interface LivenessTimes {
   readonly keepOpenMs: number;
 }
 
+/** The times of these limits, with a default for each that is missing. */
+export function livenessTimesOf(limits: Limits): LivenessTimes {
+  const { silenceMs = 60_000, answerMs = 30_000, webSocketPingMs: keepOpenMs = 45_000 } = { ...defaultLimits, ...limits };
+  return { silenceMs, answerMs, keepOpenMs };
+}
+
 /** Watches connections, all by one timer, which runs while there are any. */
 export class Liveness {
   readonly #times: LivenessTimes;
@@ -98,8 +104,7 @@ export class Liveness {
 
   constructor(limits: Limits, clock: Clock) {
     this.#clock = clock;
-    const { silenceMs = 60_000, answerMs = 30_000, webSocketPingMs: keepOpenMs = 45_000 } = { ...defaultLimits, ...limits };
-    this.#times = { silenceMs, answerMs, keepOpenMs };
+    this.#times = livenessTimesOf(limits);
   }
 
   watch(watched: Watched): Pulse {

@@ -1,6 +1,6 @@
-/** What is answered over HTTP, by whosever server it came in: where a WebSocket begins, the documents that say where that is, and files.
+/** What is answered over HTTP, by whosever server it came in: where a WebSocket begins, BOSH, the documents that say where they are, and files.
  *  Spec: RFC 7395 §3.1, §4, XEP-0156, RFC 6415. Not here: a listener of its own (http.ts), the stream over a WebSocket
- *  (websocket.ts), what is done with files (files/handler.ts). @module */
+ *  (websocket.ts) or BOSH (../bosh), what is done with files (files/handler.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -8,6 +8,8 @@ import { TLSSocket } from 'node:tls';
 import { escapeXML } from 'ltx';
 import { WebSocketServer } from 'ws';
 import { STATUS_CODES } from '../../node-http.ts';
+import type { BoshEndpoint } from '../bosh/endpoint.ts';
+import { boshPath, isBoshPath, screen } from '../bosh/http.ts';
 import { channelBindings } from '../tls/channel-binding.ts';
 import { plainSecurity, tlsSecurity } from '../channel.ts';
 import type { Security } from '../channel.ts';
@@ -42,6 +44,8 @@ export interface HttpDoorOptions {
   readonly lingerMs?: number;
   readonly domain: string;
   readonly files?: FileHandler;
+  /** Only where BOSH is served; `url` is the address that clients are told, if one is configured. */
+  readonly bosh?: { readonly endpoint: BoshEndpoint; readonly url: string | undefined };
   /** Whether nobody else can reach this socket: it may be served without TLS. */
   isLoopback(socket: Socket): boolean;
   /** What a connection over the socket is made with. */
@@ -74,14 +78,17 @@ export class HttpDoor {
     });
   }
 
-  /** Answers a request for a document that says where the WebSocket is, or for a file.
+  /** Answers a request for a document that says where the WebSocket is, for a file, or of BOSH.
    *  @param proceed tells a client that waits for it to send the body; without it, the body is on its way
    *  @returns false, with nothing done, when it is for something else, or nobody would be let in */
   answer(request: IncomingMessage, response: ServerResponse, proceed?: () => void): boolean {
     const path = pathOf(request) ?? '';
     if (this.#isServed(request.socket) && this.#options.files?.answer(request, response, path, proceed) === true) return true;
-    const url = this.#urlFor(request.socket);
-    const document = url === undefined ? undefined : documentOf(path, url);
+    if (this.#options.bosh !== undefined && isBoshPath(path)) {
+      this.#answerBosh(this.#options.bosh.endpoint, request, response, proceed);
+      return true;
+    }
+    const document = documentOf(path, this.#linksFor(request.socket));
     if (document === undefined) return false;
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       response.writeHead(405, { Allow: 'GET, HEAD' }).end();
@@ -122,8 +129,25 @@ export class HttpDoor {
   #takes(request: IncomingMessage): boolean {
     const path = pathOf(request) ?? '';
     if (this.#isServed(request.socket) && this.#options.files?.serves(path) === true) return true;
-    const url = this.#urlFor(request.socket);
-    return url !== undefined && documentOf(path, url) !== undefined;
+    if (this.#options.bosh !== undefined && isBoshPath(path)) return true;
+    return documentOf(path, this.#linksFor(request.socket)) !== undefined;
+  }
+
+  #answerBosh(endpoint: BoshEndpoint, request: IncomingMessage, response: ServerResponse, proceed?: () => void): void {
+    const { socket } = request;
+    const { origins, behindProxy = false } = this.#options.webSocket;
+    if (!this.#isServed(socket)) return void response.writeHead(403).end();
+    if (!screen(request, response, origins)) return;
+    proceed?.();
+    const isSecure = socket instanceof TLSSocket || behindProxy;
+    const origin = () => {
+      const surroundings = this.#options.surroundingsOf(socket);
+      const { policy } = surroundings;
+      // A session outlives the TLS connection of its first request, so SASL can't be bound to that.
+      const security = isSecure ? tlsSecurity(policy, new Map()) : plainSecurity(policy, false);
+      return { surroundings, security, address: this.#proxies.clientOf(request) };
+    };
+    endpoint.take(request, response, { isSecure, origin });
   }
 
   /** Whether there may be WebSockets here: off loopback credentials don't travel in the clear (RFC 7395 §6). */
@@ -147,6 +171,15 @@ export class HttpDoor {
     return this.#options.webSocket.behindProxy === true ? tlsSecurity(policy, new Map()) : plainSecurity(policy, false);
   }
 
+  /** What clients are told, the better way in first (XEP-0156 §3). */
+  #linksFor(socket: Socket): readonly Link[] {
+    const { bosh } = this.#options;
+    const webSocket = this.#urlFor(socket);
+    const beside = webSocket && URL.parse(boshPath, webSocket.replace(/^ws/i, 'http'))?.href;
+    return Object.entries({ websocket: webSocket, xbosh: bosh && (bosh.url ?? beside) })
+      .flatMap(([name, href]) => (href === undefined ? [] : [{ rel: `urn:xmpp:alt-connections:${name}`, href }]));
+  }
+
   /** The address that clients are told; undefined where there is none that would let them in. */
   #urlFor(socket: Socket): string | undefined {
     const { webSocket, domain } = this.#options;
@@ -161,16 +194,22 @@ export function refuse(socket: Duplex, status: number): void {
   socket.end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`, () => socket.destroy());
 }
 
-function documentOf(path: string | undefined, url: string): { readonly type: string; readonly body: string } | undefined {
-  const rel = 'urn:xmpp:alt-connections:websocket';
+interface Link {
+  readonly rel: string;
+  readonly href: string;
+}
+
+function documentOf(path: string, links: readonly Link[]): { readonly type: string; readonly body: string } | undefined {
+  if (links.length === 0) return undefined;
+  const elements = links.map(({ rel, href }) => `<Link rel='${rel}' href='${escapeXML(href)}'/>`).join('');
   switch (path) {
     case '/.well-known/host-meta': return {
       type: 'application/xrd+xml',
-      body: `<?xml version='1.0' encoding='utf-8'?>\n<XRD xmlns='http://docs.oasis-open.org/ns/xri/xrd-1.0'><Link rel='${rel}' href='${escapeXML(url)}'/></XRD>\n`,
+      body: `<?xml version='1.0' encoding='utf-8'?>\n<XRD xmlns='http://docs.oasis-open.org/ns/xri/xrd-1.0'>${elements}</XRD>\n`,
     };
     case '/.well-known/host-meta.json': return {
       type: 'application/json',
-      body: `${JSON.stringify({ links: [{ rel, href: url }] })}\n`,
+      body: `${JSON.stringify({ links })}\n`,
     };
     default: return undefined;
   }

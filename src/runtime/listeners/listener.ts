@@ -13,6 +13,11 @@ import { isLoopback } from '../address.ts';
 import { Admission } from './admission.ts';
 import type { Refusal } from './admission.ts';
 import type { Authenticator } from '../authenticator.ts';
+import { BoshEndpoint } from '../bosh/endpoint.ts';
+import type { EndpointOptions } from '../bosh/endpoint.ts';
+import type { BoshOptions } from '../bosh/http.ts';
+import { Relay } from '../bosh/relay.ts';
+import type { WorkerAddress } from '../bosh/relay.ts';
 import type { KeyAndCertificate } from '../tls/certificate.ts';
 import { peerSecurity, plainSecurity } from '../channel.ts';
 import type { SecurityPolicy } from '../channel.ts';
@@ -36,7 +41,7 @@ import { tlsOptions } from '../tls/tls.ts';
 import type { Identity } from '../tls/tls.ts';
 
 /** What is spoken on a port, and with whom: a stream with STARTTLS (RFC 6120 §5) or under TLS from the start (XEP-0368),
- *  with clients or with other servers; a stream of clients over WebSocket, plain or over HTTPS (RFC 7395); a stream
+ *  with clients or with other servers; a stream of clients over WebSocket or BOSH, plain or over HTTPS (RFC 7395); a stream
  *  of components (XEP-0114). */
 export type ListenerKind = 'c2s' | 'c2sTls' | 'http' | 'https' | 's2s' | 's2sTls' | 'component';
 
@@ -66,6 +71,9 @@ export interface ListenerConfig {
   /** Offer PLAIN without TLS; heeded on loopback only. */
   readonly insecurePlain?: boolean;
   readonly webSocket?: WebSocketOptions;
+  readonly bosh?: BoshOptions;
+  /** Only where other processes take connections on the same ports, and so get requests of this one's BOSH sessions. */
+  readonly worker?: WorkerAddress;
   readonly metrics?: Metrics;
   /** Answers for files, on each port that speaks HTTP. */
   readonly fileDoor?: FileHandler;
@@ -80,7 +88,7 @@ export interface Listeners {
   readonly shared: HttpDoor;
   /** Takes a new certificate for handshakes to come, which the identity has already; connections that are up stay up. */
   renew(pair: KeyAndCertificate): void;
-  /** Lets nobody in any more; those who are in stay. */
+  /** Lets nobody in any more; those who are in stay. With BOSH, the HTTP ports stay open for their requests. */
   refuse(): void;
   /** Ends what is left and lets go of every port. */
   close(): Promise<void>;
@@ -95,6 +103,7 @@ export interface Listeners {
 export async function startListeners(config: ListenerConfig): Promise<Listeners> {
   const ports = new Ports(config);
   try {
+    await ports.openRelay();
     for (const address of config.listeners) await ports.open(address);
   } catch (error) {
     await ports.close();
@@ -133,11 +142,15 @@ class Ports implements Listeners {
   readonly #config: ListenerConfig;
   readonly #identity: Identity;
   readonly #admission: Admission;
-  /** Counts WebSockets that come through a proxy once more, by the address of their client. */
+  /** Counts BOSH sessions, and once more the WebSockets that come through a proxy, by the address of their client. */
   readonly #forwarded: Admission;
   readonly #proxies: TrustedProxies;
   readonly #liveness: Liveness;
+  readonly #bosh: BoshEndpoint | undefined;
+  readonly #relay: Relay | undefined;
   readonly #servers: Server[] = [];
+  /** Those that stay open during a stop, because BOSH clients need new connections to fetch their goodbyes. */
+  readonly #boshServers = new Set<Server>();
   readonly #closed: Promise<unknown>[] = [];
   readonly #sockets = new Set<Socket>();
   readonly shared: HttpDoor;
@@ -153,12 +166,22 @@ class Ports implements Listeners {
     this.#forwarded = new Admission(config.limits);
     this.#proxies = new TrustedProxies(config.webSocket?.trustedProxies);
     this.#liveness = new Liveness(config.limits, config.driver.turn.clock);
+    if (config.bosh?.enabled === true) {
+      const { limits, driver, worker } = config;
+      const enter = (address: string) => this.#enterSession(address);
+      this.#relay = worker && new Relay(worker);
+      this.#bosh = new BoshEndpoint({ limits, clock: driver.turn.clock, enter, relay: this.#relay });
+    }
     this.shared = this.#door({
       isLoopback: isLocal,
       surroundingsOf: (socket) => this.#surroundings('client', isLocal(socket)),
       enter: (socket, client) =>
         (this.#refusing || this.#enter(socket) !== undefined ? 503 : this.#enterForwarded(socket, client)),
     });
+  }
+
+  async openRelay(): Promise<void> {
+    await this.#relay?.open((request, response, isSecure) => this.#bosh?.take(request, response, { isSecure }));
   }
 
   async open({ kind, host, port }: ListenerAddress): Promise<void> {
@@ -173,6 +196,7 @@ class Ports implements Listeners {
     // A failed accept (no more file descriptors, say) concerns one peer, not the server.
     server.on('error', (error) => this.#config.log.error({ err: error, kind }, 'a connection could not be accepted'));
     this.#servers.push(server);
+    if (this.#bosh !== undefined && (kind === 'http' || kind === 'https')) this.#boshServers.add(server);
     this.#closed.push(new Promise((resolve) => server.once('close', resolve)));
     const bound = server.address() as AddressInfo;
     this.addresses.push({ kind, host: bound.address, port: bound.port });
@@ -193,11 +217,15 @@ class Ports implements Listeners {
   refuse(): void {
     if (this.#refusing) return;
     this.#refusing = true;
-    for (const server of this.#servers) server.close();
+    for (const server of this.#servers) if (!this.#boshServers.has(server)) server.close();
   }
 
   async close(): Promise<void> {
     this.refuse();
+    for (const server of this.#boshServers) server.close();
+    this.#boshServers.clear();
+    if (this.#bosh !== undefined) await this.#bosh.close();
+    this.#relay?.close();
     for (const socket of this.#sockets) socket.destroy();
     await Promise.all(this.#closed);
   }
@@ -240,7 +268,8 @@ class Ports implements Listeners {
   #httpServer(loopback: boolean, tls: KeyAndCertificate | undefined): HttpServer {
     const { limits: { tlsHandshakeTimeoutMs } } = this.#config;
     const surroundings = this.#surroundings('client', loopback);
-    const enter = (socket: Socket, client: string): number | undefined => this.#enterForwarded(socket, client);
+    const enter = (socket: Socket, client: string): number | undefined =>
+      (this.#refusing ? 503 : this.#enterForwarded(socket, client));
     const door = this.#door({ isLoopback: () => loopback, surroundingsOf: () => surroundings, enter });
     const server = createHttpServer({ door, tlsHandshakeTimeoutMs, ...(tls !== undefined && { tls }) });
     // HTTPS tells of the connection before its handshake, too.
@@ -252,7 +281,8 @@ class Ports implements Listeners {
   #door(means: Pick<HttpDoorOptions, 'isLoopback' | 'surroundingsOf' | 'enter'>): HttpDoor {
     const { webSocket = {}, limits: { maxStanzaBytes }, domain, fileDoor } = this.#config;
     const lingerMs = lingerOf(this.#config.limits);
-    return new HttpDoor({ webSocket, maxStanzaBytes, lingerMs, domain, ...(fileDoor && { files: fileDoor }), ...means });
+    const bosh = this.#bosh && { bosh: { endpoint: this.#bosh, url: this.#config.bosh?.url } };
+    return new HttpDoor({ webSocket, maxStanzaBytes, lingerMs, domain, ...(fileDoor && { files: fileDoor }), ...bosh, ...means });
   }
 
   #surroundings(peer: PeerKind, loopback: boolean): Surroundings {
@@ -290,13 +320,22 @@ class Ports implements Listeners {
 
   #count(admission: Admission, socket: Socket, address: string, isProxy: boolean): Refusal | undefined {
     const refusal = admission.enter(address, isProxy);
-    if (refusal === undefined) {
-      socket.once('close', () => admission.leave(address));
-    } else {
-      this.#config.log.debug({ address }, refusal);
-      this.#config.metrics?.refused(refusal);
-    }
+    if (refusal === undefined) socket.once('close', () => admission.leave(address));
+    else this.#noteRefusal(address, refusal);
     return refusal;
+  }
+
+  #enterSession(address: string): ReturnType<EndpointOptions['enter']> {
+    if (this.#refusing) return 'system-shutdown';
+    const refusal = this.#forwarded.enter(address);
+    if (refusal === undefined) return () => this.#forwarded.leave(address);
+    this.#noteRefusal(address, refusal);
+    return 'policy-violation';
+  }
+
+  #noteRefusal(address: string, refusal: Refusal): void {
+    this.#config.log.debug({ address }, refusal);
+    this.#config.metrics?.refused(refusal);
   }
 
   /** RFC 6120 §13.12 rule 1, and the courtesy to say why (§4.9.3): the surplus of one address breaks a

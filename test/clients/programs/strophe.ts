@@ -1,10 +1,13 @@
-/** `strophe.js`, the library of most web clients, as a program: WebSocket. It has no reconnection of
+/** `strophe.js`, the library of most web clients, as a program: WebSocket or BOSH. It has no reconnection of
  *  its own; like the clients that are built on it, it resets and connects again. Where it comes back to its session, the library
  *  keeps what was sent. @module */
 import { $iq, $msg, $pres, Strophe } from 'strophe.js';
 import type { Builder, Connection, DomElement } from 'strophe.js';
 import type { Commands, Contact, Login, Session } from '../client.ts';
 import { obey, saw } from './obey.ts';
+import { LoopbackRequest } from './xhr.ts';
+
+Object.assign(globalThis, { XMLHttpRequest: LoopbackRequest });
 
 const rosterNs = Strophe.NS.ROSTER;
 let connection: Connection;
@@ -20,7 +23,7 @@ function connect(): Promise<Session> {
   connection.addHandler(tellMessage, '', 'message', '');
   connection.addHandler(tellPresence, '', 'presence', '');
   connection.addHandler(tellPush, rosterNs, 'iq', 'set');
-  connection.connect(`${login.username}@localhost/${login.resource}`, login.password, (status: number, reason: string | null) => {
+  connection.connect(`${login.username}@${new URL(login.service).hostname}/${login.resource}`, login.password, (status: number, reason: string | null) => {
     if (status === Strophe.Status.CONNECTED) resolve({ jid: connection.jid, mechanism });
     else if (status === Strophe.Status.DISCONNECTED) lost();
     else if (login.resumes) return;
@@ -60,7 +63,7 @@ const commands: Commands = {
   connect(given) {
     login = given;
     connection = new Strophe.Connection(login.service, { enableStreamManagement: login.resumes === true });
-    connection.xmlOutput = (sent) => (mechanism = sent.getAttribute('mechanism') ?? mechanism);
+    connection.xmlOutput = (sent) => (mechanism = /mechanism="([^"]+)/.exec(String(sent))?.[1] ?? mechanism);
     here = Promise.withResolvers();
     if (login.resumes) stay();
     else here.resolve(connect());
@@ -68,7 +71,8 @@ const commands: Commands = {
   },
   async relapse() {
     const over = untilLost();
-    connection._proto.socket?.terminate();
+    if (login.service.startsWith('http')) connection._onDisconnectTimeout();
+    else connection._proto.socket?.terminate();
     await over;
     connection.reset();
     return connect();

@@ -1,0 +1,273 @@
+/** A stream over BOSH. Its session stands in for a socket that accepts messages only when the client has read them, so
+ *  the core gets back whatever the client may lack. Spec: XEP-0206, XEP-0124 §7, §13. Not here: the order of requests
+ *  (session.ts), HTTP (handler.ts), how much may wait and when the stream ends (../connection). @module */
+import type { StreamHeader } from '../../core/input.ts';
+import { NS } from '../../core/xml/namespaces.ts';
+import { SECOND_HEADER, StreamReader } from '../../core/xml/reader.ts';
+import type { ReaderEvent } from '../../core/xml/reader.ts';
+import type { Security } from '../channel.ts';
+import { Connection } from '../connection/connection.ts';
+import { boshFraming } from '../connection/framing.ts';
+import type { Surroundings } from '../connection/surroundings.ts';
+import { lingerOf } from '../limits.ts';
+import { terminalOf } from './body.ts';
+import type { Head } from './body.ts';
+import { BoshSession } from './session.ts';
+import type { BoshRequest, Carried } from './session.ts';
+import { greetingOf, inactivityMsOf, maxRequestBytesOf, waitMsOf } from './terms.ts';
+
+/** An answer takes further batches of output until it has so many characters. Each answer costs a round trip. */
+const answerLength = 131_072;
+
+const malformed: ReaderEvent = { type: 'error', condition: 'not-well-formed' };
+const tooLarge: ReaderEvent = { type: 'error', condition: 'policy-violation', text: 'too many bytes in one request' };
+
+/** One write of the connection. */
+interface Batch {
+  frames: readonly string[];
+  readonly length: number;
+  readonly written: () => void;
+}
+
+/** Who has asked for a session, and where it is listed. */
+export interface SessionOrigin {
+  readonly sid: string;
+  readonly security: Security;
+  /** The client's address. */
+  readonly address: string;
+  readonly onForgotten: () => void;
+}
+
+export class BoshConnection extends Connection {
+  readonly session: BoshSession;
+  override readonly address: string;
+  readonly #reader: StreamReader;
+  readonly #firstHeader: Head['stream'];
+  readonly #waitMs: number;
+  /** What the tags of a request mean, by the buffer that keeps their place in the input. */
+  readonly #tags = new WeakMap<Buffer, () => readonly ReaderEvent[]>();
+  #opening = true;
+  /** The bytes that have come since reading was suspended; undefined while it is not. */
+  #backlog: number | undefined;
+  /** The batches that wait for a request, and those of the answer that is not released yet. */
+  #waiting: Batch[] = [];
+  #answered: Batch[] = [];
+  /** How the stream ends: the core is done with it, and its end has come through the output. */
+  #isClosed = false;
+  #end: 'closing tag' | 'hang-up' | undefined;
+  #streamError: string | undefined;
+
+  private constructor(surroundings: Surroundings, head: Head, { sid, security, address, onForgotten }: SessionOrigin) {
+    super(surroundings, boshFraming, security);
+    this.address = address;
+    this.#reader = new StreamReader(this.regime.reader);
+    this.#firstHeader = head.stream;
+    this.#waitMs = waitMsOf(head, surroundings.limits);
+    const carried: Carried = {
+      hasRoom: () => (this.#backlog ?? 0) < this.maxRequestBytes,
+      forwardPayload: (request) => this.#forward(request),
+      requestOutput: () => this.askFlush(),
+      releaseOutput: () => this.#release(),
+      reportLoss: () => this.#lose(),
+      forget: onForgotten,
+      delayOf: (delay) => this.#delayOfSession(delay),
+      stepped: (transition) => this.stepped(transition),
+    };
+    this.session = new BoshSession(carried, head, greetingOf(head, sid, surroundings), surroundings.driver.turn.clock);
+  }
+
+  /** Opens a stream for a request that creates a session. The caller hands that request to `session` next. */
+  static begin(surroundings: Surroundings, head: Head, origin: SessionOrigin): BoshConnection {
+    const connection = new BoshConnection(surroundings, head, origin);
+    connection.attach();
+    return connection;
+  }
+
+  get maxRequestBytes(): number {
+    return maxRequestBytesOf(this.regime);
+  }
+
+  #delayOfSession(delay: string): number {
+    const { limits, regimes } = this.surroundings;
+    if (delay === 'waitTimeout') return this.#waitMs;
+    if (delay === 'inactivityTimeout') return inactivityMsOf(limits);
+    // A session counts as a connection until it is forgotten, and a stranger has no goodbyes to fetch.
+    return this.regime === regimes.trusted ? lingerOf(limits) : limits.closeTimeoutMs;
+  }
+
+  restart(): void {
+    this.#opening = true;
+  }
+
+  /** There is no STARTTLS over BOSH, and it isn't offered (XEP-0206 §2). */
+  startTls(): void {
+    this.destroy();
+  }
+
+  override trust(): void {
+    super.trust();
+    this.#reader.limits = this.regime.reader;
+  }
+
+  /** The session has its own deadline for a silent client (XEP-0124 §10). */
+  protected override ask(): boolean {
+    return false;
+  }
+
+  #forward({ head, payload }: BoshRequest): void {
+    if (this.#backlog !== undefined) this.#backlog += head.length + payload.length;
+    if (head.sid === undefined || head.isRestart) this.#enqueue(() => [this.#headerOf(head)]);
+    if (typeof payload === 'string') this.#enqueue(() => [payload === 'too large' ? tooLarge : malformed]);
+    else if (payload.length > 0 && !head.isRestart) {
+      this.#enqueue(() => this.#openRoot(head));
+      this.arrived(payload, false);
+      this.#enqueue(() => this.#closeRoot(head));
+    }
+    if (head.isTerminate) this.#enqueue(() => [{ type: 'end' }]);
+    // A request counts as a stanza, so that empty ones obey the rates too.
+    this.spent(head.length, 1);
+  }
+
+  /** What a tag means depends on all that came before it, so it is looked at when its turn comes. */
+  #enqueue(meaning: () => readonly ReaderEvent[]): void {
+    const place = Buffer.alloc(0);
+    this.#tags.set(place, meaning);
+    this.arrived(place, true);
+  }
+
+  parse(bytes: Buffer): readonly ReaderEvent[] {
+    // An end among the payload has closed the `<body/>` too early.
+    return (
+      this.#tags.get(bytes)?.() ?? this.#reader.push(bytes).map((each) => (each.type === 'end' ? malformed : each))
+    );
+  }
+
+  #headerOf({ stream }: Head): ReaderEvent {
+    if (!this.#opening) return { type: 'error', condition: 'bad-format', text: SECOND_HEADER };
+    this.#opening = false;
+    const header: StreamHeader = { wellNamed: true, xmlns: NS.client, version: '1.0', ...this.#firstHeader, ...stream };
+    return { type: 'header', header };
+  }
+
+  #openRoot({ root }: Head): readonly ReaderEvent[] {
+    this.#reader.restart();
+    return this.#reader.push(Buffer.from(root, 'latin1')).filter(({ type }) => type === 'error');
+  }
+
+  /** A request has whole elements only (XEP-0124 §6). */
+  #closeRoot({ endTag }: Head): readonly ReaderEvent[] {
+    const [event] = this.#reader.push(Buffer.from(`${endTag}>`, 'latin1'));
+    return event?.type === 'end' ? [] : [malformed];
+  }
+
+  override receive(event: ReaderEvent): void {
+    if (event.type === 'element' && this.#opening) this.break('bad-format', 'The stream must be restarted first');
+    else super.receive(event);
+  }
+
+  /** Requests go on being taken up to a limit, because they also carry the output for which the core may wait. */
+  protected override suspendReading(): void {
+    this.#backlog ??= 0;
+  }
+
+  protected override resumeReading(): void {
+    const wasFull = (this.#backlog ?? 0) > 0;
+    this.#backlog = undefined;
+    if (wasFull) this.surroundings.driver.turn.clock.afterReading(() => this.session.proceed());
+  }
+
+  protected override readBuffered(): void {
+    this.#backlog &&= 0;
+    this.session.proceed();
+  }
+
+  protected override write(frames: readonly string[], written: () => void): void {
+    const elements = frames.filter((frame) => {
+      if (frame === boshFraming.close) this.#end = 'closing tag';
+      else if (frame.startsWith('<stream:error')) this.#streamError = frame;
+      else return frame !== '';
+      return false;
+    });
+    this.#waiting.push({ frames: elements, length: frames.reduce((sum, { length }) => sum + length, 1), written });
+    this.askFlush();
+  }
+
+  /** Zero while the answer to a held request has room for more. */
+  protected override get unsent(): number {
+    const length = [...this.#answered, ...this.#waiting].reduce((sum, batch) => sum + batch.length, 0);
+    return this.session.state === 'holding' && length < answerLength ? 0 : length;
+  }
+
+  override flush(): void {
+    super.flush();
+    const { session } = this;
+    if (session.state === 'terminating' && this.#isClosed) return this.#answerTerminate();
+    if (session.state !== 'idle' && session.state !== 'abandoned' && session.state !== 'holding') return;
+    const frames = this.#waiting.flatMap((batch) => batch.frames);
+    if (frames.length > 0 && session.state !== 'holding') return;
+    this.#answered = this.#waiting.splice(0);
+    // Clients skip the stanzas in an answer that terminates, so the end of the stream gets an answer of its own.
+    if (frames.length > 0) session.send(frames.join(''), this.#mustArrive(frames));
+    else if (this.#answered.length > 0) this.#release();
+    else if (this.#end !== undefined) session.close(this.#lastAnswer(''));
+  }
+
+  /** Messages must, and so must the goodbyes: a server that stops would not be there to repeat them. */
+  #mustArrive(frames: readonly string[]): boolean {
+    return frames.some((frame) => isMessage(frame) || (this.#isClosed && frame.startsWith('<presence')));
+  }
+
+  /** No request can acknowledge this answer, so it carries no message. Its batches are never released, and the core
+   *  decides about their messages again. */
+  #answerTerminate(): void {
+    this.writeAll();
+    const frames = this.#waiting.flatMap((batch) => batch.frames).filter((frame) => !isMessage(frame));
+    this.session.close(this.#lastAnswer(frames.join('')));
+  }
+
+  #lastAnswer(content: string): string {
+    if (this.#streamError !== undefined) return terminalOf('remote-stream-error', content + this.#streamError);
+    return terminalOf(this.#end === 'closing tag' ? undefined : 'remote-connection-failed', content);
+  }
+
+  #release(): void {
+    for (const { written } of this.#answered.splice(0)) written();
+    this.askFlush();
+  }
+
+  override withdraw(): readonly string[] {
+    for (const batch of this.#waiting) batch.frames = batch.frames.filter((frame) => !isMessage(frame));
+    return super.withdraw();
+  }
+
+  override close(): void {
+    this.#isClosed = true;
+    super.close();
+  }
+
+  override disconnect(): void {
+    this.#isClosed = true;
+    super.disconnect();
+  }
+
+  protected override hangUp(): void {
+    this.#end ??= 'hang-up';
+    this.askFlush();
+  }
+
+  destroy(): void {
+    this.session.fail(this.#lastAnswer(''));
+  }
+
+  protected override get isDestroyed(): boolean {
+    return this.session.hasEnded;
+  }
+
+  #lose(): void {
+    this.#waiting = [];
+    this.#answered = [];
+    this.lost();
+  }
+}
+
+const isMessage = (frame: string): boolean => frame.startsWith('<message');
