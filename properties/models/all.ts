@@ -1,5 +1,6 @@
 /** Every model that `npm run properties` plays. @module */
 import { nobodyLeftBelieving } from './beliefs/told.ts';
+import { boshRequests } from './bosh/requests.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
 import { placesOfUsers } from './homes/places.ts';
 import { goodbyesAfterRestart, outboundAfterRestart } from './homes/recovered.ts';
@@ -101,6 +102,9 @@ export const models: readonly Model[] = [
   rememberedCounts,
   drainsInTime,
   accountsEnd,
+
+  // BOSH
+  boshRequests,
 
   // Push
   registrations,

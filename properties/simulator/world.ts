@@ -316,7 +316,9 @@ export class World implements DeviceHost {
   connect(domain: string, peer: Peer): ClientStream | undefined {
     const server = this.siteOf(domain)?.server;
     if (server?.state !== 'running') return undefined;
-    const line = new Line(this.loop, this.#random, this.settings, true);
+    // Over BOSH this line is inside the client, which keeps whole answers.
+    const options = peer.transport === 'bosh' ? { ...this.settings, bufferBytes: Infinity } : this.settings;
+    const line = new Line(this.loop, this.#random, options, true);
     const stream = new ClientStream(line, server, peer, (sentence) => this.errors.log.push(sentence));
     this.streams.push(stream);
     return stream;

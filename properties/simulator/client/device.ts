@@ -78,7 +78,8 @@ export class Device {
 
   logIn(mayResume: boolean): void {
     if (this.#waiting !== undefined) return;
-    const stream = this.#host.connect(this.domain, { kind: 'client', transport: this.profile.transport });
+    const { transport, bosh } = this.profile;
+    const stream = this.#host.connect(this.domain, { kind: 'client', transport, bosh });
     if (stream === undefined) return;
     const last = this.sessions.at(-1);
     const isResumable = last?.counts?.id !== undefined && last.stream.closedAt === undefined && !last.stream.error;

@@ -1,5 +1,5 @@
-/** A client's side of the two framings: an XML document over TCP, and one element to a WebSocket message.
- *  Spec: RFC 6120 §4, RFC 7395 §3, RFC 6455 §5.2. @module */
+/** A client's side of the framings: an XML document over TCP, one element to a WebSocket message, and records for
+ *  the half of it that speaks BOSH (bosh.ts). Spec: RFC 6120 §4, RFC 7395 §3, RFC 6455 §5.2. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { StreamReader } from '../../../src/core/xml/reader.ts';
 import type { ReaderEvent } from '../../../src/core/xml/reader.ts';
@@ -110,5 +110,22 @@ export function webSocketFraming(): Framing {
       }
       return events;
     },
+  };
+}
+
+/** What stands for the tags of a stream among the records. Each record ends with a zero byte. */
+export const boshRecords = { open: 'open', close: 'close' };
+
+export function boshFraming(): Framing {
+  const reader = new StreamReader(limits);
+  reader.push(Buffer.from(`<stream:stream xmlns='${NS.client}' xmlns:stream='${NS.streams}'>`));
+  const record = (text: string): Buffer => Buffer.from(`${text}\0`);
+  return {
+    open: (attributes) => record(`${boshRecords.open} ${attributes.replace(' version=', ' xmpp:version=')}`),
+    element: record,
+    close: record(boshRecords.close),
+    keepalive: Buffer.alloc(0),
+    garbage: Buffer.from([0xff, 0]),
+    decode: (bytes) => reader.push(bytes),
   };
 }

@@ -180,7 +180,7 @@ export class Session {
   /** The server is about to be given a reason to end the stream. It must still handle what it has read by now.
    *  @param condition of the stream error that says so */
   noteRead(condition: 'conflict' | 'system-shutdown'): void {
-    if (!this.#readOffsets.has(condition)) this.#readOffsets.set(condition, this.stream.line.initiator.output.taken);
+    if (!this.#readOffsets.has(condition)) this.#readOffsets.set(condition, this.stream.bytesTaken);
   }
 
   /** @param priority undefined for unavailable presence */

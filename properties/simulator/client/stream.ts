@@ -5,11 +5,14 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { attach, close } from '../environment/line.ts';
 import type { End, Line } from '../environment/line.ts';
 import type { Peer, Server } from '../environment/server.ts';
-import { tcpFraming, webSocketFraming } from './framing.ts';
+import { BoshClient } from './bosh.ts';
+import { boshFraming, tcpFraming, webSocketFraming } from './framing.ts';
 import type { Decoded, Framing } from './framing.ts';
 
 /** An element, the closing tag, or the end of the connection. */
 export type Heard = Element | 'closing tag' | 'disconnected';
+
+const framings = { starttls: tcpFraming, tls: tcpFraming, websocket: webSocketFraming, bosh: boshFraming };
 
 /** The stream has ended before the element that was awaited. */
 export class StreamEnded extends Error {}
@@ -18,6 +21,8 @@ export class ClientStream {
   readonly openedAt: number;
   readonly line: Line;
   readonly server: Server;
+  /** Over BOSH the line is inside the client, and this is at its other end. */
+  readonly bosh: BoshClient | undefined;
   /** `closing`: the client has sent its closing tag. `over`: it reads no more. */
   state: 'open' | 'closing' | 'over' = 'open';
   /** The condition of the server's stream error. */
@@ -36,7 +41,7 @@ export class ClientStream {
   wasSlow = false;
   readonly #end: End;
   readonly #framing: Framing;
-  /** A WebSocket has no half-close (RFC 6455 §7.1.1). */
+  /** A WebSocket has no half-close (RFC 6455 §7.1.1), nor has BOSH. */
   readonly #canHalfClose: boolean;
   readonly #onFault: (fault: string) => void;
   readonly #inbox: Heard[] = [];
@@ -51,15 +56,22 @@ export class ClientStream {
     this.openedAt = line.loop.now;
     this.server = server;
     this.#end = line.initiator;
-    this.#framing = peer.transport === 'websocket' ? webSocketFraming() : tcpFraming();
-    this.#canHalfClose = peer.transport !== 'websocket';
+    this.#framing = framings[peer.transport]();
+    this.#canHalfClose = peer.transport === 'tls' || peer.transport === 'starttls';
     this.#onFault = onFault;
     attach(this.#end, { data: (bytes) => this.#read(bytes), end: () => this.hangUp(), reset: () => this.#over() });
-    server.accept(line.acceptor, peer).once('close', () => (this.releasedAt = line.loop.now));
+    const release = (): void => void (this.releasedAt ??= line.loop.now);
+    if (peer.transport === 'bosh') this.bosh = new BoshClient(line.acceptor, server, peer.bosh, release, onFault);
+    else server.accept(line.acceptor, peer).once('close', release);
   }
 
   get bytesRead(): number {
     return this.#end.input.taken;
+  }
+
+  /** How many of the bytes that the client has written the server is known to have read. */
+  get bytesTaken(): number {
+    return this.bosh?.bytesAnswered ?? this.#end.output.taken;
   }
 
   open(attributes: string, xmlns: string = NS.client): void {
@@ -98,6 +110,7 @@ export class ClientStream {
   cut(how: 'reset' | 'silence' | 'hang-up'): void {
     if (this.state === 'over') return how === 'reset' ? this.line.reset() : undefined;
     this.#becomeDeaf();
+    this.bosh?.stop(how);
     if (how === 'silence') this.line.silence();
     else if (how === 'reset') this.line.reset();
     this.hangUp();

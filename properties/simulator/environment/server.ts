@@ -35,6 +35,7 @@ import type { Random } from '../../world/random.ts';
 import { DiskFailure } from './disk.ts';
 import type { Disk } from './disk.ts';
 import type { EventLoop, ProcessClock } from './event-loop.ts';
+import { HttpPort } from './http-port.ts';
 import type { End } from './line.ts';
 import { SimulatedSocket } from './socket.ts';
 
@@ -49,13 +50,25 @@ const upgrade = {
   headers: { upgrade: 'websocket', 'sec-websocket-version': '13', 'sec-websocket-key': 'AAAAAAAAAAAAAAAAAAAAAA==' },
 } as unknown as IncomingMessage;
 
-/** How a connection begins: plain with STARTTLS, under TLS (XEP-0368), or as a WebSocket under TLS. */
-export type Transport = 'starttls' | 'tls' | 'websocket';
+/** How a connection begins: plain with STARTTLS, under TLS (XEP-0368), as a WebSocket under TLS, or as a BOSH
+ *  session. */
+export type Transport = 'starttls' | 'tls' | 'websocket' | 'bosh';
+
+/** How a client speaks BOSH, and what the network does to it. */
+export interface BoshManner {
+  /** It says which answers it has read (XEP-0124 §9.2). */
+  readonly usesAcks: boolean;
+  /** The chance of each request to meet a mishap. */
+  readonly mishaps: number;
+  /** How long it takes to notice that a request has no answer. */
+  readonly retryMs: number;
+}
 
 /** Who is at the other end of a connection. */
 export interface Peer {
   readonly kind: PeerKind;
   readonly transport: Transport;
+  readonly bosh?: BoshManner | undefined;
   /** The names in its certificate, if that is trusted. */
   readonly certified?: readonly string[] | undefined;
   /** The name under which the core has asked for the connection. */
@@ -100,6 +113,9 @@ export class Server {
   readonly #clock: ProcessClock;
   readonly #surroundings: (kind: PeerKind) => Surroundings;
   readonly #webSockets: WebSocketServer;
+  readonly #entropy: (length: number) => Uint8Array;
+  /** Made for the first request. */
+  #httpPort: HttpPort | undefined;
 
   constructor(parts: ServerParts) {
     const { loop, random, config, connect, credentials, onError } = parts;
@@ -123,6 +139,7 @@ export class Server {
     const authenticator = inThreadsOf(loop, sasl);
     this.#config = config;
     this.#store = store;
+    this.#entropy = entropy;
     this.#clock = loop.clock(() => random.below(parts.timerLatenessMs + 1));
     this.core = new Monitors(core, {
       onViolation: ({ theorem, sentence }) => onError('monitor', `${theorem}: ${sentence}`),
@@ -150,8 +167,7 @@ export class Server {
 
   /** Takes in one end of a line. */
   accept(end: End, peer: Peer): SimulatedSocket {
-    const socket = new SimulatedSocket(end);
-    this.sockets.add(socket.once('close', () => this.sockets.delete(socket)));
+    const socket = this.#socketAt(end);
     const surroundings = this.#surroundings(peer.kind);
     const { policy } = surroundings;
     const isClient = peer.kind === 'client';
@@ -168,11 +184,29 @@ export class Server {
     return socket;
   }
 
+  /** Takes in the connection of one HTTP request.
+   *  @param onReleased as for {@link HttpPort.accept} */
+  acceptHttp(end: End, onReleased?: () => void): void {
+    this.#httpPort ??= new HttpPort(this.#config, this.#surroundings('client'), {
+      clock: this.#clock,
+      entropy: this.#entropy,
+      enter: () => (this.state === 'running' ? () => {} : 'system-shutdown'),
+    });
+    this.#httpPort.accept(this.#socketAt(end).asSocket, onReleased);
+  }
+
+  #socketAt(end: End): SimulatedSocket {
+    const socket = new SimulatedSocket(end);
+    this.sockets.add(socket.once('close', () => this.sockets.delete(socket)));
+    return socket;
+  }
+
   /** SIGTERM.
    *  @returns false if the process was killed meanwhile */
   async stop(): Promise<boolean> {
     this.state = 'stopping';
     await this.driver.stop(stopTimeoutOf(this.#config));
+    if (this.#httpPort !== undefined) await this.#httpPort.endpoint.close();
     await this.#store.close();
     const isAlive = this.state === 'stopping';
     this.kill();
@@ -183,6 +217,7 @@ export class Server {
   kill(): void {
     this.state = 'ended';
     this.#clock.stop();
+    this.#httpPort?.kill();
     for (const socket of this.sockets) socket.destroy();
   }
 

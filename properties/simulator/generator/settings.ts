@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { configKeys } from '../../../src/config/config-schema.ts';
 import type { DiskOptions } from '../environment/disk.ts';
 import type { LineOptions } from '../environment/line.ts';
-import type { Transport } from '../environment/server.ts';
+import type { BoshManner, Transport } from '../environment/server.ts';
 
 /** The people; with two servers the last one lives at the second. Each has two devices. */
 export const PEOPLE = ['juliet', 'romeo', 'nurse'] as const;
@@ -15,6 +15,8 @@ export const DEVICES = PEOPLE.length * DEVICE_NAMES.length;
 /** How a device logs in and reads. */
 export interface Profile {
   readonly transport: Transport;
+  /** Only with that transport. */
+  readonly bosh?: BoshManner;
   /** `sasl2` binds in the same round trip (XEP-0386); `token` does too, with a token once it has one (XEP-0484). */
   readonly login: 'plain' | 'scram' | 'sasl2' | 'token';
   /** Stream management (XEP-0198). */

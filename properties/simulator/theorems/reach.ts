@@ -117,8 +117,8 @@ export const coming: Theorem = {
         const { to, type, content, from } = message;
         if (type !== 'chat' || content.endsWith('chat state') || from.account === to) return;
         for (const [session, before] of unavailable) {
-          const { written, taken } = session.stream.line.initiator.output;
-          const isRead = taken === written && written - before < FEW_BYTES;
+          const { written } = session.stream.line.initiator.output;
+          const isRead = session.stream.bytesTaken === written && written - before < FEW_BYTES;
           if (session.account === to && session.priority !== undefined && isRead)
             due.push([session, message, session.presenceAt]);
         }
