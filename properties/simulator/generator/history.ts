@@ -133,7 +133,8 @@ export function histories(length = 40): fc.Arbitrary<History> {
     })
     .map(withTelephones)
     .map(withDiscreetPush)
-    .map(withSavedSessions);
+    .map(withSavedSessions)
+    .map(withBosh);
 }
 
 function settingsFor({ settings: own, isResumable }: Opening, drawn: Settings): Settings {
@@ -161,6 +162,21 @@ function withDiscreetPush({ settings: drawn, acts }: History): History {
 function withSavedSessions({ settings: drawn, acts }: History): History {
   if (drawn.seed % 2 === 0 || !acts.some((act) => act.do === 'restart')) return { settings: drawn, acts };
   return { settings: { ...drawn, config: { ...drawn.config, 'resumption.acrossRestarts': true } }, acts };
+}
+
+/** In one history of seven the web clients use BOSH. The seed decides, so that nothing more is drawn. A client that
+ *  stalls or vanishes may get a whole answer again, which is more than the one write that the judges allow a client
+ *  without stream management. Such clients are left to models/bosh. */
+function withBosh({ settings: drawn, acts }: History): History {
+  if (drawn.seed % 7 !== 3) return { settings: drawn, acts };
+  const hasBacklog = acts.some((act) => act.do === 'burst' || act.do === 'flood');
+  const profiles = drawn.profiles.map((profile, device): Profile => {
+    const counts = profile.management !== 'none' && drawn.config['streamManagement'] !== false;
+    const fails = acts.some((act) => (act.do === 'read' || (act.do === 'cut' && hasBacklog)) && act.by === device);
+    if (profile.transport !== 'websocket' || (fails && !counts)) return profile;
+    return { ...profile, transport: 'bosh', bosh: { usesAcks: counts && device % 2 === 0, mishaps: 0.2, retryMs: 1 } };
+  });
+  return { settings: { ...drawn, profiles }, acts };
 }
 
 /** The history of a seed. */
