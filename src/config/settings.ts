@@ -520,8 +520,9 @@ export interface ServerSettings {
         /** How long the peer may take to answer this request for a sign of life, in milliseconds. Then the
          *  server closes the connection. Default: `30000`. */
         readonly answerMs?: number | undefined;
-        /** How long the server sends nothing over a WebSocket before it sends a ping, in milliseconds. Many
-         *  proxies close a connection that is silent for a minute. Default: `45000`. */
+        /** How long the server sends nothing over a WebSocket before it sends a ping, and holds a BOSH request
+         *  at most, in milliseconds. Many proxies close a connection that is silent for a minute. Default:
+         *  `45000`. */
         readonly webSocketPingMs?: number | undefined;
         /** How long a TLS handshake may take, in milliseconds. Default: `10000`. */
         readonly tlsHandshakeTimeoutMs?: number | undefined;
