@@ -535,3 +535,17 @@ test('an error in the write in which a connection breaks may come again, like a 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a device that goes while a limit ends its session was woken at that end', async () => {
+  const fault = await faultOf(
+    { seed: 440215500, config: { 'resumption.queueBytes': 10_004 }, isPushDiscreet: true },
+    { [JULIET]: { transport: 'websocket', management: 'resumption' }, [NURSE]: { management: 'resumption' } },
+    [
+      { do: 'doze', by: JULIET, room: 3, how: 'frozen', then: 'rest' },
+      { do: 'doze', by: NURSE, room: 1, how: 'reset', then: 700 },
+      { do: 'chatter', by: NURSE, room: 1, then: 'moment' },
+      { do: 'cut', by: NURSE, how: 'reset', step: 0, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

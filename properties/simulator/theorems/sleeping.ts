@@ -89,10 +89,10 @@ export const wokenAtEnd: Theorem = {
             || world.conditions.happened(['removal', 'password'], account, 0)
             || loginsOf(world, device).at(-1)?.stream !== stream;
           if (isChanged || stream.closedAt !== undefined || stream.hasClosingTag) continue;
-          // A crash can end the session of a device that goes on reading its dead connection.
-          const { releasedAt = Infinity } = stream;
-          const isCrashed = world.failures.find(['crash'], [account], releasedAt - 1, releasedAt + 1) !== undefined;
-          const since = isCrashed ? Math.min(awakeAt, releasedAt) : awakeAt;
+          // A crash or a limit can end the session before the device goes. After a limit, the stream still drains.
+          const restedAt = world.failures.rests.findLast((rest) => rest <= awakeAt) ?? 0;
+          const limitAt = world.conditions.isWithinLimits ? Infinity : Math.max(restedAt, stream.openedAt);
+          const since = Math.min(awakeAt, limitAt, stream.releasedAt ?? Infinity);
           const own = notifications.filter(({ node, at }) => node === registration.node && at > since);
           const isWoken =
             own.some(({ text }) => text === '')
