@@ -2,7 +2,7 @@
  *  MB less. It is for `waystate serve` alone. Part of `npm run build`, in a process of its own, since the bundler
  *  answers later. Not here: who runs it (src/server/built.ts). @module */
 import { realpathSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { build } from 'vite';
 import type { BuildOptions, Plugin } from 'vite';
 
@@ -38,6 +38,17 @@ const packages = (dist: string): Plugin => ({
     id === lateTr46
       ? "export const toUnicode = (name, options) => require('tr46').toUnicode(name, options);"
       : undefined,
+});
+
+/** Leaves the other commands where they are: `serve` never loads them, and a copy would only make the package larger. */
+const otherCommands = (dist: string): Plugin => ({
+  name: 'other-commands',
+  enforce: 'pre',
+  resolveId(id, importer, { kind }) {
+    if (kind !== 'dynamic-import' || importer === undefined || !id.startsWith('.')) return undefined;
+    const file = relative(dist, join(dirname(importer), id)).replaceAll(sep, '/');
+    return file.startsWith('src/cli/commands/') ? { id: `../${file}`, external: true } : undefined;
+  },
 });
 
 /** No file: a module that sets up the tables of `tr46` at the first domain name that needs them. */
@@ -83,7 +94,7 @@ async function bundle(dist: string, entry: string, options: BuildOptions): Promi
     root: dist,
     configFile: false,
     logLevel: 'warn',
-    plugins: [places(dist), packages(dist), builtIns, ascii],
+    plugins: [places(dist), packages(dist), otherCommands(dist), builtIns, ascii],
     ssr: { noExternal: true },
     build: {
       ssr: true,
