@@ -51,7 +51,7 @@ test('the table of docs/reference/standards.md has the same XEPs', () => {
 
 test.each([
   ['Direct TLS', 'yes'],
-  ['Web connection mechanisms', 'in part'],
+  ['Web connection mechanisms', 'yes'],
   ['Chat states', 'for clients'],
 ])('a row of the suites is answered by what is there: %s, %s', (feature, answer) => {
   expect(suites.filter((row) => row.feature === feature).map(answerOf)).toEqual([answer]);

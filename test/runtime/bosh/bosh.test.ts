@@ -6,11 +6,14 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { EmbeddedServerOptions } from '../../../src/index.ts';
 import { chat, drain, embedded, joining, ports, until } from '../../embedded/embedded.ts';
+import { Random } from '../../../properties/world/random.ts';
 import { KeptLog, running } from '../running.ts';
 import { creation, post, RawClient, xmlns } from './client.ts';
 
 const ping = (id: string): string => `<iq id='${id}' type='get'><ping xmlns='urn:xmpp:ping'/></iq>`;
 const terminal = (condition: string) => ({ type: 'terminate', condition });
+/** For a stop that waits for its client, however slow the machine is. */
+const patient = { lingerMs: 60_000, closeTimeoutMs: 20_000 };
 
 async function start({ limits, ...options }: EmbeddedServerOptions = {}) {
   const log = new KeptLog();
@@ -114,16 +117,28 @@ describe('HTTP', () => {
     expect((await post(`http://127.0.0.1:${port('http')}/http-bind`, creation())).status).toBe(403);
   });
 
+  test('a session under TLS takes no request without it, and goes on (XEP-0124 §19.1)', async () => {
+    const { server, url } = await start({ ports: { ...ports, http: 0, https: 0 } });
+    const client = new RawClient(`https://${server.addresses.https}/http-bind`);
+    expect(String(await client.create())).not.toContain('-PLUS');
+    const next = client.next(`<auth xmlns='${NS.sasl}' mechanism='NONE'/>`);
+    await expect(post(url, next)).rejects.toThrow('socket hang up');
+    expect(String(await client.post(next))).toContain('invalid-mechanism');
+  });
+
   test("a program's own HTTP server serves it", async () => {
     const http = createServer((_, response) => response.writeHead(418).end()).listen(0, '127.0.0.1');
     onTestFinished(() => void http.close());
     await once(http, 'listening');
-    const { server } = await start({ http, ports });
+    const { server } = await start({ http, ports, limits: patient });
     await server.accounts.create('juliet', 'secret');
     const base = `http://127.0.0.1:${(http.address() as AddressInfo).port}`;
     const juliet = await new RawClient(`${base}/http-bind/`).logIn('juliet');
-    expect((await juliet.send('', "type='terminate'")).attrs['type']).toBe('terminate');
     expect((await post(`${base}/http-bind/other`, creation())).status).toBe(418);
+    await juliet.until('<presence', '<presence/>');
+    const stopped = server.stop();
+    expect(await juliet.until('system-shutdown')).toContain('unavailable');
+    await stopped;
   });
 });
 
@@ -183,6 +198,19 @@ describe('bad requests', () => {
       await client.create();
       expect(String(await client.send(payload, attributes))).toContain(text);
     }
+  });
+
+  test('requests with random damage are each answered, and a bystander notices nothing', async () => {
+    const { url, web } = await start();
+    const [random, juliet] = [new Random(124), await web('juliet')];
+    for (let count = 0; count < 100; count += 1) {
+      const client = new RawClient(url);
+      await client.create("wait='0'");
+      const bytes = Buffer.from(client.next(`<auth xmlns='${NS.sasl}' mechanism='PLAIN'>AA==</auth>`, "ack='1'"));
+      bytes[random.below(bytes.length)] = random.pick([...Buffer.from(`<>/'"&: =x`), 0, 0xff]);
+      expect((await post(url, bytes)).text).toMatch(/^<body /);
+    }
+    expect(await juliet.until('id="p"', ping('p'))).toContain('result');
   });
 
   test('sessions count by the address that a trusted proxy names', async () => {
@@ -288,7 +316,7 @@ describe('the two guarantees', () => {
   });
 
   test('a stop keeps the port open until the client has fetched its goodbyes', async () => {
-    const { server, web, url } = await start({ limits: { lingerMs: 60_000, closeTimeoutMs: 20_000 } });
+    const { server, web, url } = await start({ limits: patient });
     const juliet = await web('juliet');
     await juliet.until('<subject', joining('hall', 'Juliet'));
     const stopped = server.stop();

@@ -1,6 +1,7 @@
 /** A BOSH client whose every request a test makes itself. @module */
 import { request } from 'node:http';
 import type { IncomingHttpHeaders, RequestOptions } from 'node:http';
+import { request as requestSecurely } from 'node:https';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -18,7 +19,9 @@ export interface Answer {
 /** Sends one request over a connection of its own, unless an agent is given. */
 export function post(url: string, body: string | Buffer, options: RequestOptions = {}): Promise<Answer> {
   return new Promise((resolve, reject) => {
-    const sent = request(url, { method: 'POST', agent: false, ...options }, (response) => {
+    const send = url.startsWith('https:') ? requestSecurely : request;
+    // The server's certificate is self-signed.
+    const sent = send(url, { method: 'POST', agent: false, rejectUnauthorized: false, ...options }, (response) => {
       const { statusCode: status, headers } = response;
       response.toArray().then((parts) => resolve({ status, headers, text: String(Buffer.concat(parts)) }), reject);
     });
