@@ -28,7 +28,7 @@ import type { CoreWrapper, Peer } from './environment/server.ts';
 import { Site, configOf } from './environment/site.ts';
 import { Failures, siteOf } from './failures.ts';
 import type { Failure } from './failures.ts';
-import { DEVICE_NAMES, PEOPLE, plainProfile } from './generator/settings.ts';
+import { DEVICE_NAMES, PEOPLE, lastsDays, plainProfile } from './generator/settings.ts';
 import type { Settings } from './generator/settings.ts';
 import { Reports } from './reports.ts';
 import { Random } from '../world/random.ts';
@@ -38,7 +38,7 @@ export const DOMAINS = ['verona.test', 'mantua.test'] as const;
 
 /** How long a sleeping session lasts. The real 72 hours take long to simulate, since the server looks at its
  *  connections every five seconds, so only one history in fifty has them. */
-const pushSecondsOf = ({ seed }: Settings): number => (seed % 50 === 7 ? 259_200 : 900);
+const pushSecondsOf = (settings: Settings): number => (lastsDays(settings) ? 259_200 : 900);
 
 const subscriptionStates = Object.keys(stepSubscription.machine.states) as SubscriptionState[];
 

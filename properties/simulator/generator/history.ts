@@ -5,7 +5,7 @@ import { actOf } from './acts.ts';
 import type { Act, Kind, Pause } from './acts.ts';
 import { openings } from './openings.ts';
 import type { Opening } from './openings.ts';
-import { oneOf, settings } from './settings.ts';
+import { lastsDays, oneOf, settings } from './settings.ts';
 import type { Profile, Settings } from './settings.ts';
 
 /** All that decides a run. It is plain JSON, and the same history gives the same bytes. */
@@ -168,7 +168,8 @@ function withSavedSessions({ settings: drawn, acts }: History): History {
  *  stalls or vanishes may get a whole answer again, which is more than the one write that the judges allow a client
  *  without stream management. Such clients are left to models/bosh. */
 function withBosh({ settings: drawn, acts }: History): History {
-  if (drawn.seed % 7 !== 3) return { settings: drawn, acts };
+  // Three days of polling would take seconds.
+  if (drawn.seed % 7 !== 3 || lastsDays(drawn)) return { settings: drawn, acts };
   const hasBacklog = acts.some((act) => act.do === 'burst' || act.do === 'flood');
   const profiles = drawn.profiles.map((profile, device): Profile => {
     const counts = profile.management !== 'none' && drawn.config['streamManagement'] !== false;

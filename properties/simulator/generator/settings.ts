@@ -45,6 +45,9 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly profiles: readonly Profile[];
 }
 
+/** Whether a sleeping session lasts its real 72 hours. */
+export const lastsDays = ({ seed }: Settings): boolean => seed % 50 === 7;
+
 export const plainProfile: Profile = {
   transport: 'tls',
   login: 'plain',
