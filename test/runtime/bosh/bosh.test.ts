@@ -206,7 +206,7 @@ describe('bad requests', () => {
     for (let count = 0; count < 100; count += 1) {
       const client = new RawClient(url);
       await client.create("wait='0'");
-      const bytes = Buffer.from(client.next(`<auth xmlns='${NS.sasl}' mechanism='PLAIN'>AA==</auth>`, "ack='1'"));
+      const bytes = Buffer.from(client.next(`<auth xmlns='${NS.sasl}' mechanism='NONE'>AA==</auth>`, "ack='1'"));
       bytes[random.below(bytes.length)] = random.pick([...Buffer.from(`<>/'"&: =x`), 0, 0xff]);
       expect((await post(url, bytes)).text).toMatch(/^<body /);
     }
