@@ -111,4 +111,4 @@ export const knownXeps: readonly KnownXep[] = [
 ];
 
 /** Specifications that headers name, and that are for clients or for other protocols to build on. */
-export const notSpoken: ReadonlySet<string> = new Set(['XEP-0068', 'XEP-0384']);
+export const notSpoken: ReadonlySet<string> = new Set(['XEP-0068', 'XEP-0106', 'XEP-0384']);
