@@ -40,7 +40,7 @@ const packages = (dist: string): Plugin => ({
       : undefined,
 });
 
-/** Leaves the other commands where they are: `serve` never loads them, and a copy would only make the package larger. */
+/** Leaves the other commands where they are: `serve` never loads them, and copies would make the package larger. */
 const otherCommands = (dist: string): Plugin => ({
   name: 'other-commands',
   enforce: 'pre',
