@@ -70,12 +70,15 @@ describe.each(others)('Waystate and $name, by dialback', ({ start, address, lack
         from.on('data', (bytes) => isDead || to.write(bytes)).on('close', () => to.destroy());
     }
 
-    /** Pings until the peer gets through: it may still be backing off from the Waystate of the last test. */
+    /** Pings until the peer gets through. While it backs off from the Waystate of the last test, it refuses pings, and
+     *  ejabberd can drop one without an answer. */
     async function reachWaystate() {
-      for (;;) {
-        romeo.send(`<iq type="get" id="reach" to="${waystate.domain}"><ping xmlns="${NS.ping}"/></iq>`);
-        if ((await romeo.see(({ attrs }) => attrs['id'] === 'reach')).attrs['type'] === 'result') return;
-        await sleep(PEER_BACKOFF_MS / 5);
+      const ping = `<iq type="get" id="reach" to="${waystate.domain}"><ping xmlns="${NS.ping}"/></iq>`;
+      const pinging = setInterval(() => romeo.send(ping), PEER_BACKOFF_MS / 5);
+      try {
+        await romeo.see(({ attrs }) => attrs['id'] === 'reach' && attrs['type'] === 'result');
+      } finally {
+        clearInterval(pinging);
       }
     }
 
