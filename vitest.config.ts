@@ -8,11 +8,25 @@ import type { TestSpecification } from 'vitest/node';
 /** Files that take minutes. They begin first, or one worker is left alone with one of them at the end. */
 const longest = ['properties/checks.long.test.ts', 'verify/servers.long.test.ts', 'properties/prove.long.test.ts', 'package/install.long.test.ts'];
 
+/** Files that mostly wait for timers and other programs. They come next, while the checks use the idle time. */
+const waiting = [
+  'network/slow-readers.long.test.ts',
+  'data/full-disk.long.test.ts',
+  'import-export/servers.long.test.ts',
+  'hostile/slow.long.test.ts',
+  'peers/harness.long.test.ts',
+  'data/readiness.long.test.ts',
+  'clients/archive.long.test.ts',
+  'faults/faults.long.test.ts',
+  'peers/told.long.test.ts',
+  'clients/returning.long.test.ts',
+];
+
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLong = ({ moduleId }: TestSpecification): boolean => longest.some((name) => moduleId.endsWith(name));
-    const sorted = await super.sort(files);
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
+    const rankOf = ({ moduleId }: TestSpecification): number =>
+      [longest, waiting, ['']].findIndex((names) => names.some((name) => moduleId.endsWith(name)));
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 }
 
