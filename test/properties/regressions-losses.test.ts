@@ -409,3 +409,12 @@ test('a server that stops and is killed has not taken the unacknowledged stanzas
   );
   expect(fault).toBeUndefined();
 });
+
+test('a refusal that the answer to terminate leaves out comes at the next login', async () => {
+  const bosh = { usesAcks: false, mishaps: 0.2, retryMs: 1 };
+  const fault = await faultOf({ seed: 515330714 }, { [JULIET]: { transport: 'bosh', bosh } }, [
+    { do: 'misaddress', by: JULIET, to: 'malformed', type: 'chat', then: 'none' },
+    { do: 'close', by: JULIET, how: 'bad frame', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -17,6 +17,7 @@ import { withoutReleasing } from './held.ts';
 import { offerUnreceived } from './offer.ts';
 import { settleCopy, settleWritten } from './receipts.ts';
 import { reportReturn } from './report.ts';
+import { isSigned, keptTextOf } from './returned.ts';
 
 /** The socket of a client takes no more: it is full, or dead. */
 export function congest(kernel: Kernel, resource: Resource | undefined): void {
@@ -103,12 +104,12 @@ function takeUnsent({ written, cursor }: Resource, stanzas: readonly string[]) {
 
 /** A message without a record went to no other client. Undefined for a carbon or a result of the archive, which only
  *  wraps a message that has had its own fate. */
-function soleCopy({ at }: Kernel, account: BareJid, xml: string): OwedMessage | undefined {
+function soleCopy(kernel: Kernel, account: BareJid, xml: string): OwedMessage | undefined {
   const message = parse(xml);
   const { from = account, to: address = account } = message.attrs;
   const isWrapper =
     from === account
     && childElements(message).some(({ attrs: { xmlns } }) => xmlns === NS.carbons || xmlns === NS.archive);
   const to = isWrapper ? undefined : parseJid(address);
-  return to && { xml, to, at };
+  return to && { xml: isSigned(kernel, message) ? keptTextOf(kernel, message) : xml, to, at: kernel.at };
 }

@@ -29,7 +29,7 @@ import { isKeptError, isRefusal, reachOf } from './reach.ts';
 import type { Verdict } from './reach.ts';
 import { addCopy, putCopy, receiptOf, tracked } from './receipts.ts';
 import { deliveredTo, followUp, lostOn, superfluous } from './report.ts';
-import { isSigned, mayBeReturn, signError } from './returned.ts';
+import { isSigned, keptTextOf, mayBeReturn } from './returned.ts';
 import { whenScreenable } from './screening.ts';
 
 /** Delivers a message in its turn, or does what the rules say instead; a task when it takes the store.
@@ -169,21 +169,14 @@ const isWaitedFor = ({ isHeldBack, isDetached, account }: Resource): boolean =>
 
 /** The receipt of an error that is written straight to the sender of a message, if it must be kept (returned.ts). A
  *  client that never reads it may still learn from a failed resumption that the message was handled. */
-export function receiptOfError(
-  kernel: Kernel,
-  sender: Resource,
-  error: Element,
-  message: Element,
-): Receipt | undefined {
-  const to = sender.outbox !== undefined && message.name === 'message' ? parseJid(sender.jid) : undefined;
+export function receiptOfError(kernel: Kernel, sender: Resource, error: Element): Receipt | undefined {
+  const to = sender.outbox !== undefined && isSigned(kernel, error) ? parseJid(sender.jid) : undefined;
   if (to === undefined) return undefined;
-  const kept = parse(serialize(error));
-  // The archive files it under its sender, which a malformed address can't be.
-  if (parseJid(kept.attrs.from ?? '') === undefined) kept.attrs.from = kernel.config.domain;
-  signError(kernel, kept, message, to);
-  const entry = isSigned(kernel, kept) ? admit(kernel, kept, to) : undefined;
+  const xml = keptTextOf(kernel, error);
+  const kept = parse(xml);
+  const entry = admit(kernel, kept, to);
   if (entry === undefined) return undefined;
-  entry.xml = serialize(kept);
+  entry.xml = xml;
   entry.about = aboutOf(kernel, kept, to);
   return receiptOf(kernel, addCopy(kernel, entry, sender, entry.xml, false));
 }

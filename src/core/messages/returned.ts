@@ -13,6 +13,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
+import { serialize } from '../xml/writer.ts';
 import { isArchived, isLasting } from './content.ts';
 
 /** How many messages of a conversation are searched for the one that another server returns. */
@@ -35,6 +36,12 @@ export function signError(kernel: Kernel, error: Element, message: Element, send
 
 export const isSigned = ({ config }: Kernel, error: Element): boolean =>
   error.getChild('error')?.attrs['by'] === config.domain;
+
+/** The text of an error that is kept. The archive files it under its sender, which a malformed address can't be. */
+export function keptTextOf({ config }: Kernel, error: Element): string {
+  if (parseJid(error.attrs.from ?? '') === undefined) error.attrs.from = config.domain;
+  return serialize(error);
+}
 
 function isFromRemote(kernel: Kernel, { attrs: { from = '' } }: Element): boolean {
   const jid = parseJid(from);

@@ -12,6 +12,7 @@ import { receiptOfError } from '../messages/deliver.ts';
 import { bounce, reportRefusal } from '../messages/fate.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import { acceptAgain, isRepeating } from '../messages/repeated.ts';
+import { signError } from '../messages/returned.ts';
 import { intercept } from '../routing/intercept.ts';
 import { isWrite, receiveIq } from '../routing/iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -177,7 +178,11 @@ function refuse(
   if (reason !== undefined) reportRefusal(kernel, stanza, error.condition, reason);
   const answer = bounceOf(stanza, error);
   if (answer === undefined) return;
-  write(kernel, resource, serialize(answer), receiptOfError(kernel, resource, answer, stanza));
+  // Signed, the error outlasts a connection that gives it back unsent.
+  const sender = stanza.name === 'message' ? parseJid(resource.jid) : undefined;
+  if (sender !== undefined) signError(kernel, answer, stanza, sender);
+  const xml = serialize(answer);
+  write(kernel, resource, xml, receiptOfError(kernel, resource, answer));
 }
 
 /** A message without `to` is for the sender's own account (RFC 6120 §10.3.1). */
