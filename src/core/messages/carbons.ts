@@ -55,7 +55,7 @@ export function copySent(
   noteCopies(kernel, message, others);
 }
 
-function hasOtherWithCarbons({ resources }: Account, sender: Resource | undefined): boolean {
+export function hasOtherWithCarbons({ resources }: Account, sender: Resource | undefined): boolean {
   for (const route of resources.values()) if (route.hasCarbons && route !== sender) return true;
   return false;
 }

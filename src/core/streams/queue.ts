@@ -1,7 +1,9 @@
 /** The order of one stream: what comes over it is processed one by one, and what a stanza needs of
  *  the store holds up the next ones of this stream, and of no other. Spec: RFC 6120 §10.1. @module */
+import type { Element } from 'ltx';
 import { arriveOrNot } from '../messages/coming.ts';
-import { isForStore, isHandedOver } from '../messages/reach.ts';
+import { hasOtherWithCarbons } from '../messages/carbons.ts';
+import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import { isWrite } from '../routing/iq.ts';
@@ -41,6 +43,7 @@ export function enqueue(kernel: Kernel, stream: Stream, input: Queued): void {
 function mayProceed(kernel: Kernel, stream: Stream, input: Queued): boolean {
   if (!stream.isBusy) return true;
   if (!hasRoomForWrite(kernel, stream) || input.type !== 'stream.element') return false;
+  if (mayOvertakeCopy(kernel, stream, input.element)) return false;
   return (stream.isHandingOver && isHandedOver(kernel, input.element)) || isForStore(kernel, input.element) || (stream.resource !== undefined && isWrite(kernel, stream.resource, input.element));
 }
 
@@ -61,4 +64,13 @@ export function whenIdle(kernel: Kernel, stream: Stream): void {
 /** What waits for the presence that the stream brings may be able to go on. */
 function settle(kernel: Kernel, { resource }: Stream): void {
   if (resource?.awaited !== undefined) arriveOrNot(kernel, resource);
+}
+
+/** A message that is not archived is copied to its sender's other clients at once, and an archived one before it only
+ *  when the archive has answered (RFC 6120 §10.1, XEP-0280 §6). */
+function mayOvertakeCopy(kernel: Kernel, { resource, isHandingOver }: Stream, element: Element): boolean {
+  if (element.name !== 'message' || isHandingOver || resource === undefined) return false;
+  const { archive } = kernel.config;
+  const isArchiving = archive !== undefined && archive.accounts !== false;
+  return isArchiving && hasOtherWithCarbons(resource.account, resource) && !isForArchive(kernel, element);
 }
