@@ -7,7 +7,7 @@ export type { EmbeddedServerOptions } from './embedded/options.ts';
 export type { EmbeddedServer } from './embedded/server.ts';
 export type { ServerAccounts } from './embedded/accounts.ts';
 export type { HistoryMessage, HistoryOptions, HistoryPage, ServerArchive } from './embedded/archive.ts';
-export { BackendError } from './embedded/backend-error.ts';
+export { BackendError } from './server/operations/backend-error.ts';
 export type { Contact, ServerContacts } from './embedded/contacts.ts';
 export type { ServerEvents } from './embedded/events.ts';
 export type { Message, MessageContent, MessageFilter, OutgoingMessage, SentMessage } from './embedded/messages.ts';

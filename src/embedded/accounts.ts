@@ -3,14 +3,13 @@
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Config } from '../config/config.ts';
-import { accountsOf, audited, passwordsAreExternal } from '../server/control/accounts.ts';
+import { accountsOf, audited } from '../server/control/accounts.ts';
 import type { ServerParts } from '../server/program-parts.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';
 import type { Log } from '../runtime/log.ts';
 import { localOf } from './addresses.ts';
-import { BackendError } from './backend-error.ts';
-import type { Calls } from './calls.ts';
+import type { Calls } from '../server/operations/calls.ts';
 
 /** The accounts of a server. An account is given as `juliet` or `juliet@capulet.lit`. A change is stored when its
  *  promise resolves, and is logged. A malformed name rejects with a `TypeError`, a password that nobody could log in
@@ -20,9 +19,9 @@ export interface ServerAccounts {
   /** Creates an account. Without a password, only your own authenticator can let it in.
    *  @returns false, with nothing changed, when it exists */
   create(account: string, password?: string): Promise<boolean>;
-  /** Sets a new password, and ends the sessions unless `keepSessions` is set.
-   *  @returns false when there is no such account
-   *  @throws (rejects) BackendError `not-allowed` with the key `ldap`, since the directory has the passwords */
+  /** Sets a new password, and ends the sessions unless `keepSessions` is set. With the key `ldap`, logins go on using
+   *  the directory's password.
+   *  @returns false when there is no such account */
   setPassword(account: string, password: string, options?: { readonly keepSessions?: boolean }): Promise<boolean>;
   /** Ends the sessions and refuses logins. The data stays.
    *  @returns false when there is no such account */
@@ -44,7 +43,7 @@ export interface ServerAccounts {
 }
 
 /** @internal */
-export function serverAccounts({ domain, ldap }: Config, parts: ServerParts, calls: Calls, log: Log): ServerAccounts {
+export function serverAccounts({ domain }: Config, parts: ServerParts, calls: Calls, log: Log): ServerAccounts {
   const { store, runtime, engine, deriveCredentials } = parts;
   const inner = accountsOf(store, runtime);
   const accounts = audited(engine.accounts?.(inner) ?? inner, log, 'program');
@@ -60,7 +59,6 @@ export function serverAccounts({ domain, ldap }: Config, parts: ServerParts, cal
     create: async (account, password = randomBytes(32).toString('base64url')) =>
       accounts.add(jidOf(account), await credentialsOf(password)),
     async setPassword(account, password, { keepSessions = false } = {}) {
-      if (ldap !== undefined) throw new BackendError('not-allowed', passwordsAreExternal);
       return accounts.changePassword(jidOf(account), await credentialsOf(password), !keepSessions);
     },
     disable: async (account) => accounts.setDisabled(jidOf(account), true),

@@ -7,8 +7,8 @@ import { NS } from '../core/xml/namespaces.ts';
 import { unpack } from '../core/xml/packed.ts';
 import { serialize } from '../core/xml/writer.ts';
 import { localOf, userOf } from './addresses.ts';
-import { BackendError } from './backend-error.ts';
-import { succeeds, type Calls } from './calls.ts';
+import { BackendError } from '../server/operations/backend-error.ts';
+import { succeeds, type Calls } from '../server/operations/calls.ts';
 
 /** An entry of a user's contact list (RFC 6121 §2.1.2).
  *  @public */

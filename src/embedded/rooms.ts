@@ -7,8 +7,8 @@ import type { RoomListing } from '../core/store/store.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { serialize } from '../core/xml/writer.ts';
 import { localOf, userOf } from './addresses.ts';
-import { BackendError } from './backend-error.ts';
-import { succeeds, type Calls } from './calls.ts';
+import { BackendError } from '../server/operations/backend-error.ts';
+import { succeeds, type Calls } from '../server/operations/calls.ts';
 import { messageOf, type MessageContent } from './messages.ts';
 import { formOf, settingsIn, type RoomSettings } from './room-settings.ts';
 

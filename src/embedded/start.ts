@@ -8,7 +8,8 @@ import { hasHealthPort } from '../server/engine.ts';
 import { LogFile } from '../server/log-file.ts';
 import { createLog, type LeveledLog } from '../server/log.ts';
 import { startHere } from '../server/processes.ts';
-import type { Program, ServerParts } from '../server/program-parts.ts';
+import type { OperatedServer } from '../server/operations/operation.ts';
+import type { Program } from '../server/program-parts.ts';
 import { Reloader, type Reloaded } from '../server/reload.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
@@ -17,7 +18,7 @@ import type { Log } from '../runtime/log.ts';
 import { stanzaOf } from '../runtime/stanza-of.ts';
 import { serverAccounts } from './accounts.ts';
 import { serverArchive } from './archive.ts';
-import { Calls } from './calls.ts';
+import type { Calls } from '../server/operations/calls.ts';
 import { serverContacts } from './contacts.ts';
 import { listen } from './events.ts';
 import { filterExtension, sendMessage } from './messages.ts';
@@ -34,7 +35,7 @@ interface Started {
   readonly log: Log;
   readonly setLevel: LeveledLog['setLevel'] | undefined;
   readonly running: RunningServer;
-  readonly parts: ServerParts;
+  readonly parts: OperatedServer;
 }
 
 /** One for all servers of the process, so that their lines don't mix. */
@@ -46,7 +47,7 @@ export async function start(options: EmbeddedServerOptions): Promise<EmbeddedSer
   const config = configOf(settings, own, (sentence) => warnings.push(sentence));
   const { log, setLevel } = own.log === undefined ? defaultLog(config) : { log: own.log, setLevel: undefined };
   for (const sentence of warnings) log.warn({}, sentence);
-  const { promise: parts, resolve: onStarted } = Promise.withResolvers<ServerParts>();
+  const { promise: parts, resolve: onStarted } = Promise.withResolvers<OperatedServer>();
   const running = await startHere(config, { log, program: { ...programOf(own), onStarted } }).catch(
     (cause: unknown) => {
       throw new Error(explainError(cause, config), { cause });
@@ -75,7 +76,7 @@ function programOf(own: OwnOptions): Omit<Program, 'onStarted'> {
 function serverOf(started: Started): EmbeddedServer {
   const { own, config, log, running, parts } = started;
   const { domain } = config;
-  const calls = new Calls(parts);
+  const { calls } = parts;
   const detach = own.http && attach(own.http, parts.runtime);
   const observe: EmbeddedServer['observe'] = (observer) => parts.engine.driven.core.observe?.(observer) ?? (() => {});
   let stopping: Promise<void> | undefined;

@@ -7,6 +7,7 @@ import type { Driver } from '../runtime/driver/driver.ts';
 import type { RunningServer } from '../runtime/server.ts';
 import type { SharedHttp } from './data/files.ts';
 import type { Engine } from './engine.ts';
+import type { OperatedServer } from './operations/operation.ts';
 
 /** The parts of a started server. */
 export interface ServerParts {
@@ -28,5 +29,5 @@ export interface Program {
   /** Whether metrics are collected even without a health port. */
   readonly isCounted: boolean;
   /** Called once everything has started. */
-  onStarted(parts: ServerParts): void;
+  onStarted(server: OperatedServer): void;
 }

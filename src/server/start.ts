@@ -22,6 +22,8 @@ import { hasHealthPort, watchingStore, type Engine, type EngineParts, type Phase
 import { Files } from './data/files.ts';
 import { GroupsKeeper } from './groups.ts';
 import type { Health } from './health.ts';
+import { Calls } from './operations/calls.ts';
+import type { OperatedServer } from './operations/operation.ts';
 import { isExposed } from '../config/secret.ts';
 import type { Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
@@ -146,17 +148,22 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   atStop(certificates.keep((pair) => server.renew(pair)));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
 
+  const own = { runtime: server, engine, store, feed, deriveCredentials: options.deriveCredentials };
+  let current = config;
+  const operated: OperatedServer = { ...own, config: () => current, calls: new Calls(own), log };
+
   const addresses = addressesOf(server.addresses);
   // The commands know only the stores that a configuration can name.
   if (servesOperators && !config.memory && program?.store === undefined) {
     const address = addresses.c2s ?? Object.values(addresses)[0];
     atStop(await startOperatorServices(config, { server, engine, store, log }, address));
   }
-  program?.onStarted({ runtime: server, engine, store, feed, deriveCredentials: options.deriveCredentials });
+  program?.onStarted(operated);
   return {
     addresses: { ...addresses, ...(health && { health: health.address }) },
     ...(engine.inspector !== undefined && { inspector: engine.inspector }),
     async reconfigure(changed) {
+      current = changed;
       certificates.reconfigure(changed);
       groups.reconfigure(changed);
       feed({ type: 'config.changed', config: reloadableOf(changed) });

@@ -216,7 +216,8 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
     const embedded = await createEmbedded({ memory: true, ports, logLevel: 'silent', ldap: settingsWith().ldap });
     onTestFinished(() => embedded.stop());
     await embedded.accounts.create('juliet');
-    await expect(embedded.accounts.setPassword('juliet', 'new')).rejects.toMatchObject({ condition: 'not-allowed' });
+    // Released programs call this to end the sessions of an account.
+    expect(await embedded.accounts.setPassword('juliet', 'new')).toBe(true);
   });
 
   test.each([{ filter: '(ou=ofice)' }, { attribute: 'mail' }])(

@@ -1,5 +1,5 @@
 /** The error with which a server refuses a call of backend code. @module */
-import type { StanzaErrorCondition } from '../../machines/vocabulary.ts';
+import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 
 /** The server has refused a call, or could not carry it out. A malformed argument is a `TypeError` instead.
  *  @public

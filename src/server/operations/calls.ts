@@ -1,22 +1,21 @@
 /** Turns the calls of backend code into orders for the core, and their results into promises. Not here: what the core
  *  does with them (src/core/backend). @module */
-import type { StanzaErrorCondition } from '../../machines/vocabulary.ts';
-import type { ServerParts } from '../server/program-parts.ts';
-import type { Call, CallResult } from '../core/call.ts';
+import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
+import type { ServerParts } from '../program-parts.ts';
+import type { Call, CallResult } from '../../core/call.ts';
 import { BackendError } from './backend-error.ts';
 
 const stopped = { condition: 'service-unavailable', text: 'The server has been stopped.' } as const;
 
 /** The calls of one server. They reach the core in the order in which they are made. */
 export class Calls {
-  readonly #feed: ServerParts['feed'];
+  readonly #parts: ServerParts;
   readonly #waiting = new Map<number, (result: CallResult) => void>();
   #lastId = 0;
   #isRefusing = false;
 
-  constructor({ engine, feed }: ServerParts) {
-    this.#feed = feed;
-    engine.driven.core.observe?.({ onCallResult: ({ id, result }) => this.#waiting.get(id)?.(result) });
+  constructor(parts: ServerParts) {
+    this.#parts = parts;
   }
 
   /** @returns the value that src/core/call.ts describes for the call
@@ -24,9 +23,12 @@ export class Calls {
   async make<Value>(call: Call): Promise<Value> {
     this.requireRunning();
     const id = (this.#lastId += 1);
+    // Most servers never make a call, and their cores need no observer.
+    if (id === 1)
+      this.#parts.engine.driven.core.observe?.({ onCallResult: (done) => this.#waiting.get(done.id)?.(done.result) });
     const result = await new Promise<CallResult>((resolve) => {
       this.#waiting.set(id, resolve);
-      this.#feed({ type: 'call.made', id, call });
+      this.#parts.feed({ type: 'call.made', id, call });
     });
     this.#waiting.delete(id);
     if ('value' in result) return result.value as Value;

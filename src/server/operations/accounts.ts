@@ -1,0 +1,3 @@
+/** Operations on accounts. @module */
+
+export const accountOperations = {};

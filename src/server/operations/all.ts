@@ -1,0 +1,33 @@
+/** The table of all operations, by subject and verb. The name of an operation is both, such as `accounts.list`.
+ *  @module */
+import { accountOperations } from './accounts.ts';
+import { deviceOperations } from './devices.ts';
+import { invitationOperations } from './invitations.ts';
+import { linkOperations } from './links.ts';
+import { messageOperations } from './messages.ts';
+import { noticeOperations } from './notices.ts';
+import type { Operation } from './operation.ts';
+import { passwordLinkOperations } from './password-link.ts';
+import { roomOperations } from './rooms.ts';
+import { serverOperations } from './server.ts';
+import { sessionOperations } from './sessions.ts';
+import { tokenOperations } from './tokens.ts';
+
+export const operations = {
+  accounts: { ...accountOperations, ...passwordLinkOperations },
+  sessions: sessionOperations,
+  devices: deviceOperations,
+  invitations: invitationOperations,
+  rooms: roomOperations,
+  links: linkOperations,
+  messages: messageOperations,
+  server: { ...serverOperations, ...noticeOperations },
+  tokens: tokenOperations,
+};
+
+/** All operations, by their names. */
+export const operationsByName: ReadonlyMap<string, Operation> = new Map(
+  Object.entries(operations).flatMap(([subject, verbs]) =>
+    Object.entries<Operation>(verbs).map(([verb, each]) => [`${subject}.${verb}`, each] as const),
+  ),
+);

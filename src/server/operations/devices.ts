@@ -1,0 +1,3 @@
+/** Operations on devices. @module */
+
+export const deviceOperations = {};

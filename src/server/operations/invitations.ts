@@ -1,0 +1,3 @@
+/** Operations on invitations. @module */
+
+export const invitationOperations = {};

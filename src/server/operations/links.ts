@@ -1,0 +1,3 @@
+/** Operations on links. @module */
+
+export const linkOperations = {};

@@ -1,0 +1,3 @@
+/** Operations on messages. @module */
+
+export const messageOperations = {};

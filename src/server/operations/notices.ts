@@ -1,0 +1,3 @@
+/** Announcements and reports of spam. @module */
+
+export const noticeOperations = {};

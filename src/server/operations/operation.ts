@@ -1,0 +1,43 @@
+/** What an operation is: one thing that an administrator can ask of a server, defined once for the backend API, the
+ *  command line, ad-hoc commands and HTTP. Not here: which there are (all.ts), how one is called (perform.ts).
+ *  @module */
+import type { Config } from '../../config/config.ts';
+import type { Log } from '../../runtime/log.ts';
+import type { ServerParts } from '../program-parts.ts';
+import type { Calls } from './calls.ts';
+import type { Schema } from './schema.ts';
+
+/** The running server, as operations see it. With workers or nodes it is the process that was asked. */
+export interface OperatedServer extends ServerParts {
+  /** The configuration in use, which a reload changes. */
+  config(): Config;
+  readonly calls: Calls;
+  readonly log: Log;
+}
+
+/** The server, and who asks. */
+export interface Context extends OperatedServer {
+  /** As the log names the caller: an administrator's address, `command line`, `program` or `token NAME`. */
+  readonly by: string;
+}
+
+/** An operation. Its input and its output are JSON objects. The members of the input are texts, numbers, booleans or
+ *  lists of texts, so that each can be a flag and a field of a form. */
+export interface Operation<Input = never, Output = unknown> {
+  /** What menus call it, in the imperative: `Disable an account`. */
+  readonly title: string;
+  /** What it does, for the help and the OpenAPI description. */
+  readonly description: string;
+  readonly input: Schema<unknown>;
+  readonly output: Schema<unknown>;
+  /** Only an operation that changes something has this: what the log says of it. */
+  readonly audit?: { readonly action: string; targets(input: Input): readonly string[] };
+  /** @param input valid by its schema
+   *  @throws (rejects) BackendError with a sentence for the administrator */
+  run(context: Context, input: Input): Promise<Output>;
+}
+
+/** Defines an operation, and infers the types of `run` from the schemas. */
+export const operation = <Input, Output>(
+  definition: Operation<Input, NoInfer<Output>> & { readonly input: Schema<Input>; readonly output: Schema<Output> },
+): Operation<Input, Output> => definition;

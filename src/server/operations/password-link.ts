@@ -1,0 +1,3 @@
+/** The operation that lets a user set a new password. @module */
+
+export const passwordLinkOperations = {};

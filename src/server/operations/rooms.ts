@@ -1,0 +1,3 @@
+/** Operations on rooms. @module */
+
+export const roomOperations = {};

@@ -1,0 +1,3 @@
+/** Operations on server. @module */
+
+export const serverOperations = {};

@@ -1,0 +1,3 @@
+/** Operations on sessions. @module */
+
+export const sessionOperations = {};

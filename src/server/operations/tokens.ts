@@ -1,0 +1,3 @@
+/** Operations on tokens. @module */
+
+export const tokenOperations = {};
