@@ -20,6 +20,17 @@ let mechanism = '';
 
 const session = (): Session => ({ jid: String(entity.jid), mechanism });
 
+/** Replaces the library's count of handled stanzas (XEP-0198 §4). It leaves out answers to requests. It also starts
+ *  at zero only some time after `<enabled/>`, so it reports too many if a request arrives in the same read. */
+function countStanzas(counted: XmppClient): void {
+  let handled = 0;
+  counted.on('stanza', () => (handled += 1));
+  counted.on('nonza', (nonza: Element) => {
+    if (nonza.is('enabled') || nonza.getChild('bound')?.getChild('enabled') !== undefined) handled = 0;
+  });
+  Object.defineProperty(counted.streamManagement, 'inbound', { get: () => handled, set() {} });
+}
+
 const commands: Commands & HistoryCommands = {
   async connect({ service, domain = 'localhost', username, password, resource, resumes }) {
     // Its SCRAM takes a second of the processor each time.
@@ -30,10 +41,7 @@ const commands: Commands & HistoryCommands = {
     entity.on('error', () => {});
     entity.on('send', (sent: Element) => (mechanism = sent.attrs['mechanism'] ?? mechanism));
     entity.on('stanza', tell);
-    // The library leaves out answers as it counts what it has handled, and would be sent the last stanzas again.
-    entity.on('stanza', (stanza: Element) => {
-      if (stanza.is('iq') && ['result', 'error'].includes(stanza.attrs['type'] ?? '')) entity.streamManagement.inbound += 1;
-    });
+    countStanzas(entity);
     entity.iqCallee.set(rosterNs, 'query', ({ element }) => {
       for (const { attrs } of element.getChildElements()) saw({ kind: 'push', ...attrs });
       return true;
