@@ -1,0 +1,57 @@
+/** The key `console`: whether there is a console, and how browsers reach it. @module */
+import { isLoopback } from '../runtime/address.ts';
+import { conflict } from './config-check.ts';
+import type { ConfigSource } from './config-source.ts';
+
+/** Where the console listens.
+ *  @public */
+export interface ConsoleSettings {
+  readonly host: string;
+  /** 0 is any free one. */
+  readonly port: number;
+  /** The origin under which browsers reach the console over HTTPS. Without it the console is for this machine only. */
+  readonly url?: string;
+  /** Whether a proxy handles TLS, so that the port itself speaks plain HTTP. */
+  readonly behindProxy: boolean;
+}
+
+/** The key as it is written, with its defaults. */
+export interface WrittenConsole {
+  readonly enabled?: boolean;
+  readonly host: string;
+  readonly port?: number | false;
+  readonly url?: string;
+  readonly behindProxy: boolean;
+}
+
+/** What else of the configuration concerns the console. */
+interface Surroundings {
+  readonly isOnByDefault: boolean;
+  readonly trustedProxies: readonly string[] | undefined;
+}
+
+/** The console of a configuration; nothing where it is off.
+ *  @throws ConfigError `config-conflict` when other machines could reach it without HTTPS */
+export function consoleOf(
+  { enabled, host, port, url, behindProxy }: WrittenConsole,
+  { isOnByDefault, trustedProxies = [] }: Surroundings,
+  sources: readonly ConfigSource[],
+): { readonly console?: ConsoleSettings } {
+  const isPublic = url !== undefined || behindProxy || !isLoopback(host);
+  if (port === false || !(enabled ?? (port !== undefined || isPublic || isOnByDefault))) return {};
+  const refuse = (key: keyof WrittenConsole, problem: string, hint: string): void => {
+    const source = sources.findLast(({ value }) => (value['console'] as WrittenConsole | undefined)?.[key] !== undefined);
+    if (source !== undefined) conflict(source, ['console', key], problem, hint);
+  };
+  if (url === undefined) {
+    const hint = 'Set it to the address that browsers use, such as "https://admin.example.org:5284".';
+    if (behindProxy) refuse('behindProxy', 'needs console.url too', hint);
+    if (isPublic) refuse('host', 'is not a loopback address, and needs console.url too', hint);
+    return { console: { host, port: port ?? 0, behindProxy } };
+  }
+  if (!url.startsWith('https:')) refuse('url', 'must begin with https://', 'Other machines reach the console only over HTTPS.');
+  if (port === undefined) refuse('url', 'needs console.port too', 'Set it to the port that the console listens on.');
+  if (behindProxy && trustedProxies.length === 0)
+    refuse('behindProxy', 'needs webSocket.trustedProxies too', 'List the address of the proxy there.');
+  return { console: { host, port: port ?? 0, url, behindProxy } };
+}
