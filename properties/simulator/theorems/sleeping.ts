@@ -91,7 +91,8 @@ export const wokenAtEnd: Theorem = {
           if (isChanged || stream.closedAt !== undefined || stream.hasClosingTag) continue;
           // A crash or a limit can end the session before the device goes. After a limit, the stream still drains.
           const restedAt = world.failures.rests.findLast((rest) => rest <= awakeAt) ?? 0;
-          const limitAt = world.conditions.isWithinLimits ? Infinity : Math.max(restedAt, stream.openedAt);
+          const mayEndEarly = world.conditions.mayReachLimit('anything', account);
+          const limitAt = mayEndEarly ? Math.max(restedAt, stream.openedAt) : Infinity;
           const since = Math.min(awakeAt, limitAt, stream.releasedAt ?? Infinity);
           const own = notifications.filter(({ node, at }) => node === registration.node && at > since);
           const isWoken =
