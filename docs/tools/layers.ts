@@ -32,6 +32,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/inspector', 'src/core', 'src/cluster/node/admin-queries.ts', 'src/cluster/node/status.ts',
     'src/stores/memory/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts',
     'src/machine-formats/model.ts', 'src/machine-formats/diagram'],
+  ['src/console', 'src/inspector/http', 'src/runtime', 'src/core', 'machines', 'src/node-http.ts', 'src/version.ts'],
   ['src/machine-formats', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/import-export', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],
@@ -39,7 +40,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/config', 'src/core', 'src/stores', 'src/runtime', 'machines', 'src/printable.ts'],
   [
     'src/server', 'src/config', 'src/core', 'src/stores', 'src/runtime', 'src/cluster', 'src/monitors', 'src/inspector',
-    'src/version.ts', 'src/node-version.ts', 'src/node-http.ts', 'machines', 'properties/checker', 'properties/mutants/list.ts',
+    'src/console', 'src/version.ts', 'src/node-version.ts', 'src/node-http.ts', 'machines', 'properties/checker', 'properties/mutants/list.ts',
   ],
   ['src/cli', 'src', 'machines', 'properties'],
   ['src/embedded', 'src/config', 'src/server', 'src/core', 'src/runtime', 'machines'],

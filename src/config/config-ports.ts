@@ -13,6 +13,7 @@ interface PortSettings {
   readonly componentHost: readonly string[];
   readonly ports: Readonly<Record<string, Port>>;
   readonly inspector: { readonly host: string; readonly port: Port };
+  readonly console?: { readonly host: string; readonly port: Port };
   readonly health?: { readonly host: string; readonly port: Port };
 }
 
@@ -25,9 +26,9 @@ export interface ConfiguredPort {
 
 /** The ports that are open, without those that take any free number. */
 export function portsOf(config: PortSettings): readonly ConfiguredPort[] {
-  const { host, componentHost, inspector, health } = config;
+  const { host, componentHost, inspector, console, health } = config;
   const ownHosts: Record<string, readonly string[]> = { http: httpHostOf(config), component: componentHost };
-  const single = Object.entries({ inspector, ...(health && { health }) });
+  const single = Object.entries({ inspector, ...(console && { console }), ...(health && { health }) });
   return [
     ...Object.entries(config.ports).map(([name, port]) => ({
       key: `ports.${name}`,

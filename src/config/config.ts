@@ -9,6 +9,7 @@ import { isLoopback } from '../runtime/address.ts';
 import type { Limits } from '../runtime/limits.ts';
 import { addressesOf, isLoopbackOnly } from './addresses.ts';
 import { checkSource, conflict } from './config-check.ts';
+import { consoleOf, type ConsoleSettings, type WrittenConsole } from './config-console.ts';
 import { ConfigError } from './config-error.ts';
 import { otherDomains, type OtherDomains, type WrittenDomains } from './config-federation.ts';
 import { checkLandingPage, ldapOf, type InvitationSettings, type LdapSettings } from './config-logins.ts';
@@ -118,6 +119,8 @@ export interface Config extends OtherDomains {
   readonly record: { readonly directory?: string; readonly bodies: boolean; readonly maxBytes: number };
   /** `port` is false when it is off; 0 is any free one. */
   readonly inspector: { readonly host: string; readonly port: Port; readonly bodies: boolean };
+  /** Only where the console is on. */
+  readonly console?: ConsoleSettings;
   /** Health, readiness and metrics over HTTP; off unless given. */
   readonly health?: { readonly host: string; readonly port: Port };
   /** Whether the theorems are held against the server while it runs; as the inspector unless given. */
@@ -180,12 +183,16 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);
-  const { $schema, nodes, ldap, httpHost, ...settings } = merge(defaults(), given);
+  const { $schema, nodes, ldap, httpHost, console: writtenConsole, ...settings } = merge(defaults(), given);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
   const host = addressesOf(config.host, domain);
   const hosts = { host, ...(httpHost !== undefined && { httpHost: addressesOf(httpHost as Hosts, domain) }) };
   const others = otherDomains({ ...config, domain }, sources);
+  const isAtHome = domain === 'localhost' && isLoopbackOnly(hosts);
+  const inspector = inspectorOf(config.inspector, isAtHome);
+  // An operator who has turned the inspector off gets no other port unasked.
+  const ofConsole = { isOnByDefault: isAtHome && inspector.port !== false, trustedProxies: config.webSocket.trustedProxies };
   const complete: Config = {
     ...config,
     ...others,
@@ -202,7 +209,8 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
     ...(sources.every(({ value }) => value['unauthenticatedTimeoutMs'] === undefined)
       && { slowLoginTimeoutMs: config.slowLoginTimeoutMs ?? 120_000 }),
     registration: config.registration || config.openRegistration,
-    inspector: inspectorOf(config.inspector, domain === 'localhost' && isLoopbackOnly(hosts)),
+    inspector,
+    ...consoleOf(writtenConsole as WrittenConsole, ofConsole, sources),
   };
   refuseInsecurePlain(complete, sources);
   refuseTwoSecrets(complete, sources);

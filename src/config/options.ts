@@ -41,6 +41,7 @@ export const configOptions: readonly ConfigOption[] = [
   { flags: '--record <directory>', key: 'record.directory' },
   { flags: '--record-bodies', key: 'record.bodies' },
   { flags: '--inspector-port <port>', key: 'inspector.port', read: port },
+  { flags: '--console-port <port>', key: 'console.port', read: port },
   { flags: '--log-level <level>', key: 'logLevel' },
 ];
 

@@ -705,6 +705,27 @@ export interface ServerSettings {
         readonly bodies?: boolean | undefined;
       }
     | undefined;
+  /** A web page and an HTTP API for administrators: docs/guides/console.md. */
+  readonly console?:
+    | {
+        /** Serve the console. By default, true if console.port is set, and where waystate serve has the
+         *  inspector for the domain localhost on loopback. */
+        readonly enabled?: boolean | undefined;
+        /** The address of the console. Any other than a loopback address needs console.url. Default:
+         *  `"127.0.0.1"`. */
+        readonly host?: string | undefined;
+        /** The port of the console. By default, or with 0, any free port. Without console.url, the server prints
+         *  a link with a new token at each start. */
+        readonly port?: number | false | undefined;
+        /** The HTTPS address under which browsers reach the console, without a path or a final slash. The
+         *  console then uses the certificate of the server, prints no token, and admits only the accounts in
+         *  admins. */
+        readonly url?: string | undefined;
+        /** A proxy handles TLS for console.url. The port then speaks plain HTTP, and answers only
+         *  webSocket.trustedProxies. Default: `false`. */
+        readonly behindProxy?: boolean | undefined;
+      }
+    | undefined;
   /** Health, readiness and metrics over HTTP, for load balancers and monitoring. */
   readonly health?:
     | {

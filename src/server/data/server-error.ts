@@ -87,6 +87,10 @@ export const troubleOf = (code: string): string => fileTrouble[code] ?? `fails w
 
 function explainListen({ code, address, port }: SystemError, config: Config): string {
   if (port !== undefined && port !== 0 && config.inspector.port === port) return `${address} port ${port}, for the inspector, ${code === 'EADDRINUSE' ? 'is in use by another program' : `can't be opened (${code})`}. Choose another port with --inspector-port or the key inspector.port.`;
+  if (port !== undefined && port !== 0 && config.console?.port === port) {
+    const trouble = code === 'EADDRINUSE' ? 'is in use by another program' : `can't be opened (${code})`;
+    return `${address} port ${port}, for the console, ${trouble}. Check the keys console.host and console.port.`;
+  }
   const key = Object.entries(config.ports).find(([, value]) => value === port)?.[0];
   const option = key && `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}-port`;
   const place = [address, port].filter((part) => part !== undefined).join(' port ');
