@@ -3,13 +3,12 @@
 import { PRE_AUTH } from '../../core/shards.ts';
 import type { HomeConfig } from '../../core/shards.ts';
 import type { MessageRow } from '../views/message.ts';
+import { Holds } from '../record/holds.ts';
 import type { Recorder } from '../record/recorder.ts';
 import type { Subject } from '../record/subject.ts';
 import { listOf, messagesOf, openedOf } from '../views/view.ts';
 import type { Row } from '../views/view.ts';
 import type { View, ViewQuery } from './views.ts';
-
-const lingerMs = 10_000;
 
 export class HomeInspector {
   readonly recorder: Recorder;
@@ -18,7 +17,7 @@ export class HomeInspector {
   readonly #place: string;
   /** The suffix that distinguishes this home's keys from those of other homes. */
   readonly #mark: string;
-  readonly #held = new Map<string, NodeJS.Timeout>();
+  readonly #holds = new Holds();
 
   constructor(recorder: Recorder, home: HomeConfig, node: string) {
     this.recorder = recorder;
@@ -30,11 +29,8 @@ export class HomeInspector {
   view({ query, about }: ViewQuery): View {
     const { recorder } = this;
     const open = this.#ownKey(query.open ?? '');
-    this.#hold('looking', () => {
-      recorder.begin(Date.now());
-      return () => recorder.end();
-    });
-    if (open !== undefined) this.#hold(`open ${open}`, () => recorder.open(open));
+    this.#holds.hold('looking', () => recorder.look(Date.now()));
+    if (open !== undefined) this.#holds.hold(`open ${open}`, () => recorder.open(open));
     recorder.count();
     const { rows, messages, message, ...list } = listOf(recorder, { ...query, open });
     const opened = open === undefined ? undefined : openedOf(recorder, open, query.since);
@@ -72,19 +68,5 @@ export class HomeInspector {
   #message(message: MessageRow): MessageRow {
     const stops = message.stops.map((stop) => ({ ...stop, key: stop.key + this.#mark }));
     return { ...message, stops, n: message.n * this.home.shards + this.home.shard, place: this.#place };
-  }
-
-  /** Begins something, or prolongs it, until it has not been asked for in a while.
-   *  @param begin returns the function that ends it */
-  #hold(name: string, begin: () => () => void): void {
-    if (this.#held.get(name)?.refresh() !== undefined) return;
-    const end = begin();
-    this.#held.set(
-      name,
-      setTimeout(() => {
-        this.#held.delete(name);
-        end();
-      }, lingerMs).unref(),
-    );
   }
 }

@@ -37,6 +37,7 @@ export class Feed {
   #timer: NodeJS.Timeout | undefined;
   #linger: NodeJS.Timeout | undefined;
   #lookers = 0;
+  #stopLooking: (() => void) | undefined;
 
   constructor(options: FeedOptions) {
     this.#options = options;
@@ -66,7 +67,7 @@ export class Feed {
   /** Has the recorder look, until the function that is given back is called. */
   look(): () => void {
     clearTimeout(this.#linger);
-    this.#options.recorder.begin(this.#options.clock());
+    this.#stopLooking ??= this.#options.recorder.look(this.#options.clock());
     this.#lookers += 1;
     return () => {
       this.#lookers -= 1;
@@ -93,7 +94,8 @@ export class Feed {
 
   #rest(): void {
     clearTimeout(this.#linger);
-    this.#options.recorder.end();
+    this.#stopLooking?.();
+    this.#stopLooking = undefined;
   }
 
   #tick(): void {

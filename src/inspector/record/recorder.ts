@@ -87,6 +87,7 @@ export class Recorder {
   #readAt = -1;
   /** How many messages were listed then, less {@link inboxShare} for each count since. */
   #listed = 0;
+  #lookers = 0;
   #leave: (() => void) | undefined;
   /** Asks no more for decisions; undefined while it doesn't. */
   #leaveDecisions: (() => void) | undefined;
@@ -153,6 +154,18 @@ export class Recorder {
       leaveSource?.();
     };
     this.#askDecisions(true);
+  }
+
+  /** Looks until this caller and all others have called the function that each was given back.
+   *  @param at the time, in milliseconds since the epoch
+   *  @internal */
+  look(at: number): () => void {
+    this.begin(at);
+    this.#lookers += 1;
+    return () => {
+      this.#lookers -= 1;
+      if (this.#lookers === 0) this.end();
+    };
   }
 
   /** Lets it find out, while somebody looks, which stored messages are for disabled accounts.

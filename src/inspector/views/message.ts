@@ -5,7 +5,7 @@ import { reasonWording, waitWording } from './reason-text.ts';
 import type { Reason } from './reason.ts';
 import type { Roll } from '../record/roll.ts';
 import type { Subject } from '../record/subject.ts';
-import { reasonsOf } from './why.ts';
+import { disabledStep, reasonsOf } from './why.ts';
 
 /** What a list shows of a message, and what it can be searched by. */
 export interface MessageHead {
@@ -68,6 +68,15 @@ type Status = Pick<MessageHead, 'fate' | 'reason' | 'summary' | 'condition'>;
 export const answeredBy = ({ condition = 'undefined-condition' }: Fate): Status =>
   ({ fate: 'bounced', reason: 'answered', summary: 'answered with an error', condition });
 
+const disabledStatus = { reason: 'account-disabled', summary: 'account is disabled' };
+
+/** The row of a message that was stored for an offline account, once that account is known to be disabled. */
+export const forDisabledAccount = (row: MessageRow): MessageRow => ({
+  ...row,
+  ...disabledStatus,
+  why: row.why.flatMap((reason) => (reason.step === 'fate' ? [disabledStep, reason] : [reason])),
+});
+
 function statusOf({ fate: { fate, reason, condition, to }, followUps, isForDisabled }: FateEntry): Status {
   const has = (code: string): boolean => followUps.some(({ event }) => event.code === code);
   if (fate === 'stored' && has('sent-from-store')) {
@@ -76,7 +85,7 @@ function statusOf({ fate: { fate, reason, condition, to }, followUps, isForDisab
   if (fate === 'stored' && has('blocked-in-store')) {
     return { fate: 'dropped', reason: 'blocked-in-store', summary: 'blocked while stored' };
   }
-  if (isForDisabled) return { fate, reason: 'account-disabled', summary: 'account is disabled' };
+  if (isForDisabled) return { fate, ...disabledStatus };
   const summary = reason === undefined ? '' : reasonWording(reason, to)[0];
   return { fate, reason: reason?.code ?? '', summary, ...(condition !== undefined && { condition }) };
 }

@@ -18,7 +18,7 @@ export function reasonsOf(entry: MessageEntry): readonly Reason[] {
     ...earlier.map(followed),
     ...decided(decision),
     ...reasonOf(fate),
-    ...(entry.isForDisabled ? [{ step: 'reason', text: disabled, spec: '' } as const] : []),
+    ...(entry.isForDisabled ? [disabledStep] : []),
     outcome(entry),
     ...(error === undefined ? [] : fate.fate === 'bounced' ? [wayBack(error)] : answerSteps(error)),
     ...followUps.filter((each) => !earlier.includes(each)).map(followed),
@@ -29,7 +29,11 @@ export function reasonsOf(entry: MessageEntry): readonly Reason[] {
 const tooLarge =
   'The client has sent a stanza of more bytes than the key limits.maxStanzaBytes allows. The server has not read it, '
   + 'so its kind and its recipient are unknown, and has ended the stream with policy-violation.';
-const disabled = 'The account is disabled: nobody can log in and fetch the message until it is enabled again.';
+export const disabledStep: Reason = {
+  step: 'reason',
+  text: 'The account is disabled: nobody can log in and fetch the message until it is enabled again.',
+  spec: '',
+};
 const unrecorded = 'Only the error that answers this message is known here, not the message itself.';
 
 function reasonOf({ reason, to }: Fate): readonly Reason[] {
