@@ -16,7 +16,8 @@ const root = join(import.meta.dirname, '..', '..');
 /** The scripts of this folder need development dependencies, and run only in a checkout. */
 const isPublished = (file: string): boolean => !file.startsWith('src/build/');
 /** Read at run time, and not imported. */
-const isAsset = (file: string): boolean => file.startsWith('src/inspector/page/') && !file.endsWith('tsconfig.json');
+const isAsset = (file: string): boolean =>
+  /^src\/(inspector|console)\/page\//.test(file) && !file.endsWith('tsconfig.json');
 /** Declarations of packages that have none, which TypeScript does not copy. */
 const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
 /** Large data of the inspector's page. src/inspector/http/files.ts and src/server/counterexamples.ts unpack it. */
