@@ -3,6 +3,7 @@
 import type { NodeState, Status } from '../cluster/node/status.ts';
 import type { CoreConfig } from '../core/config.ts';
 import type { Feature } from '../core/kernel/feature.ts';
+import type { Find } from '../inspector/views/find.ts';
 import type { Log } from '../runtime/log.ts';
 import type { Metric } from '../runtime/driver/metrics.ts';
 import type { ServerOptions } from '../runtime/server.ts';
@@ -32,6 +33,8 @@ export interface Engine {
   readonly driven: Pick<ServerOptions, 'core' | 'onDriver' | 'metrics'>;
   /** The inspector's address, with the token. */
   readonly inspector: string | undefined;
+  /** Queries the inspector's recorders. One process has a recorder only with the inspector or the console. */
+  readonly find?: Find | undefined;
   state(): NodeState;
   /** Why a process that is serving is not ready all the same. */
   problem?(): Promise<string | undefined>;
