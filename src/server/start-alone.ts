@@ -8,6 +8,8 @@ import { recorded } from '../core/traces/recording.ts';
 import { sessionHeader } from '../core/traces/session-trace.ts';
 import type { Gate } from '../inspector/http/gate.ts';
 import type { Inspector, SharedInspector } from '../inspector/http/port.ts';
+import type { Recorder } from '../inspector/record/recorder.ts';
+import type { Find } from '../inspector/views/find.ts';
 import type { Monitors } from '../monitors/monitors.ts';
 import type { Log } from '../runtime/log.ts';
 import { version } from '../version.ts';
@@ -23,12 +25,15 @@ export async function startAlone(config: Config, parts: EngineParts): Promise<En
   const inner = createCore(coreConfig, features);
   const watched = record === undefined ? inner : recorded(inner, record.write, { keepBodies: config.record.bodies });
   const monitors = isMonitored(config) ? await monitored(watched, log) : undefined;
-  const { core, inspector } = await inspected(config, monitors?.core ?? watched, monitors, parts);
+  const recorder = await recorderOf(config, monitors?.core ?? watched, parts);
+  const core = recorder?.core ?? monitors?.core ?? watched;
+  const inspector = recorder && (await openInspector(config, recorder, monitors));
   atStop(() => inspector?.stop());
   const metrics = isCounted ? new (await import('../runtime/driver/metrics.ts')).Metrics(core, monitors) : undefined;
   return {
     driven: { core, ...(metrics && { metrics }) },
     inspector: inspector?.address,
+    find: recorder && lazyFinderOf(recorder),
     state: phase,
     status: async () => statusOf(config, core, phase()),
     metrics: async () => metrics?.values() ?? [],
@@ -56,21 +61,33 @@ async function monitored(core: Core, log: Log): Promise<Monitors> {
   });
 }
 
-/** The core, and the inspector that looks at it where there is one. */
-async function inspected(
-  { inspector: { host, port, bodies } }: Config,
-  core: Core,
-  monitors: Monitors | undefined,
-  { isDisabled }: EngineParts,
-): Promise<{ readonly core: Core; readonly inspector?: Inspector }> {
-  if (port === false) return { core };
-  // Loaded only here: a server that nobody can look at needs no inspector, and most of it loads at the first visit.
-  const [{ Recorder }, { loadedLater, openPort }] = await Promise.all([
-    import('../inspector/record/recorder.ts'),
-    import('../inspector/http/port.ts'),
-  ]);
-  const recorder = new Recorder(core, { keepBodies: bodies });
+/** The recorder, where the inspector or the console can ask it. */
+async function recorderOf(config: Config, core: Core, { isDisabled }: EngineParts): Promise<Recorder | undefined> {
+  if (config.inspector.port === false) return undefined;
+  // Loaded only here: a server that nobody can look at needs no recorder.
+  const { Recorder } = await import('../inspector/record/recorder.ts');
+  const recorder = new Recorder(core, { keepBodies: config.inspector.bodies });
   recorder.askStore(isDisabled);
+  return recorder;
+}
+
+/** Loads the inspector's views at the first query. */
+function lazyFinderOf(recorder: Recorder): Find {
+  let loaded: Promise<Find> | undefined;
+  return async (query) => {
+    loaded ??= import('../inspector/views/find.ts').then(({ finderOf }) => finderOf(recorder));
+    return (await loaded)(query);
+  };
+}
+
+/** Opens the inspector's port, if it has one. Most of the inspector loads at the first visit. */
+async function openInspector(
+  { inspector: { host, port } }: Config,
+  recorder: Recorder,
+  monitors: Monitors | undefined,
+): Promise<Inspector | undefined> {
+  if (port === false) return undefined;
+  const { loadedLater, openPort } = await import('../inspector/http/port.ts');
   const load = async (gate: Gate): Promise<SharedInspector> => {
     const [{ inspectorBehind }, { counterexamples }] = await Promise.all([
       import('../inspector/server.ts'),
@@ -83,7 +100,7 @@ async function inspected(
       ...(monitors && { monitors }),
     });
   };
-  return { core: recorder.core, inspector: await openPort({ host, port }, () => loadedLater(load)) };
+  return openPort({ host, port }, () => loadedLater(load));
 }
 
 /** The file that sessions are recorded into, if they are. */

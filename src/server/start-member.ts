@@ -6,6 +6,7 @@ import { RunningMember } from '../cluster/node/member.ts';
 import type { NodeState } from '../cluster/node/status.ts';
 import { createCore, type Core } from '../core/server.ts';
 import { FIRST_SHARD, PRE_AUTH, type HomeConfig } from '../core/shards.ts';
+import { clusterFinderOf } from '../inspector/cluster/find.ts';
 import { HomeInspector } from '../inspector/cluster/home-inspector.ts';
 import { answerersOf } from '../inspector/cluster/questions.ts';
 import type { InspectedCluster } from '../inspector/cluster/server.ts';
@@ -81,6 +82,7 @@ export async function startMember(
       },
     },
     inspector: inspector?.address,
+    find: clusterFinderOf(ask),
     state,
     status: () => overview.status(),
     metrics: () => overview.metrics(),

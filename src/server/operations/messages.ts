@@ -1,3 +1,124 @@
-/** Operations on messages. @module */
+/** The operation that says why a message did not arrive. It asks the inspector's recorder, which keeps the addresses,
+ *  the id and the fate of a message, and never its text. Not here: the answers (src/inspector/views/why.ts).
+ *  @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
+import type { MessageRow } from '../../inspector/views/message.ts';
+import { BackendError } from './backend-error.ts';
+import { operation, type Context } from './operation.ts';
+import { cutPage, paging } from './page.ts';
+import { boolean, integer, listOf, object, text, time, type ValueOf } from './schema.ts';
 
-export const messageOperations = {};
+/** All pages together have the newest so many matches: each node sends its own in one answer. */
+const mostMessages = 200;
+const undelivered = ['bounced', 'dropped', 'waiting', 'stored'].map((fate) => `fate:${fate}`);
+
+const step = object(
+  {
+    step: text('What the step is about, in a word.'),
+    text: text('What the server has found or done.'),
+  },
+  {
+    spec: text('The sections of the specifications that ask for it.'),
+    time: time('A time that belongs to the step.'),
+    timeLabel: text('What that time is, such as "expires at".'),
+  },
+);
+
+const message = object(
+  {
+    at: time('When the message had its fate, or began to wait.'),
+    from: text('The sender; empty for the server itself.'),
+    to: text('The recipient.'),
+    fate: text('delivered, routed (to a room or another server), stored, waiting, bounced or dropped.'),
+    summary: text('The reason in a few words; empty where all went well.'),
+    type: text('The type of the message, such as chat. That of a refused request begins with "iq".'),
+    why: listOf('The steps that led to the fate, in their order.', step),
+  },
+  {
+    id: text('The id that the sender gave the message.'),
+    condition: text('The condition of the error that the sender got.'),
+    place: text('With workers or nodes, where the message had its fate.'),
+  },
+);
+
+const partOf = (whose: string) => text(`The address of the ${whose}, or a part of it.`);
+
+const explain = operation({
+  title: 'Explain why a message did not arrive',
+  description:
+    'Lists the latest messages that have failed, are stored or still wait, the newest first, each with the reasons. '
+    + 'With "from" or "to" it also lists deliveries, which are recorded only for 10 seconds after each call. '
+    + 'It has no message text.',
+  input: object({}, { from: partOf('sender'), to: partOf('recipient'), ...paging }),
+  output: object(
+    {
+      items: listOf('The messages of this page.', message),
+      total: integer(`How many messages all pages have together: at most ${mostMessages}.`),
+      hasMore: boolean('Whether more messages match than the pages have.'),
+      failuresSince: time('Since when all failures are known.'),
+      storedSince: time('Since when all stored messages are known.'),
+      deliveriesSince: time('Since when deliveries are known.'),
+      silent: listOf('The nodes that have not answered, and whose messages are missing.', text('The name of a node.')),
+    },
+    { next: text('The value of "after" for the next page. The last page has none.') },
+  ),
+  async run(context, { from = '', to = '', ...wanted }) {
+    const { find } = context.engine;
+    if (find === undefined)
+      throw new BackendError(
+        'service-unavailable',
+        'Messages are explained only with the console or the inspector on.',
+      );
+    const words = Object.entries({ from, to })
+      .filter(([, part]) => part.trim() !== '')
+      .map(([field, part]) => `${field}:${part.trim().normalize().toLowerCase()}`);
+    const states = words.length === 0 ? undelivered : [];
+    const window = { sort: 'recent', offset: 0, limit: mostMessages, open: undefined, since: 0 } as const;
+    const { list, silent } = await find({ kind: 'message', words, states, ...window });
+    const page = cutPage(list.messages, newestFirst, wanted);
+    return {
+      ...page,
+      items: (await withDisabledAccounts(context, page.items)).map(messageOf),
+      hasMore: list.matched > list.messages.length || list.hasMoreWaiting,
+      failuresSince: timeOf(list.knownSince.failures),
+      storedSince: timeOf(list.knownSince.stored),
+      deliveriesSince: timeOf(list.knownSince.others),
+      silent,
+    };
+  },
+});
+
+export const messageOperations = { explain };
+
+const timeOf = (at: number): string => new Date(at).toISOString();
+
+/** A key that sorts later messages before earlier ones. */
+const newestFirst = ({ at, n }: MessageRow): string =>
+  [at, n].map((number) => Number.MAX_SAFE_INTEGER - Math.round(number)).join('-');
+
+/** The recorder learns that an account is disabled only after its first answer, and a caller may ask just once. */
+async function withDisabledAccounts({ store }: Context, rows: readonly MessageRow[]): Promise<readonly MessageRow[]> {
+  const { forDisabledAccount } = await import('../../inspector/views/message.ts');
+  const waitsFor = ({ reason, to }: MessageRow) =>
+    reason === 'offline' ? (to.split('/', 1)[0] as BareJid) : undefined;
+  const disabled = new Set<BareJid | undefined>();
+  await Promise.all(
+    [...new Set(rows.flatMap((row) => waitsFor(row) ?? []))].map(async (account) => {
+      // A store that fails is a likely cause of the question, and must not prevent the answer.
+      if (isDisabledMark(await store.perform(readDisabled(account)).catch(() => null))) disabled.add(account);
+    }),
+  );
+  return rows.map((row) => (disabled.has(waitsFor(row)) ? forDisabledAccount(row) : row));
+}
+
+function messageOf({ at, from, to, fate, summary, type, why, id, condition, place }: MessageRow) {
+  const steps = why.map((reason): ValueOf<typeof step> => ({
+    step: reason.step,
+    text: reason.text,
+    ...(reason.spec !== '' && { spec: reason.spec }),
+    ...(reason.time && { time: timeOf(reason.time.at), timeLabel: reason.time.label }),
+  }));
+  const known = { ...(id !== '' && { id }), ...(condition && { condition }), ...(place && { place }) };
+  return { at: timeOf(at), from, to, fate, summary, type, why: steps, ...known };
+}
