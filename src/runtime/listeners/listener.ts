@@ -28,7 +28,8 @@ import { tcpFraming } from '../connection/framing.ts';
 import { createHttpServer } from './http.ts';
 import { HttpDoor } from './http-door.ts';
 import type { HttpDoorOptions, WebSocketOptions } from './http-door.ts';
-import { TrustedProxies } from './proxies.ts';
+import { readsProxyHeader, TrustedProxies } from './proxies.ts';
+import type { ProxyProtocolReceiver } from './proxy-protocol.ts';
 import { lingerOf, regimesOf } from '../limits.ts';
 import type { Limits } from '../limits.ts';
 import { Liveness } from '../connection/liveness.ts';
@@ -53,6 +54,15 @@ export interface ListenerAddress {
   readonly port: number;
 }
 
+/** The proxies that begin each connection with a header of the PROXY protocol, version 1 or 2.
+ *  @public */
+export interface ProxyProtocolOptions {
+  /** IP addresses or networks (`10.0.0.0/8`). These peers must send a header, and no other can. */
+  readonly trustedProxies: readonly string[];
+  /** The listeners on which they do; all but `component` unless given. None of them counts as loopback. */
+  readonly ports?: readonly ListenerKind[];
+}
+
 /** What listeners need.
  *  @public */
 export interface ListenerConfig {
@@ -72,6 +82,7 @@ export interface ListenerConfig {
   readonly insecurePlain?: boolean;
   readonly webSocket?: WebSocketOptions;
   readonly bosh?: BoshOptions;
+  readonly proxyProtocol?: ProxyProtocolOptions;
   /** Only where other processes take connections on the same ports, and so get requests of this one's BOSH sessions. */
   readonly worker?: WorkerAddress;
   readonly metrics?: Metrics;
@@ -101,7 +112,7 @@ export interface Listeners {
  *  const listeners = await startListeners({ driver, authenticator, log, limits: defaultLimits, domain: 'localhost',
  *    listeners: [{ kind: 'c2s', host: '127.0.0.1', port: 5222 }] }); */
 export async function startListeners(config: ListenerConfig): Promise<Listeners> {
-  const ports = new Ports(config);
+  const ports = new Ports(config, config.proxyProtocol && (await receiverOf(config, config.proxyProtocol)));
   try {
     await ports.openRelay();
     for (const address of config.listeners) await ports.open(address);
@@ -110,6 +121,11 @@ export async function startListeners(config: ListenerConfig): Promise<Listeners>
     throw error;
   }
   return ports;
+}
+
+async function receiverOf({ limits, driver, log }: ListenerConfig, { trustedProxies }: ProxyProtocolOptions) {
+  const { ProxyProtocolReceiver } = await import('./proxy-protocol.ts');
+  return new ProxyProtocolReceiver({ trustedProxies, limits, clock: driver.turn.clock, log });
 }
 
 /** What is registered for direct TLS (XEP-0368 §7). */
@@ -145,6 +161,7 @@ class Ports implements Listeners {
   /** Counts BOSH sessions, and once more the WebSockets that come through a proxy, by the address of their client. */
   readonly #forwarded: Admission;
   readonly #proxies: TrustedProxies;
+  readonly #receiver: ProxyProtocolReceiver | undefined;
   readonly #liveness: Liveness;
   readonly #bosh: BoshEndpoint | undefined;
   readonly #relay: Relay | undefined;
@@ -158,8 +175,9 @@ class Ports implements Listeners {
   #tls: KeyAndCertificate | undefined;
   #refusing = false;
 
-  constructor(config: ListenerConfig) {
+  constructor(config: ListenerConfig, receiver: ProxyProtocolReceiver | undefined) {
     this.#config = config;
+    this.#receiver = receiver;
     this.#tls = config.tls;
     this.#identity = config.identity;
     this.#admission = new Admission(config.limits);
@@ -185,7 +203,10 @@ class Ports implements Listeners {
   }
 
   async open({ kind, host, port }: ListenerAddress): Promise<void> {
-    const server = this.#serverFor(kind, isLoopback(host));
+    const isProxied = readsProxyHeader(this.#config.proxyProtocol, kind);
+    // A proxy on loopback brings remote clients, whatever address its header names.
+    const server = this.#serverFor(kind, isLoopback(host) && !isProxied);
+    if (isProxied) this.#receiver?.attach(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
       server.listen({ port, host, backlog, ipv6Only: this.#hasRival({ host, port }) }, () => {
@@ -217,6 +238,7 @@ class Ports implements Listeners {
   refuse(): void {
     if (this.#refusing) return;
     this.#refusing = true;
+    this.#receiver?.dropPending();
     for (const server of this.#servers) if (!this.#boshServers.has(server)) server.close();
   }
 
@@ -226,6 +248,7 @@ class Ports implements Listeners {
     this.#boshServers.clear();
     if (this.#bosh !== undefined) await this.#bosh.close();
     this.#relay?.close();
+    this.#receiver?.dropPending();
     for (const socket of this.#sockets) socket.destroy();
     await Promise.all(this.#closed);
   }
@@ -298,7 +321,8 @@ class Ports implements Listeners {
     if (peer === 'component') return { ...surroundings, plain: peerSecurity(policy, false, false), secure: undefined };
     const secured = peer === 'client' ? securedForClients : securedForServers;
     const plain = peer === 'client' ? plainSecurity(policy, identity.isThere) : peerSecurity(policy, false, identity.isThere);
-    return { ...surroundings, plain, secure: identity.isThere ? secured(means) : undefined };
+    const secure = identity.isThere ? secured(means) : undefined;
+    return { ...surroundings, plain, secure: secure && (this.#receiver?.keepingAddress(secure) ?? secure) };
   }
 
   /** Counts a socket in until it closes, unless it can't be let in. */

@@ -1,4 +1,5 @@
-/** The reverse proxies whose `X-Forwarded-For` is believed, and the client's address that follows from it. @module */
+/** The proxies that are believed, and the client's address that follows from their `X-Forwarded-For`. Not here: the
+ *  PROXY header (proxy-protocol.ts). @module */
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { plainAddress } from '../address.ts';
@@ -16,6 +17,11 @@ export function readSubnet(text: string): Subnet | undefined {
   const bits = version === 4 ? 32 : 128;
   const prefix = Number(digits ?? bits);
   return version === 0 || prefix > bits ? undefined : { address, prefix, family: version === 4 ? 'ipv4' : 'ipv6' };
+}
+
+/** Whether a kind of listener expects a PROXY header from the trusted proxies. */
+export function readsProxyHeader(options: { readonly ports?: readonly string[] } | undefined, kind: string): boolean {
+  return options !== undefined && (options.ports?.includes(kind) ?? kind !== 'component');
 }
 
 export class TrustedProxies {
