@@ -8,7 +8,7 @@ import type { ServerParts } from '../server/program-parts.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';
 import type { Log } from '../runtime/log.ts';
-import { localOf } from './addresses.ts';
+import { localOf } from '../server/control/addresses.ts';
 import type { Calls } from '../server/operations/calls.ts';
 
 /** The accounts of a server. An account is given as `juliet` or `juliet@capulet.lit`. A change is stored when its

@@ -6,7 +6,7 @@ import type { Profile } from '../core/kernel/shard-request.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { unpack } from '../core/xml/packed.ts';
 import { serialize } from '../core/xml/writer.ts';
-import { localOf, userOf } from './addresses.ts';
+import { localOf, userOf } from '../server/control/addresses.ts';
 import { BackendError } from '../server/operations/backend-error.ts';
 import { succeeds, type Calls } from '../server/operations/calls.ts';
 

@@ -9,7 +9,7 @@ import type { KeptDomain } from '../stores/sqlite/domains.ts';
 import { describe, ownerOf } from '../stores/sqlite/owner.ts';
 import { databaseFile } from '../stores/sqlite/sqlite-database.ts';
 import { removeOffline, sendUnsent } from './control/offline-removal.ts';
-import { accountsOf, audited, passwordsAreExternal } from './control/accounts.ts';
+import { accountsOf, audited, externalPasswordsOf } from './control/accounts.ts';
 import type { Config } from '../config/config.ts';
 import { openControl } from './control/control.ts';
 import { keyStatus } from './control/keys.ts';
@@ -57,12 +57,13 @@ export async function startOperatorServices(
     removeAccount: (account) =>
       isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log),
   });
+  const external = externalPasswordsOf(config);
   const control = await openControl(
     {
       ...audited(engine.accounts?.(accounts) ?? accounts, log, 'command line'),
       // The command may have read another configuration than the server's.
       ...(invitations?.enabled !== true && { invite: () => Promise.reject(new Error(invitationsOff)) }),
-      ...(config.ldap && { changePassword: () => Promise.reject(new Error(passwordsAreExternal)) }),
+      ...(external !== undefined && { changePassword: () => Promise.reject(new Error(external)) }),
       status: async () => ({ ...(await engine.status()), ...(await keyStatus(store, config)) }),
     },
     data,

@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
 import { deriveCredentials, familiesFor } from '../../runtime/sasl/credentials.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
-import { passwordsAreExternal, type Accounts } from '../../server/control/accounts.ts';
+import { externalPasswordsOf, type Accounts } from '../../server/control/accounts.ts';
 import type { Config } from '../../config/config.ts';
 import { localServers } from '../../server/control/local-servers.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
@@ -44,9 +44,10 @@ export const addAccount = (context: AccountContext, text: string, options: Passw
     if (isNew && other !== undefined) return failed(`There is no data directory ${data}, and the running server for this domain uses another one. To use that one, add --data ${other}; to create a new one, add --data ${data}`);
     const note = isNew ? `Created the data directory ${data}. Start the server in the current folder, or with --data ${data}`
       : other && `Note: the account is in ${placeOf(config)}, but the running server for this domain uses another data directory: --data ${other}`;
+    const refusal = externalPasswordsOf(config);
     return withPassword(context, account, options, async (accounts, credentials) =>
       (await accounts.add(account, credentials))
-        ? done(`Created the account ${account}.`, strangerTo(config, account) ?? note ?? (config.ldap && `Note: ${passwordsAreExternal}`))
+        ? done(`Created the account ${account}.`, strangerTo(config, account) ?? note ?? (refusal && `Note: ${refusal}`))
         : failed(`The account ${account} already exists. To change its password: waystate account passwd ${account}`));
   });
 
@@ -158,7 +159,10 @@ async function servedElsewhere(data: string, account: BareJid): Promise<string |
   return servers.some((each) => each.data === data) ? undefined : servers[0]?.data;
 }
 
-const external = ({ ldap }: Config): Outcome | undefined => ldap && failed(passwordsAreExternal);
+function external(config: Config): Outcome | undefined {
+  const refusal = externalPasswordsOf(config);
+  return refusal === undefined ? undefined : failed(refusal);
+}
 
 const unknown = (config: Config, account: BareJid): Outcome =>
   failed(`There is no account ${account} in ${placeOf(config)}. To list the accounts: waystate account list`);

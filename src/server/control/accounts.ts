@@ -1,8 +1,10 @@
 /** An operator's operations on accounts: inside the server that has the store, through its control socket, or on the
  *  store alone. Not here: the commands (account.ts), how they reach a server that runs (control.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Config } from '../../config/config.ts';
 import { isDisabledMark, readDisabled, writeDisabled } from '../../core/accounts/disabled.ts';
 import { writeLockout } from '../../core/accounts/lockout.ts';
+import { externalPasswords } from '../../core/accounts/external-passwords.ts';
 import { revocationOf } from '../../core/accounts/push-services.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
@@ -37,9 +39,9 @@ export async function lockOut(store: Store, account: BareJid): Promise<void> {
   await store.perform(writeLockout(account, Date.now()));
 }
 
-/** Why no password can be changed with the key `ldap`. */
-export const passwordsAreExternal =
-  'Logins are checked by the directory of the key ldap, so the password has to be set there.';
+/** Why a password that is set here has no effect; undefined where it has. */
+export const externalPasswordsOf = ({ ldap }: Config): string | undefined =>
+  externalPasswords({ hasExternalPasswords: ldap !== undefined });
 
 /** The accounts of a store.
  *  @param server knows which of the accounts are connected */

@@ -1,3 +1,168 @@
-/** Operations on accounts. @module */
+/** Operations on accounts. Not here: how an account is changed (../control/accounts.ts). @module */
+import { randomBytes } from 'node:crypto';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
+import { readAccountPage } from '../../core/store/account-pages.ts';
+import type { Credentials } from '../../core/store/store.ts';
+import { NS } from '../../core/xml/namespaces.ts';
+import { accountsOf, externalPasswordsOf, type Accounts } from '../control/accounts.ts';
+import { storedSpellingOf } from '../start-nodeprep.ts';
+import { accountIn, accountName, noAccount } from './addresses.ts';
+import { BackendError } from './backend-error.ts';
+import { operation, type Context } from './operation.ts';
+import { defaultPageLength, pageOf, paging } from './page.ts';
+import { boolean, object, text, time, type ValueOf } from './schema.ts';
 
-export const accountOperations = {};
+const address = text('The address of the account.');
+const named = object({ account: accountName });
+const changed = object({ account: address });
+
+const listed = object(
+  {
+    account: address,
+    isDisabled: boolean('Whether its logins are refused.'),
+    isAdmin: boolean('Whether the key admins names it.'),
+  },
+  { lastLogin: time('When it last logged in, if the server knows.') },
+);
+
+/** The audit entry and the node of the command of XEP-0133 that does the same. */
+const sameAs = (action: string) => ({
+  node: `${NS.admin}#${action}`,
+  audit: { action, targets: (_input: unknown, { account }: { readonly account: string }) => [account] },
+});
+
+export const accountOperations = {
+  /** Lists the accounts by address, with their last logins. */
+  list: operation({
+    title: 'Search accounts',
+    description: 'Lists the accounts by address, with their last logins.',
+    input: object({}, { search: text('Lists only the accounts whose names contain this text.'), ...paging }),
+    output: pageOf(listed),
+    async run(context, { search = '', after = '', limit = defaultPageLength }) {
+      const { domain } = context.config();
+      const range = { domain, search: searchedName(search, domain), after, limit: limit + 1 };
+      const { accounts, total } = await readAccountPage(context.store, range);
+      const items = await Promise.all(accounts.slice(0, limit).map((account) => describe(context, account)));
+      return { items, total, ...(accounts.length > limit && { next: accounts[limit - 1] }) };
+    },
+  }),
+  /** Creates an account. Rejects with `conflict` when it exists. */
+  add: operation({
+    title: 'Add an account',
+    description: 'Creates an account.',
+    input: object(
+      { account: accountName },
+      { password: text('The password. Without one, nobody can log in until one is set.', { writeOnly: true }) },
+    ),
+    output: object({ account: address }, { warning: text('Why the password has no effect.') }),
+    ...sameAs('add-user'),
+    async run(context, { account: name, password }) {
+      const account = accountIn(context, name);
+      const stored = storedSpellingOf(context.config(), account);
+      if (stored !== account)
+        throw new BackendError('not-acceptable', `With the key nodeprep, ${account} means ${stored}. Add that instead.`);
+      const credentials = await credentialsOf(context, password ?? randomBytes(32).toString('base64url'));
+      if (!(await accountsIn(context).add(account, credentials)))
+        throw new BackendError('conflict', `The account ${account} already exists.`);
+      const warning = password === undefined ? undefined : externalPasswordsOf(context.config());
+      return { account, ...(warning !== undefined && { warning }) };
+    },
+  }),
+  /** Removes an account with all its data, ends its sessions, and tells its contacts and rooms. */
+  remove: operation({
+    title: 'Remove an account',
+    description: 'Removes an account with all its data, ends its sessions, and tells its contacts and rooms.',
+    input: named,
+    output: changed,
+    isDestructive: true,
+    ...sameAs('delete-user'),
+    async run(context, { account: name }) {
+      const account = otherAccountIn(context, name, 'remove');
+      return found(account, await accountsIn(context).remove(account));
+    },
+  }),
+  /** Ends the sessions of an account and refuses its logins. Its data stays. */
+  disable: operation({
+    title: 'Disable an account',
+    description: 'Ends the sessions of an account and refuses its logins. Its data stays.',
+    input: named,
+    output: changed,
+    ...sameAs('disable-user'),
+    async run(context, { account: name }) {
+      const account = otherAccountIn(context, name, 'disable');
+      return found(account, await accountsIn(context).setDisabled(account, true));
+    },
+  }),
+  /** Allows the logins of a disabled account again. */
+  enable: operation({
+    title: 'Enable an account',
+    description: 'Allows the logins of a disabled account again.',
+    input: named,
+    output: changed,
+    ...sameAs('reenable-user'),
+    async run(context, { account: name }) {
+      const account = accountIn(context, name);
+      return found(account, await accountsIn(context).setDisabled(account, false));
+    },
+  }),
+  /** Sets the password of an account, and ends its sessions. Rejects with `not-allowed` under the key `ldap`. */
+  setPassword: operation({
+    title: 'Set the password of an account',
+    description: 'Sets the password of an account, and ends its sessions.',
+    input: object({ account: accountName, password: text('The new password.', { writeOnly: true }) }),
+    output: changed,
+    ...sameAs('change-user-password'),
+    async run(context, { account: name, password }) {
+      const external = externalPasswordsOf(context.config());
+      if (external !== undefined) throw new BackendError('not-allowed', external);
+      const account = accountIn(context, name);
+      const credentials = await credentialsOf(context, password);
+      return found(account, await accountsIn(context).changePassword(account, credentials, true));
+    },
+  }),
+};
+
+function accountsIn({ store, runtime, engine }: Context): Accounts {
+  const own = accountsOf(store, runtime);
+  return engine.accounts?.(own) ?? own;
+}
+
+/** Names are stored in lower case, and people paste whole addresses. */
+function searchedName(search: string, domain: string): string {
+  const wanted = search.trim().toLowerCase().normalize('NFC');
+  const at = wanted.indexOf('@');
+  return at >= 0 && domain.startsWith(wanted.slice(at + 1)) ? wanted.slice(0, at) : wanted;
+}
+
+async function describe(context: Context, account: BareJid): Promise<ValueOf<typeof listed>> {
+  const { store, lastLogins } = context;
+  const [mark, at] = await Promise.all([store.perform(readDisabled(account)), lastLogins.read(account)]);
+  return {
+    account,
+    isDisabled: isDisabledMark(mark),
+    isAdmin: context.config().admins?.includes(account) === true,
+    ...(at !== undefined && { lastLogin: new Date(at).toISOString() }),
+  };
+}
+
+/** An administrator who has locked herself out may have no other way in. */
+function otherAccountIn(context: Context, name: string, verb: string): BareJid {
+  const account = accountIn(context, name);
+  if (context.by.split('/', 1)[0] !== account) return account;
+  throw new BackendError('not-allowed', `You can't ${verb} your own account.`);
+}
+
+function found(account: BareJid, exists: boolean): ValueOf<typeof changed> {
+  if (!exists) throw noAccount(account);
+  return { account };
+}
+
+async function credentialsOf({ deriveCredentials }: Context, password: string): Promise<Credentials> {
+  try {
+    return await deriveCredentials(password);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new BackendError('not-acceptable', `The password can't be used. ${error.message}`);
+  }
+}

@@ -3,6 +3,7 @@
  *  @module */
 import type { Config } from '../../config/config.ts';
 import type { Log } from '../../runtime/log.ts';
+import type { LastLogins } from '../control/last-logins.ts';
 import type { ServerParts } from '../program-parts.ts';
 import type { Calls } from './calls.ts';
 import type { Schema } from './schema.ts';
@@ -12,6 +13,7 @@ export interface OperatedServer extends ServerParts {
   /** The configuration in use, which a reload changes. */
   config(): Config;
   readonly calls: Calls;
+  readonly lastLogins: LastLogins;
   readonly log: Log;
 }
 
@@ -31,7 +33,11 @@ export interface Operation<Input = never, Output = unknown> {
   readonly input: Schema<unknown>;
   readonly output: Schema<unknown>;
   /** Only an operation that changes something has this: what the log says of it. */
-  readonly audit?: { readonly action: string; targets(input: Input): readonly string[] };
+  readonly audit?: { readonly action: string; targets(input: Input, output: Output): readonly string[] };
+  /** Whether it deletes data for good, so that people are asked to confirm it. */
+  readonly isDestructive?: boolean;
+  /** The node of an ad-hoc command of the core that does the same. Clients are offered only that command. */
+  readonly node?: string;
   /** @param input valid by its schema
    *  @throws (rejects) BackendError with a sentence for the administrator */
   run(context: Context, input: Input): Promise<Output>;

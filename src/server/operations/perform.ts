@@ -3,26 +3,62 @@
 import { faultsOf, type Fault } from '../../config/schema-check.ts';
 import { operationsByName } from './all.ts';
 import { BackendError } from './backend-error.ts';
-import type { OperatedServer } from './operation.ts';
+import type { OperatedServer, Operation } from './operation.ts';
+
+/** The most characters of a text in an input. */
+const mostCharacters = 10_000;
+/** What XML can't carry (XML 1.0 §2.2). In an announcement or a room's name it would end the streams of clients. */
+const forbiddenCharacter = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;
 
 /** @param by who asks, for the log
- *  @throws (rejects) BackendError: `item-not-found` for an unknown name, `bad-request` for an invalid input, or what
- *    the operation refuses */
+ *  @throws (rejects) BackendError: `item-not-found` for an unknown name, `bad-request` for an invalid input,
+ *    `internal-server-error` for a failure, which is logged, or what the operation refuses */
 export async function perform(server: OperatedServer, by: string, name: string, input: unknown): Promise<unknown> {
   const operation = operationsByName.get(name);
   if (operation === undefined) throw new BackendError('item-not-found', `There is no operation ${name}.`);
   server.calls.requireRunning();
-  const [fault] = faultsOf(input, operation.input);
-  if (fault !== undefined) throw new BackendError('bad-request', sentenceOf(fault));
-  const output = await operation.run({ ...server, by }, input as never);
+  const complaint = complaintAbout(input, operation);
+  if (complaint !== undefined) throw new BackendError('bad-request', complaint);
+  let output: unknown;
+  try {
+    output = await operation.run({ ...server, by }, input as never);
+  } catch (error) {
+    if (error instanceof BackendError) throw error;
+    server.log.error({ err: error, by, operation: name }, 'an operation has failed');
+    throw new BackendError('internal-server-error', `${name} has failed. The log of the server has the cause.`);
+  }
   const { audit } = operation;
-  if (audit !== undefined)
-    server.log.info({ by, action: audit.action, targets: audit.targets(input as never) }, 'administrative action');
+  if (audit !== undefined) {
+    const targets = audit.targets(input as never, output);
+    server.log.info({ by, action: audit.action, targets }, 'administrative action');
+  }
   return output;
 }
 
-function sentenceOf({ kind, path, missing }: Fault): string {
+function complaintAbout(input: unknown, operation: Operation): string | undefined {
+  const [fault] = faultsOf(input, operation.input);
+  if (fault !== undefined) return sentenceOf(fault, operation);
+  for (const [name, value] of Object.entries(input as object)) {
+    const texts = [value].flat().filter((each): each is string => typeof each === 'string');
+    if (texts.some((each) => each.length > mostCharacters))
+      return `"${name}" has more than ${mostCharacters} characters.`;
+    if (texts.some((each) => forbiddenCharacter.test(each))) return `"${name}" contains a control character.`;
+  }
+  return undefined;
+}
+
+function sentenceOf({ kind, path: [name], missing }: Fault, { input }: Operation): string {
   if (kind === 'lacks a key') return `"${missing}" is missing.`;
-  if (path.length === 0) return 'The input must be an object.';
-  return kind === 'unknown key' ? `"${path.join('.')}" is unknown.` : `The value of "${path.join('.')}" is not valid.`;
+  if (name === undefined) return 'The input must be an object.';
+  if (kind === 'unknown key') return `"${name}" is unknown.`;
+  const { type, enum: values, minimum, maximum, minLength, format } = input.properties?.[name] ?? {};
+  if (values !== undefined) return `"${name}" must be one of: ${values.join(', ')}.`;
+  if (type === 'boolean') return `"${name}" must be true or false.`;
+  if (type === 'integer') {
+    const from = minimum === undefined ? '' : ` from ${minimum}`;
+    return `"${name}" must be an integer${from}${maximum === undefined ? '' : ` to ${maximum}`}.`;
+  }
+  if (type === 'string' && format === undefined)
+    return `"${name}" must be a text${minLength === 1 ? ' that is not empty' : ''}.`;
+  return `The value of "${name}" is not valid.`;
 }

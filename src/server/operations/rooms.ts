@@ -1,3 +1,157 @@
-/** Operations on rooms. @module */
+/** Operations on rooms. Not here: the requests to a room (../control/rooms.ts). @module */
+import { userOf } from '../control/addresses.ts';
+import type { RoomSettings } from '../control/room-settings.ts';
+import { Rooms, affiliations, noRoom, type RoomDescription } from '../control/rooms.ts';
+import { addressIn } from './addresses.ts';
+import { BackendError } from './backend-error.ts';
+import { operation, type Context } from './operation.ts';
+import { cutPage, pageOf, paging } from './page.ts';
+import { boolean, integer, object, oneOf, text, type ValueOf } from './schema.ts';
 
-export const roomOperations = {};
+const roomName = text('The room, as lobby or lobby@rooms.example.org.', { minLength: 1 });
+const address = text('The address of the room.');
+const user = text('The address of the user.');
+
+const settings = {
+  name: text('The name that clients show.'),
+  description: text('What the room is for.'),
+  language: text('A language tag, such as en.'),
+  membersOnly: boolean('Whether only members may join.'),
+  public: boolean('Whether users find it in the list of rooms.'),
+  moderated: boolean('Whether only members and those who are given voice may write.'),
+  archived: boolean('Whether its messages are archived.'),
+  whois: oneOf('Who sees the addresses of occupants. Encryption needs "anyone".', ['moderators', 'anyone']),
+  allowInvites: boolean('Whether members may invite others to a members-only room.'),
+  changeSubject: boolean('Whether participants may change the subject.'),
+  privateMessages: oneOf('Who may send private messages.', ['anyone', 'participants', 'moderators', 'none']),
+  maxUsers: integer('The most occupants.', { minimum: 1 }),
+};
+const persistent = boolean('Whether the room stays when it is empty.');
+const password = text('The password for joining. An empty one removes it.', { writeOnly: true });
+
+const changed = object({ room: address });
+const described = object({
+  room: address,
+  ...settings,
+  persistent,
+  hasPassword: boolean('Whether joining needs a password.'),
+});
+
+const auditOf = (action: string) => ({
+  action,
+  targets: (_input: unknown, { room }: { readonly room: string }) => [room],
+});
+
+export const roomOperations = {
+  /** Lists the rooms by address, temporary and hidden ones included. */
+  list: operation({
+    title: 'Search rooms',
+    description: 'Lists the rooms by address, temporary and hidden ones included.',
+    input: object({}, { search: text('Lists only the rooms whose addresses or names contain this text.'), ...paging }),
+    output: pageOf(object({ room: address, name: settings.name, public: settings.public })),
+    async run(context, { search = '', ...page }) {
+      const wanted = search.trim().toLowerCase();
+      // Every room has the same domain, so it counts only in a search for an address.
+      const addressOf = (jid: string): string => (wanted.includes('@') ? jid : jid.slice(0, jid.indexOf('@')));
+      const found = (await roomsOf(context).list())
+        .filter(({ jid, name }) => addressOf(jid).includes(wanted) || name.toLowerCase().includes(wanted))
+        .map(({ jid, ...rest }) => ({ room: jid, ...rest }));
+      return cutPage(found, ({ room }) => room, page);
+    },
+  }),
+  /** Creates a persistent room without an owner. Rejects with `conflict` when it exists. */
+  create: operation({
+    title: 'Create a room',
+    description: 'Creates a persistent room. It has no owner until you set one.',
+    input: object({ room: roomName }, { ...settings, password }),
+    output: changed,
+    audit: auditOf('create-room'),
+    async run(context, { room: name, ...given }) {
+      const room = roomIn(context, name);
+      if (!(await roomsOf(context).create(room, given as RoomSettings)))
+        throw new BackendError('conflict', `The room ${room} already exists.`);
+      return { room };
+    },
+  }),
+  /** Returns the settings of a room, without its password. */
+  describe: operation({
+    title: 'Show the settings of a room',
+    description: 'Shows the settings of a room, without its password.',
+    input: object({ room: roomName }),
+    output: described,
+    async run(context, { room }): Promise<ValueOf<typeof described>> {
+      const { jid, settings: all } = await descriptionOf(context, room);
+      const { password: secret, ...shown } = all;
+      return { room: jid, ...shown, hasPassword: secret !== '' };
+    },
+  }),
+  /** Changes the given settings of a room, and tells its occupants. */
+  configure: operation({
+    title: 'Configure a room',
+    description: 'Changes the given settings of a room, and tells its occupants. The others stay as they are.',
+    input: object({ room: roomName }, { ...settings, persistent, password }),
+    output: changed,
+    audit: auditOf('configure-room'),
+    async run(context, { room: name, ...given }) {
+      const room = roomIn(context, name);
+      await roomsOf(context).configure(room, given as RoomSettings);
+      return { room };
+    },
+  }),
+  /** Lists the owners, admins, members and banned users of a room. */
+  members: operation({
+    title: 'List the members of a room',
+    description: 'Lists the owners, admins, members and banned users (outcasts) of a room.',
+    input: object({ room: roomName }, paging),
+    output: pageOf(object({ account: user, affiliation: oneOf('What the user is in the room.', affiliations) })),
+    async run(context, { room, ...page }) {
+      const { members } = await descriptionOf(context, room);
+      const all = Object.entries(members).map(([account, affiliation]) => ({ account, affiliation }));
+      return cutPage(all, ({ account }) => account, page);
+    },
+  }),
+  /** Sets the affiliation of a user. Whoever may no longer be in the room is removed from it. */
+  setMember: operation({
+    title: 'Set a member of a room',
+    description: 'Sets the affiliation of a user. Whoever may no longer be in the room is removed from it.',
+    input: object({
+      room: roomName,
+      account: text('The user, as juliet or as an address of any server.', { minLength: 1 }),
+      affiliation: oneOf('"none" removes a member, and "outcast" bans the user.', affiliations),
+    }),
+    output: object({ room: address, account: user }),
+    audit: { action: 'set-room-member', targets: (_input, { room, account }) => [room, account] },
+    async run(context, { room: name, account: given, affiliation }) {
+      const room = roomIn(context, name);
+      const account = addressIn(() => userOf(given, context.config().domain));
+      await roomsOf(context).setMembers(room, { [account]: affiliation });
+      return { room, account };
+    },
+  }),
+  /** Removes the occupants of a room, and deletes it with its archive. */
+  destroy: operation({
+    title: 'Destroy a room',
+    description: 'Removes the occupants of a room, and deletes it with its archive.',
+    input: object({ room: roomName }, { reason: text('What the occupants are told.') }),
+    output: changed,
+    isDestructive: true,
+    audit: auditOf('destroy-room'),
+    node: 'urn:waystate:admin#destroy-room',
+    async run(context, { room: name, reason }) {
+      const room = roomIn(context, name);
+      if (!(await roomsOf(context).destroy(room, reason))) throw noRoom(room);
+      return { room };
+    },
+  }),
+};
+
+const roomsOf = (context: Context): Rooms => new Rooms(context.config(), context.calls);
+
+const roomIn = (context: Context, name: string): string => addressIn(() => roomsOf(context).jidOf(name));
+
+async function descriptionOf(context: Context, name: string): Promise<RoomDescription> {
+  const room = roomIn(context, name);
+  const description = await roomsOf(context).describe(room);
+  if (description === undefined) throw noRoom(room);
+  return description;
+}

@@ -2,6 +2,7 @@
  *  on the command line. Spec: XEP-0133 §4.1, §4.2, §4.5, §4.7. @module */
 import type { BareJid, StreamErrorContent } from '../../../../machines/vocabulary.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
+import { externalPasswords } from '../../accounts/external-passwords.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -30,8 +31,6 @@ const again: FormField = { var: 'password-verify', type: 'text-private', label: 
 
 /** The stream error for a session that an administrator ends; the client may log in again. */
 const ended: StreamErrorContent = { condition: 'undefined-condition', text: 'An administrator has ended the session.' };
-
-const external = 'Logins are checked by the directory, so the password has to be set there.';
 
 type Outcome = Task<CommandResult | StanzaError>;
 
@@ -63,11 +62,13 @@ function* add(host: Host, call: CommandCall): Outcome {
   const isNew = yield* createAccount(host, account, credentials);
   if (!isNew) return new StanzaError('conflict', `The account ${account} already exists.`);
   const note = `Created the account ${account}.`;
-  return host.config.hasExternalPasswords === true ? { note: `${note} ${external}`, isWarning: true } : { note };
+  const external = externalPasswords(host.config);
+  return external === undefined ? { note } : { note: `${note} ${external}`, isWarning: true };
 }
 
 function* changePassword(host: Host, call: CommandCall): Outcome {
-  if (host.config.hasExternalPasswords === true) return new StanzaError('not-allowed', external);
+  const external = externalPasswords(host.config);
+  if (external !== undefined) return new StanzaError('not-allowed', external);
   const accounts = accountsIn(host, call);
   if (accounts instanceof StanzaError) return accounts;
   const [account] = accounts;

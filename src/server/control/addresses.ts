@@ -1,6 +1,6 @@
-/** The addresses that backend code passes. A name without `@` is one of this server. @module */
-import type { BareJid } from '../../machines/vocabulary.ts';
-import { parseJid, type Jid } from '../core/stanzas/jid.ts';
+/** The addresses that backend code and administrators give. A name without `@` is one of this server. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { parseJid, type Jid } from '../../core/stanzas/jid.ts';
 
 /** The address of a user of any server, or of one of their sessions.
  *  @throws TypeError when it is none */

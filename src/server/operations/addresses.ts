@@ -1,0 +1,27 @@
+/** The addresses in the input of operations. Not here: how they are read (../control/addresses.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { localOf } from '../control/addresses.ts';
+import { BackendError } from './backend-error.ts';
+import type { OperatedServer } from './operation.ts';
+import { text } from './schema.ts';
+
+/** The member of an input that names an account. */
+export const accountName = text('The account, as juliet or juliet@example.org.', { minLength: 1 });
+
+/** Reads an address with a function that throws a TypeError for a malformed one.
+ *  @throws BackendError */
+export function addressIn<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof TypeError ? new BackendError('bad-request', `${error.message}.`) : error;
+  }
+}
+
+/** The address of an account of this server, which need not exist.
+ *  @throws BackendError */
+export const accountIn = (server: OperatedServer, name: string): BareJid =>
+  addressIn(() => localOf(name, server.config().domain));
+
+export const noAccount = (account: string): BackendError =>
+  new BackendError('item-not-found', `There is no account ${account}.`);
