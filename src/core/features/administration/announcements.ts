@@ -34,7 +34,8 @@ export function tellAll(kernel: Kernel, text: string): void {
   for (const account of [...kernel.accounts.values()]) tell({ host: kernel, account, text });
 }
 
-function announce(kernel: Kernel, text: string): void {
+/** Sends a headline to all users of all cores. */
+export function announce(kernel: Kernel, text: string): void {
   tellAll(kernel, text);
   kernel.home?.sendToOthers({ type: 'admin.announce', text });
 }
