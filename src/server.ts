@@ -11,7 +11,7 @@ export { BackendError } from './server/operations/backend-error.ts';
 export type { Contact, ServerContacts } from './embedded/contacts.ts';
 export type { ServerEvents } from './embedded/events.ts';
 export type { Message, MessageContent, MessageFilter, OutgoingMessage, SentMessage } from './embedded/messages.ts';
-export type { RoomSettings } from './embedded/room-settings.ts';
+export type { RoomSettings } from './server/control/room-settings.ts';
 export type { RoomDescription, RoomSummary, ServerRooms } from './embedded/rooms.ts';
 
 // The configuration.

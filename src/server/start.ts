@@ -22,6 +22,8 @@ import { hasHealthPort, watchingStore, type Engine, type EngineParts, type Phase
 import { Files } from './data/files.ts';
 import { GroupsKeeper } from './groups.ts';
 import type { Health } from './health.ts';
+import { LastLogins } from './control/last-logins.ts';
+import { reportKeeper } from './control/reports.ts';
 import { Calls } from './operations/calls.ts';
 import type { OperatedServer } from './operations/operation.ts';
 import { isExposed } from '../config/secret.ts';
@@ -104,6 +106,9 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const health = servesOperators ? await startHealth(config, engine) : undefined;
   atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);
+  const lastLogins = new LastLogins(store, log);
+  engine.driven.core.observe?.({ ...lastLogins.observer, ...reportKeeper(store, config.domain, log) });
+  atStop(() => lastLogins.flush());
 
   const { secret } = coreConfig;
   const certificates = new Certificates(config, log, ownCertificate);
@@ -150,7 +155,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
 
   const own = { runtime: server, engine, store, feed, deriveCredentials: options.deriveCredentials };
   let current = config;
-  const operated: OperatedServer = { ...own, config: () => current, calls: new Calls(own), log };
+  const operated: OperatedServer = { ...own, config: () => current, calls: new Calls(own), lastLogins, log };
 
   const addresses = addressesOf(server.addresses);
   // The commands know only the stores that a configuration can name.

@@ -4,6 +4,7 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import type { Call, CallResult } from '../call.ts';
+import { announce } from '../features/administration/announcements.ts';
 import { online, profileOf } from '../features/administration/overview.ts';
 import { setItem } from '../features/roster.ts';
 import { invariant } from '../invariant.ts';
@@ -43,7 +44,8 @@ export function takeCall(kernel: Kernel, id: number, call: Call): void {
 /** In a cluster, orders come to the core that has no accounts. */
 function* atHome(kernel: Kernel, call: Call): Task<CallResult> {
   const { home } = kernel;
-  if (home === undefined) return yield* runCall(kernel, call);
+  // Homes of an older release know the shard request for an announcement, but not the call.
+  if (home === undefined || call.type === 'announcement.send') return yield* runCall(kernel, call);
   // A message for an address that no one shard serves has its fate at its sender's.
   const sender = call.type === 'message.send' ? parseJid(parse(call.xml).attrs.from ?? '') : undefined;
   const shards = [addressOf(call), ...(sender === undefined ? [] : [sender])].map((jid) => home.shardOf(jid));
@@ -73,6 +75,8 @@ function valueOf(kernel: Kernel, call: Call): Task<unknown> {
       return profileOf(kernel, call.address, call.withContacts);
     case 'archive.read':
       return archiveOf(kernel, call);
+    case 'announcement.send':
+      return sendAnnouncement(kernel, call);
     case 'rooms.list':
       return listRooms(kernel);
     case 'accounts.online':
@@ -95,6 +99,11 @@ function payloadOf(xml: string): ReturnType<typeof parse> {
 function* askRoom(kernel: Kernel, call: CallOf<'room.request'>): Task<string | null | StanzaError> {
   const answer = yield* answerTo(kernel, { to: addressOf(call), type: 'set', payload: payloadOf(call.xml) });
   return answer === null || answer instanceof StanzaError ? answer : serialize(answer);
+}
+
+function* sendAnnouncement(kernel: Kernel, { text }: CallOf<'announcement.send'>): Task<null> {
+  announce(kernel, text);
+  return null;
 }
 
 function* archiveOf(kernel: Kernel, call: CallOf<'archive.read'>): Task<unknown> {

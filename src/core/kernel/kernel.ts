@@ -127,6 +127,7 @@ export class Kernel extends TaskRunner implements Host {
   /** Told what came of each removal of an account. */
   onRemoval: ((removal: Removal) => void) | undefined;
   /** Told of administrators' actions and of abuse reports (audit.ts). */
+  onLogin: ((login: { readonly account: string; readonly at: number }) => void) | undefined;
   onAudit: ((entry: AuditEntry) => void) | undefined;
   onLinkFailure: ((failure: LinkFailureReport) => void) | undefined;
   /** How far the end of this core has come (homes/leaving.ts). */

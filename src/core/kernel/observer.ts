@@ -25,6 +25,8 @@ export interface Observer {
   onMessage?(message: EnteringMessage): void;
   /** Told the result of each order `call.made`. */
   onCallResult?(answer: CallAnswer): void;
+  /** Told of each resource that a stored account binds. `at` is in milliseconds since the epoch. */
+  onLogin?(login: { readonly account: string; readonly at: number }): void;
   /** Told what came of each removal of an account, whoever has asked for it. */
   onRemoval?(removal: Removal): void;
   /** Told of each action of an administrator, and of each abuse report of a user. */

@@ -133,6 +133,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   // The program around the core may have made the account without a word.
   if (account.exists === true && kernel.groups.lacks(account.jid)) regroupAll(kernel);
   if (kernel.config.admins !== undefined) kernel.lastLogin.set(account.jid, kernel.at);
+  if (account.exists === true) kernel.onLogin?.({ account: account.jid, at: kernel.at });
   kernel.push?.bound(resource);
   kernel.wiring.stream(stream, { type: 'bind.succeeded' });
 }

@@ -11,6 +11,7 @@ export interface Watched {
   onRefusal: ((refusal: Refusal) => void) | undefined;
   onMessage: Observer['onMessage'];
   onCallResult: Observer['onCallResult'];
+  onLogin: Observer['onLogin'];
   onRemoval: ((removal: Removal) => void) | undefined;
   onAudit: ((entry: AuditEntry) => void) | undefined;
   onLinkFailure: Observer['onLinkFailure'];
@@ -31,6 +32,7 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onRefusal = toEach(all.flatMap((each) => each.onRefusal?.bind(each) ?? []));
     watched.onMessage = toEach(all.flatMap((each) => each.onMessage?.bind(each) ?? []));
     watched.onCallResult = toEach(all.flatMap((each) => each.onCallResult?.bind(each) ?? []));
+    watched.onLogin = toEach(all.flatMap((each) => each.onLogin?.bind(each) ?? []));
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));
     watched.onAudit = toEach(all.flatMap((each) => each.onAudit?.bind(each) ?? []));
     watched.onLinkFailure = toEach(all.flatMap((each) => each.onLinkFailure?.bind(each) ?? []));

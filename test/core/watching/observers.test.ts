@@ -43,7 +43,7 @@ test('observers: while nobody watches nothing is set that the core would have to
   const watched: Watched = {
     onTransition: undefined, onDecision: undefined, onFate: undefined,
     onFollowUp: undefined, onRefusal: undefined, onRemoval: undefined, onAudit: undefined, onLinkFailure: undefined,
-    onMessage: undefined, onCallResult: undefined,
+    onMessage: undefined, onCallResult: undefined, onLogin: undefined,
   };
   const observe = observing(watched);
   const leave = observe({ onTransition: () => {} });
