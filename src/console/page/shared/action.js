@@ -1,0 +1,109 @@
+/** Buttons that run an operation. Most open a dialog first, which asks for the input or for a confirmation, and may
+ *  then show the result. @module */
+import { h } from '/inspector/shared/dom.js';
+import { call, inputSchemaOf } from './api.js';
+import { form, schemaField } from './form.js';
+import { messageOf, reload } from './loaded.js';
+import { notify } from './notice.js';
+
+/** @import { Child } from '/inspector/shared/dom.js' */
+/** @import { Input, Name, Output } from './api.js' */
+/** @import { FieldOptions } from './form.js' */
+
+/** @template {Name} N
+ *  @typedef {object} Action
+ *  @property {string} label the text of the button
+ *  @property {string} [of] what the button acts on, for screen readers where each row has one
+ *  @property {boolean} [isPrimary] the main action of its view
+ *  @property {Partial<Input<N>>} [given] the members of the input that the dialog does not ask for
+ *  @property {Question<N>} [ask] without it, the operation runs at once
+ *  @property {(output: Output<N>, input: Input<N>) => string | Result} done a notice, or the dialog's next content
+ *  @property {(output: Output<N>, input: Input<N>) => string} [next] the address to go to after a notice */
+
+/** @template {Name} N
+ *  @typedef {object} Question
+ *  @property {string} title
+ *  @property {string} submit the text of the button that runs the operation
+ *  @property {string} [text] what will happen
+ *  @property {boolean} [isDestructive] it can't be undone, or it cuts somebody off
+ *  @property {{ [K in keyof Input<N>]?: FieldOptions }} [fields] */
+
+/** @typedef {{ title: string, content: readonly Child[] }} Result */
+
+/** @template {Name} N
+ *  @param {N} name
+ *  @param {Action<N>} action */
+export function actionButton(name, action) {
+  const { label, of, isPrimary, given, ask } = action;
+  const click = async () => {
+    if (button.ariaBusy === 'true') return;
+    button.ariaBusy = 'true';
+    try {
+      await (ask === undefined ? run(name, action, given ?? {}) : openQuestion(name, action, ask));
+    } catch (error) {
+      notify(messageOf(error), 'bad');
+    }
+    button.ariaBusy = 'false';
+  };
+  const style = isPrimary ? 'primary' : ask?.isDestructive && 'destructive';
+  const props = { type: 'button', class: style, 'aria-label': of && `${label}: ${of}`, click };
+  const button = h('button', { ...props, 'aria-haspopup': ask && 'dialog' }, label);
+  return button;
+}
+
+/** @template {Name} N
+ *  @param {N} name
+ *  @param {Action<N>} action
+ *  @param {object} members
+ *  @param {HTMLDialogElement} [question] */
+async function run(name, { done, next }, members, question) {
+  const input = /** @type {Input<N>} */ (members);
+  const output = await call(name, input);
+  const result = done(output, input);
+  question?.close();
+  if (typeof result === 'string') notify(result);
+  else openResult(result);
+  if (next === undefined) reload();
+  else location.hash = next(output, input);
+}
+
+/** @template {Name} N
+ *  @param {N} name
+ *  @param {Action<N>} action
+ *  @param {Question<N>} question */
+async function openQuestion(name, action, { title, submit, text, isDestructive, fields: options = {} }) {
+  const { given = {} } = action;
+  const { properties = {}, required = [] } = await inputSchemaOf(name);
+  /** @type {Readonly<Record<string, FieldOptions | undefined>>} */
+  const optionsOf = options;
+  const fields = Object.entries(properties)
+    .filter(([member]) => !(member in given))
+    .map(([member, schema]) => schemaField(member, schema, required.includes(member), optionsOf[member] ?? {}));
+  // Without fields, a second press of Enter must not confirm.
+  const autofocus = isDestructive && fields.length === 0;
+  const buttons = [
+    h('button', { class: isDestructive ? 'primary destructive' : 'primary' }, submit),
+    h('button', { type: 'button', autofocus, click: () => dialog.close() }, 'Cancel'),
+  ];
+  const entered = () => Object.fromEntries(fields.map(({ name: member, read }) => [member, read()]));
+  const send = () => run(name, action, { ...entered(), ...given }, dialog);
+  const elements = fields.map(({ element }) => element);
+  const dialog = openDialog(title, [text && h('p', { id: 'dialog-text' }, text), form(elements, buttons, send)]);
+}
+
+/** @param {Result} result */
+function openResult({ title, content }) {
+  const close = h('button', { type: 'button', click: () => dialog.close() }, 'Close');
+  const dialog = openDialog(title, [...content, h('p.buttons', {}, close)]);
+}
+
+/** The browser keeps the focus in a modal dialog, closes it on Escape, and then returns the focus.
+ *  @param {string} title
+ *  @param {readonly Child[]} content */
+function openDialog(title, content) {
+  const props = { 'aria-label': title, 'aria-describedby': 'dialog-text', close: () => dialog.remove() };
+  const dialog = h('dialog', props, h('h2', {}, title), ...content);
+  document.body.append(dialog);
+  dialog.showModal();
+  return dialog;
+}

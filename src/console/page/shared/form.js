@@ -1,0 +1,100 @@
+/** Forms, and their fields as the schema of an operation's input describes them. @module */
+import { h } from '/inspector/shared/dom.js';
+import { sentenceCase } from './format.js';
+import { messageOf } from './loaded.js';
+
+/** @import { Child } from '/inspector/shared/dom.js' */
+/** @import { Schema } from '../../../server/operations/schema.ts' */
+/** @typedef {HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement} Control */
+
+let lastId = 0;
+
+/** A control with its label, and a hint below.
+ *  @param {string} label
+ *  @param {Control} control
+ *  @param {{ hint?: string | undefined, isOptional?: boolean }} [more] */
+export function field(label, control, { hint, isOptional = false } = {}) {
+  control.id = `field-${(lastId += 1)}`;
+  const hintId = `${control.id}-hint`;
+  if (hint) control.setAttribute('aria-describedby', hintId);
+  return h(
+    control.type === 'checkbox' ? 'div.field.is-checkbox' : 'div.field',
+    {},
+    h('label', { for: control.id }, label, isOptional && h('small', {}, ' (optional)')),
+    control,
+    hint && h('small', { id: hintId }, hint),
+  );
+}
+
+/** A form that is sent once at a time, and says why it has failed.
+ *  @param {readonly Child[]} fields
+ *  @param {readonly Child[]} buttons
+ *  @param {() => Promise<void>} send */
+export function form(fields, buttons, send) {
+  const fault = h('p.fault', { role: 'alert' });
+  /** @param {SubmitEvent} event */
+  async function submit(event) {
+    event.preventDefault();
+    if (element.ariaBusy === 'true') return;
+    element.ariaBusy = 'true';
+    fault.textContent = '';
+    await send().catch((error) => (fault.textContent = messageOf(error)));
+    element.ariaBusy = 'false';
+  }
+  const element = h('form', { submit }, ...fields, fault, h('p.buttons', {}, ...buttons));
+  return element;
+}
+
+/** How a field differs from what its schema says.
+ *  @typedef {{ label?: string, hint?: string, value?: unknown, isLong?: boolean }} FieldOptions */
+
+/** The field for one member of an input. `read` gives undefined for a member that is to be left out.
+ *  @param {string} name
+ *  @param {Schema<unknown>} schema
+ *  @param {boolean} isRequired
+ *  @param {FieldOptions} options */
+export function schemaField(name, schema, isRequired, options) {
+  const { label = labelOf(name), hint = schema.description, value = schema.default } = options;
+  const control = controlOf(schema, isRequired, value, options.isLong === true);
+  const isOptional = !isRequired && value === undefined && schema.type !== 'boolean';
+  const first = valueOf(control, schema);
+  const read = () => {
+    const now = valueOf(control, schema);
+    // Only changes are sent, so that the server's defaults and other people's changes stay.
+    if (!isRequired && JSON.stringify(now) === JSON.stringify(first)) return undefined;
+    return now;
+  };
+  return { name, read, element: field(label, control, { hint, isOptional }) };
+}
+
+/** `isMembersOnly` becomes `Members only`.
+ *  @param {string} name */
+export const labelOf = (name) =>
+  sentenceCase(name.replace(/^is(?=[A-Z])/, '').replaceAll(/(?<=.)[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`));
+
+/** @param {Schema<unknown>} schema
+ *  @param {boolean} required
+ *  @param {unknown} value
+ *  @param {boolean} isLong
+ *  @returns {Control} */
+function controlOf({ type, enum: choices, minimum: min, maximum: max, writeOnly }, required, value, isLong) {
+  const text = [value ?? []].flat().join('\n');
+  if (type === 'boolean') return h('input', { type: 'checkbox', checked: value === true });
+  if (type === 'integer') return h('input', { type: 'number', required, min, max, value: text });
+  if (choices !== undefined) {
+    const options = choices.map(String).map((each) => h('option', { value: each, selected: each === text }, each));
+    return h('select', { required }, value === undefined && h('option', { value: '' }), ...options);
+  }
+  if (type === 'array' || isLong || text.includes('\n')) return h('textarea', { required, rows: 4 }, text);
+  if (writeOnly) return h('input', { type: 'password', required, autocomplete: 'new-password' });
+  return h('input', { required, value: text, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' });
+}
+
+/** @param {Control} control
+ *  @param {Schema<unknown>} schema */
+function valueOf(control, { type, writeOnly }) {
+  if (control instanceof HTMLInputElement && type === 'boolean') return control.checked;
+  if (type === 'integer') return control.value === '' ? undefined : Number(control.value);
+  if (type === 'array') return control.value.split('\n').flatMap((line) => line.trim() || []);
+  return writeOnly ? control.value : control.value.trim();
+}
