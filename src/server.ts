@@ -44,7 +44,7 @@ export type { AddressMapping } from './runtime/driver/address-mapping.ts';
 export type { LoginProtection } from './runtime/logins/guard.ts';
 export type { CountAttempt, ThrottleOptions } from './runtime/logins/throttle.ts';
 export type { Connect } from './runtime/driver/performer.ts';
-export type { ListenerAddress, ListenerKind } from './runtime/listeners/listener.ts';
+export type { ListenerAddress, ListenerKind, ProxyProtocolOptions } from './runtime/listeners/listener.ts';
 export type { BoshOptions } from './runtime/bosh/http.ts';
 export type { WorkerAddress } from './runtime/bosh/relay.ts';
 export type { WebSocketOptions } from './runtime/listeners/http-door.ts';

@@ -7,13 +7,15 @@ import { isLoopback } from '../runtime/address.ts';
 interface ClientHosts {
   readonly host: readonly string[];
   readonly httpHost?: readonly string[];
+  readonly proxyProtocol?: object;
 }
 
 /** The addresses on which `ports.http` listens. */
 export const httpHostOf = ({ host, httpHost = host }: ClientHosts): readonly string[] => httpHost;
 
-/** Whether every port for clients listens on loopback only. */
-export const isLoopbackOnly = (hosts: ClientHosts): boolean => [...hosts.host, ...httpHostOf(hosts)].every(isLoopback);
+/** Whether every port for clients listens on loopback only, and no load balancer brings remote clients there. */
+export const isLoopbackOnly = (hosts: ClientHosts): boolean =>
+  hosts.proxyProtocol === undefined && [...hosts.host, ...httpHostOf(hosts)].every(isLoopback);
 
 /** The addresses behind the key `host`.
  *  @param given what the key holds; undefined when it was left out. */

@@ -7,6 +7,7 @@ import type { Groups } from '../core/groups.ts';
 import { parseBare, prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
 import type { Limits } from '../runtime/limits.ts';
+import type { ProxyProtocolOptions } from '../runtime/listeners/listener.ts';
 import { addressesOf, isLoopbackOnly } from './addresses.ts';
 import { checkSource, conflict } from './config-check.ts';
 import { consoleOf, type ConsoleSettings, type WrittenConsole } from './config-console.ts';
@@ -62,6 +63,8 @@ export interface Config extends OtherDomains {
     /** TLS before authentication on loopback too. */
     readonly required: boolean;
   };
+  /** Only behind proxies that send a PROXY header. */
+  readonly proxyProtocol?: ProxyProtocolOptions;
   readonly webSocket: {
     readonly behindProxy: boolean; readonly origins?: readonly string[]; readonly url?: string;
     readonly trustedProxies?: readonly string[];
@@ -183,11 +186,17 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);
-  const { $schema, nodes, ldap, httpHost, console: writtenConsole, ...settings } = merge(defaults(), given);
+  const { $schema, nodes, ldap, httpHost, console: writtenConsole, proxyProtocol, ...settings } =
+    merge(defaults(), given);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
   const host = addressesOf(config.host, domain);
-  const hosts = { host, ...(httpHost !== undefined && { httpHost: addressesOf(httpHost as Hosts, domain) }) };
+  const proxies = proxyProtocol as Partial<ProxyProtocolOptions> | undefined;
+  const hosts = {
+    host,
+    ...(httpHost !== undefined && { httpHost: addressesOf(httpHost as Hosts, domain) }),
+    ...(proxies?.trustedProxies && { proxyProtocol: { ...proxies, trustedProxies: proxies.trustedProxies } }),
+  };
   const others = otherDomains({ ...config, domain }, sources);
   const isAtHome = domain === 'localhost' && isLoopbackOnly(hosts);
   const inspector = inspectorOf(config.inspector, isAtHome);
@@ -282,7 +291,9 @@ function refuseTwoSecrets({ calls }: Config, sources: readonly ConfigSource[]): 
 function refuseInsecurePlain(config: Config, sources: readonly ConfigSource[]): void {
   const open = config.host.find((address) => !isLoopback(address));
   const source = sources.findLast(({ value }) => value['insecurePlain'] === true);
-  if (!config.insecurePlain || !source || open === undefined) return;
+  if (!config.insecurePlain || !source) return;
+  if (config.proxyProtocol) conflict(source, ['insecurePlain'], 'contradicts proxyProtocol', 'Keep one of them.');
+  if (open === undefined) return;
   const problem = `would allow unencrypted passwords on ${open}, which is not a loopback address`;
   conflict(source, ['insecurePlain'], problem, 'Set host to 127.0.0.1, or remove insecurePlain.');
 }

@@ -236,6 +236,17 @@ export interface ServerSettings {
         readonly required?: boolean | undefined;
       }
     | undefined;
+  /** Load balancers that name each client in a header of the PROXY protocol, version 1 or 2. */
+  readonly proxyProtocol?:
+    | {
+        /** The proxies that must begin each connection with a PROXY header. The log and the limits per address
+         *  then use the address of the client. Other peers connect as before, and can't send a header. */
+        readonly trustedProxies?: readonly string[] | undefined;
+        /** The ports on which these proxies send the header; by default all but component. None of them counts
+         *  as loopback, so they require TLS on every address. */
+        readonly ports?: readonly ('c2s' | 'c2sTls' | 'http' | 'https' | 's2s' | 's2sTls' | 'component')[] | undefined;
+      }
+    | undefined;
   /** Which websites may open a WebSocket, and which address clients are told (RFC 7395, XEP-0156). */
   readonly webSocket?:
     | {

@@ -27,7 +27,7 @@ export async function runtimeOptionsOf(
   secret: string | undefined,
   count?: CountAttempt,
 ): Promise<Omit<ServerOptions, 'core' | 'log'>> {
-  const { auth, domain, limits, insecurePlain, webSocket, bosh } = config;
+  const { auth, domain, limits, insecurePlain, webSocket, bosh, proxyProtocol } = config;
   return {
     store,
     domain,
@@ -35,6 +35,7 @@ export async function runtimeOptionsOf(
     insecurePlain,
     webSocket,
     ...(bosh && { bosh }),
+    ...(proxyProtocol && { proxyProtocol }),
     authenticator: saslAuthenticator(saslOptionsOf(config, store, secret)),
     loginProtection: { ...throttleOptionsOf(config), secret: secret ?? makeSecret(), ...(count && { count }) },
     deriveCredentials: (password) => deriveCredentials(password, auth.iterations, undefined, auth.mechanisms),

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { request as plainRequest, type OutgoingHttpHeaders } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { isLoopback } from '../../runtime/address.ts';
+import { readsProxyHeader } from '../../runtime/listeners/proxies.ts';
 import { httpHostOf } from '../../config/addresses.ts';
 import type { Config } from '../../config/config.ts';
 import { isDnsName, type PublicDns } from './dns.ts';
@@ -41,6 +42,7 @@ function checkKeys(config: Config): readonly Finding[] {
         'Set httpHost to "127.0.0.1", unless only the proxy can reach that address.',
       ),
     (webSocket.trustedProxies ?? []).length === 0
+      && !readsProxyHeader(config.proxyProtocol, 'http')
       && warning(
         "All clients behind the proxy have its address, and so share its limits and each other's login delays.",
         'Set webSocket.trustedProxies to the address of the proxy, such as ["127.0.0.1"].',

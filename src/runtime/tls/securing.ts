@@ -35,7 +35,7 @@ export function securedForClients({ policy, identity, timeoutMs }: Means): Secur
     // The one that this handshake begins with: there may be another when it is over.
     const { certificate } = identity;
     const socket = await handshake(plain, { identity, timeoutMs, ...(protocol !== undefined && { protocol }) });
-    if (isLoopback(socket.remoteAddress ?? '')) answerLater(socket);
+    if (isLoopback(plain.remoteAddress ?? '')) answerLater(socket);
     return { socket, security: tlsSecurity(policy, channelBindings(socket, certificate), toleratedBindings(socket)) };
   };
 }
