@@ -28,21 +28,28 @@ export type LiveKind = 'server' | 'cluster' | 'actors' | 'reports' | 'none';
  *  @param hasOwn whether there are machines of the user, or may be later; the page then asks for them
  *  @returns by the path under which each is served, such as `/app.js` or `/machines/route.svg` */
 export function pageFiles({ live, hasOwn = false }: { readonly live: LiveKind; readonly hasOwn?: boolean }): ReadonlyMap<string, PageFile> {
-  const folder = join(import.meta.dirname, '..', 'page');
-  const page = readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap((stored) => {
-    // The built package has the largest files compressed.
-    const name = stored.replace(/\.gz$/, '');
-    const type = types[extname(name)];
-    if (type === undefined || name === 'tsconfig.json') return [];
-    const bytes = readFileSync(join(folder, stored));
-    const body = name === stored ? bytes : gunzipSync(bytes);
-    return [[name === 'index.html' ? '/' : `/${name}`, { type, body }] as const];
-  });
-  const files = new Map([...page, ...machineTexts()]);
+  const files = new Map([...filesIn(join(import.meta.dirname, '..', 'page')), ...machineTexts()]);
   const first = files.get('/');
   const known = `${live === 'server' ? '' : `data-live="${live}" `}${hasOwn ? 'data-own ' : ''}`;
   if (first !== undefined && known !== '') files.set('/', { ...first, body: Buffer.from(first.body.toString().replace('<html ', `<html ${known}`)) });
   return files;
+}
+
+/** Reads the files of a page, each with the path under which it is served.
+ *  @param isWanted chooses files by their names within the folder */
+export function filesIn(
+  folder: string,
+  isWanted: (name: string) => boolean = () => true,
+): readonly (readonly [path: string, file: PageFile])[] {
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap((stored) => {
+    // The built package has the largest files compressed.
+    const name = stored.replace(/\.gz$/, '');
+    const type = types[extname(name)];
+    if (type === undefined || name === 'tsconfig.json' || !isWanted(name)) return [];
+    const bytes = readFileSync(join(folder, stored));
+    const body = name === stored ? bytes : gunzipSync(bytes);
+    return [[name === 'index.html' ? '/' : `/${name}`, { type, body }] as const];
+  });
 }
 
 /** The source of each machine of the catalogue, `/machines/NAME.ts`, and its page of the documentation, `/machines/NAME.md`,

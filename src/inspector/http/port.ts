@@ -42,21 +42,33 @@ export async function openPort(
     throw new Error(`The inspector is for this machine only, but ${host} is not a loopback address.`);
   const server = createServer({ maxHeaderSize: 8_192, headersTimeout: 10_000, requestTimeout: 15_000 });
   server.maxConnections = 64;
-  // In a worker of node:cluster, port 0 would otherwise be shared with the first such port of the other workers.
-  server.listen({ port, host, exclusive: true });
-  await once(server, 'listening');
-  const bound = (server.address() as AddressInfo).port;
+  const origin = await listenOn(server, { host, port });
   const inspector = make();
   server.on('request', (request, response) => inspector.answer(request, response));
   server.on('upgrade', (request, socket, head) => inspector.upgrade(request, socket, head));
   return {
-    address: `http://${host.includes(':') ? `[${host}]` : host}:${bound}${inspector.path}`,
-    stop: () => close(server, inspector),
+    address: `${origin}${inspector.path}`,
+    async stop() {
+      inspector.stop();
+      await closeServer(server);
+    },
   };
 }
 
-async function close(server: Server, inspector: SharedInspector): Promise<void> {
-  inspector.stop();
+/** Opens a port that belongs to this process alone.
+ *  @returns its origin over plain HTTP */
+export async function listenOn(
+  server: Server,
+  { host, port }: { readonly host: string; readonly port: number },
+): Promise<string> {
+  // In a worker of node:cluster, port 0 would otherwise be shared with the first such port of the other workers.
+  server.listen({ port, host, exclusive: true });
+  await once(server, 'listening');
+  return `http://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`;
+}
+
+/** Closes a port, and all its connections. */
+export async function closeServer(server: Server): Promise<void> {
   const closed = once(server, 'close');
   server.close();
   server.closeAllConnections();
