@@ -1,2 +1,0 @@
-/** Re-exported. @module */
-export type { RoomSettings } from '../server/control/room-settings.ts';
