@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import { isLoopback } from '../runtime/address.ts';
 import { httpHostOf } from '../config/addresses.ts';
 import type { Config, ConfigArguments } from '../config/config.ts';
-import type { Addresses } from './running-server.ts';
+import type { Addresses, Links } from './running-server.ts';
 import { placeOf } from './data/store.ts';
 
 /** How the command line was started, as far as commands that are shown must repeat it. */
@@ -16,11 +16,11 @@ export interface Invocation {
 }
 
 /** The text shown once the server listens.
- *  @param addresses where it really listens, in `host:port` form, and the address of the inspector. */
-export function banner(config: Config, addresses: Addresses & { readonly inspector?: string | undefined }, version: string, invocation: Invocation): string {
+ *  @param addresses where it really listens, in `host:port` form, and the links to its pages. */
+export function banner(config: Config, addresses: Addresses & Links, version: string, invocation: Invocation): string {
   // Off loopback a WebSocket without TLS is refused, unless a proxy is in front (RFC 7395 §6).
   const plainWebSocket = config.webSocket.behindProxy || httpHostOf(config).every(isLoopback);
-  const rows: (readonly [string, string | false | undefined])[] = [
+  const rows: Row[] = [
     ['Clients', addresses.c2s && `${addresses.c2s} (STARTTLS)`],
     ['Clients', addresses.c2sTls && `${addresses.c2sTls} (TLS from the start)`],
     ['WebSocket', plainWebSocket && addresses.http && `ws://${addresses.http}/xmpp-websocket`],
@@ -31,7 +31,7 @@ export function banner(config: Config, addresses: Addresses & { readonly inspect
     ['Servers', addresses.s2sTls && `${addresses.s2sTls} (TLS from the start)`],
     ['Components', addresses.component && `${addresses.component} (XEP-0114)`],
     ['Rooms', config.rooms.domain],
-    ['Inspector', addresses.inspector],
+    ...linkRows(addresses),
     ['Health', addresses.health && `http://${addresses.health}/health, /ready, /metrics`],
     ['Certificate', config.tls.certFile ?? 'self-signed: your client asks once whether to trust it'],
     ['Stored in', config.memory ? 'memory: all data is lost when the server stops' : placeOf(config)],
@@ -39,9 +39,20 @@ export function banner(config: Config, addresses: Addresses & { readonly inspect
     ['Accounts', accountsLine(config, invocation)],
     ['Next steps', 'docs/start.md'],
   ];
-  const lines = rows.filter(([, text]) => text).map(([name, text]) => `  ${name.padEnd(12)}${text}`);
+  const lines = linesOf(rows);
   return [`Waystate ${version} serves ${config.domain}.`, '', ...lines, '', ...warnings(config), 'Press Ctrl-C to stop the server.'].join('\n');
 }
+
+/** The banner's lines for the links, which are shown again when a new worker has new tokens. */
+export const linkLines = (links: Links): readonly string[] => linesOf(linkRows(links));
+
+type Row = readonly [name: string, text: string | false | undefined];
+
+/** The inspector comes first, since scripts may take the first token of the banner for its token. */
+const linkRows = (links: Links): readonly Row[] => [['Inspector', links.inspector], ['Console', links.console]];
+
+const linesOf = (rows: readonly Row[]): readonly string[] =>
+  rows.filter(([, text]) => text).map(([name, text]) => `  ${name.padEnd(12)}${text}`);
 
 function accountsLine(config: Config, { program, storeOptions }: Invocation): string {
   const add = [program, 'account add', `juliet@${config.domain}`, ...storeOptions].join(' ');

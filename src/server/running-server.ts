@@ -13,11 +13,19 @@ export interface Addresses {
   readonly health?: string;
 }
 
+/** The addresses of a server's web pages, with their tokens; undefined for one that is off. */
+export interface Links {
+  readonly inspector?: string | undefined;
+  readonly console?: string | undefined;
+}
+
 /** A server that listens. */
 export interface RunningServer {
   readonly addresses: Addresses;
   /** Where the inspector is, with the token that lets one in: to be shown, not to be logged. */
   readonly inspector?: string;
+  /** Where the console is. On loopback it has a token too. */
+  readonly console?: string;
   /** Settles, with the reason, when the store has ended by itself, without which nothing can be served. */
   readonly failure?: Promise<Error>;
   /** Drains, says goodbye to every session, and lets go of everything. */

@@ -1,3 +1,87 @@
-/** Operations on tokens. @module */
+/** Operations on the tokens with which programs use the HTTP API. Not here: how they are stored
+ *  (src/console/api-tokens.ts). @module */
+import { ApiTokens, maxTokens } from '../../console/api-tokens.ts';
+import { grantFor, isInForce } from '../../console/grant.ts';
+import { parseJid } from '../../core/stanzas/jid.ts';
+import { BackendError } from './backend-error.ts';
+import { operation, type Context } from './operation.ts';
+import { cutPage, pageOf, paging } from './page.ts';
+import { boolean, object, text, time } from './schema.ts';
 
-export const tokenOperations = {};
+const id = text('The ID of the token. It is no secret.');
+const name = text('What the log calls the program: up to 64 letters, digits, spaces and punctuation marks.', {
+  minLength: 1,
+  examples: ['billing'],
+});
+
+function tokensOf({ store, config }: Pick<Context, 'store' | 'config'>): ApiTokens {
+  const tokens = ApiTokens.of(store, config().domain);
+  if (tokens === undefined) throw new BackendError('feature-not-implemented', 'Tokens need a store that keeps nodes.');
+  return tokens;
+}
+
+export const tokenOperations = {
+  create: operation({
+    title: 'Create an API token',
+    description:
+      'Creates a token with which a program may use every operation over HTTP, except this one. The token of an '
+      + 'administrator ends when she is removed or disabled, or her password changes.',
+    input: object({ name }),
+    output: object({ id, token: text('The secret for "Authorization: Bearer". It is shown only this once.') }),
+    audit: { action: 'create-token', targets: (input) => [input.name] },
+    async run(context, input) {
+      const { by, store } = context;
+      // Otherwise a stolen token could outlive its revocation.
+      if (by.startsWith('token ')) throw new BackendError('forbidden', "A token can't create another token.");
+      if (!/^[\p{L}\p{M}\p{N}\p{P} ]{1,64}$/u.test(input.name) || input.name.trim() === '')
+        throw new BackendError('bad-request', 'A name has up to 64 letters, digits, spaces and punctuation marks.');
+      const tokens = tokensOf(context);
+      const all = await tokens.list();
+      if (all.some((other) => other.name === input.name))
+        throw new BackendError('conflict', `There is already a token named ${input.name}.`);
+      if (all.length >= maxTokens)
+        throw new BackendError('resource-constraint', `There are ${maxTokens} tokens already. Revoke one first.`);
+      const account = by.includes('@') ? parseJid(by)?.bare : undefined;
+      return tokens.create({ name: input.name, by, grant: account && (await grantFor(store, account)) });
+    },
+  }),
+
+  list: operation({
+    title: 'List API tokens',
+    description: 'Lists the tokens by name, without their secrets.',
+    input: object({}, paging),
+    output: pageOf(
+      object({
+        id,
+        name,
+        by: text('Who has created it.'),
+        created: time('When it was created.'),
+        isValid: boolean('False if its administrator has been removed or disabled, or has another password.'),
+      }),
+    ),
+    async run(context, input) {
+      const { admins = [] } = context.config();
+      const page = cutPage(await tokensOf(context).list(), (token) => `${token.name} ${token.id}`, input);
+      const items = page.items.map(async (token) => ({
+        id: token.id,
+        name: token.name,
+        by: token.by,
+        created: new Date(token.at).toISOString(),
+        isValid: token.grant === undefined || (await isInForce(token.grant, context.store, admins)),
+      }));
+      return { ...page, items: await Promise.all(items) };
+    },
+  }),
+
+  revoke: operation({
+    title: 'Revoke an API token',
+    description: 'Revokes a token. It stops working at once, on every node.',
+    input: object({ id }),
+    output: object({}),
+    audit: { action: 'revoke-token', targets: (input) => [input.id] },
+    async run(context, input) {
+      if (/^[\da-f]+$/.test(input.id) && (await tokensOf(context).revoke(input.id))) return {};
+      throw new BackendError('item-not-found', 'There is no token with this ID.');
+    },
+  }),
+};

@@ -1,0 +1,45 @@
+/** What the console needs of the server that it administers. Not here: how a server provides it
+ *  (src/server/start-console.ts). @module */
+import type { StanzaErrorCondition } from '../../machines/vocabulary.ts';
+import type { Store } from '../core/store/store.ts';
+import type { Authenticator } from '../runtime/authenticator.ts';
+import type { Log } from '../runtime/log.ts';
+import type { LoginProtection } from '../runtime/logins/guard.ts';
+
+/** How browsers reach the console: the key `console`, and the proxies that the server trusts. */
+export interface Exposure {
+  readonly host: string;
+  readonly port: number;
+  /** The HTTPS origin of a public console. Without it the console is for this machine only. */
+  readonly url?: string;
+  readonly behindProxy: boolean;
+  readonly trustedProxies: readonly string[] | undefined;
+}
+
+/** An operation, as far as HTTP and OpenAPI need to know it. `input` and `output` are JSON Schemas. */
+export interface DescribedOperation {
+  readonly title: string;
+  readonly description: string;
+  readonly input: object;
+  readonly output: object;
+}
+
+/** The result of an operation, or the reason for which the server has refused it. */
+export type Performed =
+  { readonly output: unknown } | { readonly condition: StanzaErrorCondition; readonly message: string };
+
+export interface ConsoleHost {
+  readonly domain: string;
+  readonly store: Store;
+  readonly log: Log;
+  /** The authenticator and the count of failures that the server's other logins use. */
+  readonly authenticator: Authenticator;
+  readonly loginProtection: LoginProtection;
+  readonly mapAddress: ((address: string) => string) | undefined;
+  /** By names such as `accounts.list`. */
+  readonly operations: ReadonlyMap<string, DescribedOperation>;
+  /** The accounts in the key `admins` now. */
+  admins(): readonly string[];
+  /** @param by who asks, for the log */
+  perform(by: string, name: string, input: unknown): Promise<Performed>;
+}

@@ -1,0 +1,74 @@
+/** Connects the console to a running server. Not here: the console itself (src/console). @module */
+import type { Config } from '../config/config.ts';
+import type { ConsoleSettings } from '../config/config-console.ts';
+import type { ConsoleHost } from '../console/host.ts';
+import { openConsole, type ConsoleListener } from '../console/listener.ts';
+import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
+import { BackendError } from './operations/backend-error.ts';
+import type { OperatedServer } from './operations/operation.ts';
+
+/** What the console shares with the server's other ports. */
+export interface SharedWithConsole extends Pick<ConsoleHost, 'authenticator' | 'loginProtection' | 'mapAddress'> {
+  readonly certificate: KeyAndCertificate;
+}
+
+export interface RunningConsole extends Pick<ConsoleListener, 'address' | 'renew' | 'stop'> {
+  /** Ends the sessions and tokens of the accounts that a reload has removed from `admins`. */
+  reconfigure(before: Config, after: Config): Promise<void>;
+}
+
+/** @throws (rejects) when the port can't be opened */
+export async function startConsole(
+  settings: ConsoleSettings,
+  server: OperatedServer,
+  { certificate, ...logins }: SharedWithConsole,
+): Promise<RunningConsole> {
+  const { log } = server;
+  const exposure = { ...settings, trustedProxies: server.config().webSocket.trustedProxies };
+  const listener = await openConsole({ exposure, certificate, log, loadHost: () => hostOf(server, logins) });
+  if (settings.url !== undefined && (server.config().admins ?? []).length === 0)
+    log.warn({}, 'nobody can log in to the console, because the key admins names no account');
+  return {
+    ...listener,
+    async reconfigure({ admins: before = [] }, { admins = [] }) {
+      const removed = before.filter((account) => !admins.includes(account));
+      if (removed.length === 0) return;
+      await listener.closeSessionsOf(removed);
+      // The tokens are refused in any case, as long as their accounts stay out of `admins`.
+      await revokeTokensOf(server, removed).catch((error: unknown) =>
+        log.warn({ err: error }, 'the tokens of a former administrator could not be deleted'),
+      );
+    },
+  };
+}
+
+async function hostOf(server: OperatedServer, logins: Omit<SharedWithConsole, 'certificate'>): Promise<ConsoleHost> {
+  const [{ operationsByName }, { perform }] = await Promise.all([
+    import('./operations/all.ts'),
+    import('./operations/perform.ts'),
+  ]);
+  return {
+    ...logins,
+    domain: server.config().domain,
+    store: server.store,
+    log: server.log,
+    operations: operationsByName,
+    admins: () => server.config().admins ?? [],
+    async perform(by, name, input) {
+      try {
+        return { output: await perform(server, by, name, input) };
+      } catch (error) {
+        if (error instanceof BackendError) return { condition: error.condition, message: error.message };
+        throw error;
+      }
+    },
+  };
+}
+
+async function revokeTokensOf({ store, config, log }: OperatedServer, accounts: readonly string[]): Promise<void> {
+  const tokens = (await import('../console/api-tokens.ts')).ApiTokens.of(store, config().domain);
+  for (const { id, grant } of (await tokens?.list()) ?? []) {
+    if (grant !== undefined && accounts.includes(grant.account) && (await tokens?.revoke(id)) === true)
+      log.info({ by: 'reload', action: 'revoke-token', targets: [id] }, 'administrative action');
+  }
+}
