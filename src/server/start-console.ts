@@ -3,14 +3,14 @@ import type { Config } from '../config/config.ts';
 import type { ConsoleSettings } from '../config/config-console.ts';
 import type { ConsoleHost } from '../console/host.ts';
 import { openConsole, type ConsoleListener } from '../console/listener.ts';
+import type { ServerOptions } from '../runtime/server.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import { BackendError } from './operations/backend-error.ts';
 import type { OperatedServer } from './operations/operation.ts';
 
 /** What the console shares with the server's other ports. */
-export interface SharedWithConsole extends Pick<ConsoleHost, 'authenticator' | 'loginProtection' | 'mapAddress'> {
-  readonly certificate: KeyAndCertificate;
-}
+export type SharedWithConsole = Pick<ConsoleHost, 'authenticator' | 'loginProtection'> &
+  Pick<ServerOptions, 'addressMapping'> & { readonly tls: KeyAndCertificate };
 
 export interface RunningConsole extends Pick<ConsoleListener, 'address' | 'renew' | 'stop'> {
   /** Ends the sessions and tokens of the accounts that a reload has removed from `admins`. */
@@ -21,11 +21,12 @@ export interface RunningConsole extends Pick<ConsoleListener, 'address' | 'renew
 export async function startConsole(
   settings: ConsoleSettings,
   server: OperatedServer,
-  { certificate, ...logins }: SharedWithConsole,
+  shared: SharedWithConsole,
 ): Promise<RunningConsole> {
   const { log } = server;
   const exposure = { ...settings, trustedProxies: server.config().webSocket.trustedProxies };
-  const listener = await openConsole({ exposure, certificate, log, loadHost: () => hostOf(server, logins) });
+  const loadHost = (): Promise<ConsoleHost> => hostOf(server, shared);
+  const listener = await openConsole({ exposure, certificate: shared.tls, log, loadHost });
   if (settings.url !== undefined && (server.config().admins ?? []).length === 0)
     log.warn({}, 'nobody can log in to the console, because the key admins names no account');
   return {
@@ -42,13 +43,15 @@ export async function startConsole(
   };
 }
 
-async function hostOf(server: OperatedServer, logins: Omit<SharedWithConsole, 'certificate'>): Promise<ConsoleHost> {
+async function hostOf(server: OperatedServer, shared: SharedWithConsole): Promise<ConsoleHost> {
   const [{ operationsByName }, { perform }] = await Promise.all([
     import('./operations/all.ts'),
     import('./operations/perform.ts'),
   ]);
   return {
-    ...logins,
+    authenticator: shared.authenticator,
+    loginProtection: shared.loginProtection,
+    mapAddress: shared.addressMapping?.address,
     domain: server.config().domain,
     store: server.store,
     log: server.log,
