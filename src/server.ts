@@ -22,6 +22,7 @@ export type { ConfigErrorCode } from './config/config-error.ts';
 export type {
   ComponentSettings, FilesSettings, OtherDomains, PubsubSettings, S2sConfig,
 } from './config/config-federation.ts';
+export type { ConsoleSettings } from './config/config-console.ts';
 export type { InvitationSettings, LdapSettings } from './config/config-logins.ts';
 export type { NodesSettings } from './config/config-nodes.ts';
 export type { JsonObject } from './config/config-source.ts';

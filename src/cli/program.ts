@@ -1,7 +1,7 @@
 /** The command line: it puts the commands together, and has those of the server itself. Not here: the others (syntax/),
  *  which Node runs it (main.ts). @module */
 import { Command, CommanderError } from 'commander';
-import { banner, invocationOf } from '../server/banner.ts';
+import { banner, invocationOf, linkLines } from '../server/banner.ts';
 import { commandFor } from '../server/built.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { loadConfig, type ConfigArguments } from '../config/config.ts';
@@ -87,11 +87,11 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
         log,
         signal,
         logFile,
-        showInspector: (address) => print(process.stdout, `  Inspector   ${address}`),
+        showLinks: (links) => linkLines(links).forEach((line) => print(process.stdout, line)),
       }),
     log,
-    announce: (addresses: Addresses, inspector) =>
-      print(process.stdout, banner(config, { ...addresses, inspector }, version, invocation)),
+    announce: (addresses: Addresses, inspector, console) =>
+      print(process.stdout, banner(config, { ...addresses, inspector, console }, version, invocation)),
     ...(args.file !== undefined && { readConfig: () => loadConfig(args, logWarning) }),
     signals: process,
     exit: (code) => process.exit(code),

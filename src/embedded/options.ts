@@ -101,6 +101,8 @@ export function configOf(
     ...(http && { ports: { http: false, https: false } }),
     // An invited user would choose a password that the program's authenticator knows nothing of.
     ...(authenticator && { invitations: { enabled: false } }),
+    // A library opens no port that can change the server, unless its program asks for one.
+    ...([...file, given].every(({ value }) => value['console'] === undefined) && { console: { enabled: false } }),
   };
   const usual = programSource(defaults, file[0]?.directory);
   // As on the command line, a place for the data replaces the file's `memory`.

@@ -19,6 +19,9 @@ export interface EmbeddedServer {
   readonly addresses: { readonly [kind in ListenerKind | 'health']?: string };
   /** The address of the inspector, where it is on. It contains the token: show it, but don't log it. */
   readonly inspector: string | undefined;
+  /** The address of the console, if the key `console` has turned it on. On loopback it contains a token, which gives
+   *  full control of the server. */
+  readonly console: string | undefined;
   readonly accounts: ServerAccounts;
   readonly contacts: ServerContacts;
   readonly rooms: ServerRooms;

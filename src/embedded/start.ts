@@ -85,6 +85,7 @@ function serverOf(started: Started): EmbeddedServer {
     domain,
     addresses: running.addresses,
     inspector: running.inspector,
+    console: running.console,
     accounts: serverAccounts(config, parts, calls, log),
     contacts: serverContacts(domain, calls),
     rooms: serverRooms(config, calls),

@@ -21,7 +21,7 @@ import type { Config } from '../config/config.ts';
 import { cleanUp } from './cleanup.ts';
 import { storageOf } from './data/files.ts';
 import { keptSecret, makeSecret } from '../config/secret.ts';
-import type { RunningServer } from './running-server.ts';
+import type { Links, RunningServer } from './running-server.ts';
 import { stopTimeoutOf, throttleOptionsOf } from './start-runtime.ts';
 import { domainsOf, openStore, type OpenedStore } from './data/store.ts';
 import type { PrimaryCalls, WorkerAddresses, WorkerCalls } from './worker.ts';
@@ -36,8 +36,8 @@ export interface PrimaryOptions {
   readonly signal?: AbortSignal;
   /** The destination of the log's lines. */
   readonly logFile: { write(line: string): void };
-  /** Shows the address of the inspector: each worker that serves it has a token of its own. */
-  readonly showInspector: (address: string) => void;
+  /** Shows the links to the inspector and the console: each worker that serves them has tokens of its own. */
+  readonly showLinks: (links: Links) => void;
 }
 
 /** The resources that all workers share. */
@@ -78,7 +78,7 @@ export async function startPrimary(config: Config, options: PrimaryOptions): Pro
 }
 
 async function supervise(config: Config, store: OpenedStore, options: PrimaryOptions): Promise<RunningServer> {
-  const { workers: shards, log, showInspector } = options;
+  const { workers: shards, log, showLinks } = options;
   let reported: WorkerAddresses | undefined;
   if (keepsNotes(store)) await reshardNotes(store, shards);
   const shared: Shared = {
@@ -90,7 +90,7 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
     ownCertificate: await certificateMaker(config, log),
     countLogin: loginThrottle(throttleOptionsOf(config), () => performance.now()),
     onAddresses(latest) {
-      if (reported !== undefined && latest.inspector !== undefined) showInspector(latest.inspector);
+      if (reported !== undefined) showLinks(latest);
       reported = latest;
     },
   };

@@ -3,7 +3,7 @@ import { isIPv6 } from 'node:net';
 import type { Store } from '../core/store/store.ts';
 import { lingerOf } from '../runtime/limits.ts';
 import type { ListenerAddress, ListenerKind } from '../runtime/listeners/listener.ts';
-import type { CountAttempt, ThrottleOptions } from '../runtime/logins/throttle.ts';
+import { loginThrottle, type CountAttempt, type ThrottleOptions } from '../runtime/logins/throttle.ts';
 import { saslAuthenticator } from '../runtime/sasl/authenticator.ts';
 import type { SaslOptions } from '../runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../runtime/sasl/credentials.ts';
@@ -25,8 +25,9 @@ export async function runtimeOptionsOf(
   config: Config,
   store: Store,
   secret: string | undefined,
-  count?: CountAttempt,
-): Promise<Omit<ServerOptions, 'core' | 'log'>> {
+  // One count for the ports of clients and the console.
+  count: CountAttempt = loginThrottle(throttleOptionsOf(config), () => performance.now()),
+): Promise<Omit<ServerOptions, 'core' | 'log'> & Required<Pick<ServerOptions, 'loginProtection'>>> {
   const { auth, domain, limits, insecurePlain, webSocket, bosh, proxyProtocol } = config;
   return {
     store,
@@ -37,7 +38,7 @@ export async function runtimeOptionsOf(
     ...(bosh && { bosh }),
     ...(proxyProtocol && { proxyProtocol }),
     authenticator: saslAuthenticator(saslOptionsOf(config, store, secret)),
-    loginProtection: { ...throttleOptionsOf(config), secret: secret ?? makeSecret(), ...(count && { count }) },
+    loginProtection: { ...throttleOptionsOf(config), secret: secret ?? makeSecret(), count },
     deriveCredentials: (password) => deriveCredentials(password, auth.iterations, undefined, auth.mechanisms),
     listeners: listenersOf(config),
     requireTls: config.tls.required,

@@ -139,8 +139,9 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(surroundings.worker && { worker: surroundings.worker }),
     ...(program?.http && { sharedHttp: program.http.kind }),
   };
+  const tls = await certificates.read();
   const server = await startRuntime({
-    ...engine.driven, onDriver, recovers, log, tls: await certificates.read(), ...options,
+    ...engine.driven, onDriver, recovers, log, tls, ...options,
     savesSessions: coreConfig.recovery?.acrossRestarts === true,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
@@ -150,7 +151,6 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   await engine.begin?.();
   atStop(groups.keep());
   if (ldap?.sync) atStop(ldap.sync.keep(server));
-  atStop(certificates.keep((pair) => server.renew(pair)));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
 
   const own = { runtime: server, engine, store, feed, deriveCredentials: options.deriveCredentials };
@@ -163,17 +163,29 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     const address = addresses.c2s ?? Object.values(addresses)[0];
     atStop(await startOperatorServices(config, { server, engine, store, log }, address));
   }
+  const adminConsole = servesOperators && config.console !== undefined
+    ? await (await import('./start-console.ts')).startConsole(config.console, operated, { ...options, tls })
+    : undefined;
+  atStop(() => adminConsole?.stop());
+  const renew = (pair: KeyAndCertificate, authorities?: string): void => {
+    server.renew(pair, authorities);
+    adminConsole?.renew(pair);
+  };
+  atStop(certificates.keep(renew));
   program?.onStarted(operated);
   return {
     addresses: { ...addresses, ...(health && { health: health.address }) },
     ...(engine.inspector !== undefined && { inspector: engine.inspector }),
+    ...(adminConsole && { console: adminConsole.address }),
     async reconfigure(changed) {
+      const before = current;
       current = changed;
       certificates.reconfigure(changed);
       groups.reconfigure(changed);
       feed({ type: 'config.changed', config: reloadableOf(changed) });
+      await adminConsole?.reconfigure(before, changed);
     },
-    renewCertificates: async () => server.renew(await certificates.read(), (await authoritiesOf(config)).authorities),
+    renewCertificates: async () => renew(await certificates.read(), (await authoritiesOf(config)).authorities),
     readGroups: () => groups.look().then(() => ldap?.sync?.refresh()),
   };
 }

@@ -24,7 +24,7 @@ interface Assignment {
 }
 
 /** The addresses at which a worker listens. */
-export type WorkerAddresses = Pick<RunningServer, 'addresses' | 'inspector'>;
+export type WorkerAddresses = Pick<RunningServer, 'addresses' | 'inspector' | 'console'>;
 
 /** What the primary asks of a worker. */
 export interface WorkerCalls extends UploadCalls, OutcomeCalls {
@@ -98,9 +98,10 @@ export function runWorker(): void {
   const fileStorage = remoteFiles(call);
 }
 
-const addressesOf = ({ addresses, inspector }: RunningServer): WorkerAddresses => ({
+const addressesOf = ({ addresses, inspector, console }: RunningServer): WorkerAddresses => ({
   addresses,
   ...(inspector !== undefined && { inspector }),
+  ...(console !== undefined && { console }),
 });
 
 /** A worker's log, in which each line names the worker. Standard error is that of the primary. */

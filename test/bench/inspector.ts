@@ -53,7 +53,7 @@ async function measured(contestant: Contestant, address: string | undefined): Pr
 /** All that the server has printed, of each start one. */
 function addressesOf({ name }: Way): readonly string[] {
   const output = join(folder, name, 'output.txt');
-  return existsSync(output) ? readFileSync(output, 'utf8').match(/http:\S+\?token=\S+/g) ?? [] : [];
+  return existsSync(output) ? readFileSync(output, 'utf8').match(/(?<=Inspector +)\S+/g) ?? [] : [];
 }
 
 /** A port that can be connected to is there a moment before the address is printed. */
