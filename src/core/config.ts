@@ -124,6 +124,8 @@ export interface InvitationsConfig {
   readonly users: 'none' | 'contacts' | 'accounts';
   /** The URL of a web page that shows the invitation in its fragment (XEP-0379 §3.3). */
   readonly landingPage?: string;
+  /** Where browsers reach the server's own landing page, such as `https://example.org:5443`; `landingPage` wins. */
+  readonly origin?: string;
 }
 
 /** The configuration of a core. */

@@ -120,7 +120,7 @@ function* answerStranger(host: Host, type: string | undefined, query: Element, m
 export const reserved = new StanzaError('conflict', 'The name is reserved.');
 
 /** Whether a name is kept for an invitee (XEP-0445 §5), or is an administrator's: whoever had it would be one. */
-export function* isNameReserved({ config, at }: Host, account: BareJid): Task<boolean> {
+export function* isNameReserved({ config, at }: Pick<Host, 'config' | 'at'>, account: BareJid): Task<boolean> {
   if (config.admins?.includes(account) === true) return true;
   const name = account.slice(0, account.indexOf('@'));
   return config.invitations !== undefined && (yield* isReserved(config.domain, name, at));

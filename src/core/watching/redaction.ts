@@ -38,9 +38,11 @@ const archiveId = /^([0-9a-z]{1,11})-[0-9a-f]{16}$/;
 const numberAlone = (text: string): string => text.replace(archiveId, `$1-${REDACTED}`);
 /** The id of an unarchived message of a room (rooms/state/identifiers.ts): its time stays, and a replay matches it. */
 const timeAlone = (text: string): string => text.replace(/^([0-9a-f]{8})[0-9a-f]{24}$/, `$1${'0'.repeat(24)}`);
-/** The token in the link of an invitation, and the hash of it that the store has (features/invitations). */
+/** The token in an invitation or a password link, and the ids that the store has of it (features/invitations). */
 const withoutInvitation = (text: string): string =>
-  text.replace(/(?<=;preauth=)[0-9a-f]{32}|(?<=^invitation-)[0-9a-f]{64}$/, REDACTED);
+  text
+    .replace(/(?<=\/password\/[\w-]+\/)[0-9a-f]{32}/, REDACTED)
+    .replace(/(?<=;preauth=|\/invite\/)[0-9a-f]{32}|(?<=^invitation-)(?:[0-9a-f]{64}|redacted)\S*$/, REDACTED);
 /** Elements whose `id` names such a message (XEP-0424, XEP-0425). */
 const retractions: ReadonlySet<string> = new Set([NS.retraction, NS.moderation, NS.fastening]);
 /** Payloads of an iq whose text the server acts on; all others are people's, or documents. */

@@ -25,6 +25,8 @@ export interface Owner {
   readonly address?: string;
   /** The owner's control socket (src/server/control/control.ts). */
   readonly control?: string;
+  /** The origin of the owner's public pages, if browsers can reach them. */
+  readonly pages?: string;
   /** What the owner's store is called, where that is not in the directory. */
   readonly database?: string;
 }
