@@ -1,11 +1,10 @@
 /** `waystate invite`: makes a link with which one person can create an account, or revokes one. The token is made here,
  *  and only its hash reaches the server. Spec: XEP-0445. @module */
-import { randomBytes } from 'node:crypto';
 import { encode } from 'uqr';
 import { landingUrlOf, tokenIn, uriOf } from '../../core/features/invitations/link.ts';
 import { idOf } from '../../core/features/invitations/records.ts';
-import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
-import { storedSpellingOf } from '../../server/start-nodeprep.ts';
+import { draftInvitation } from '../../server/control/invitations.ts';
+import { pagesOriginOf } from '../../server/pages/origin.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';
 import type { Config } from '../../config/config.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
@@ -26,32 +25,26 @@ export interface InviteOptions {
 /** Runs the command.
  *  @param wanted the name or address of the new account; the invitee chooses unless it is given */
 export async function invite(config: Config, wanted: string | undefined, options: InviteOptions): Promise<Outcome> {
-  const { invitations, data } = config;
-  if (invitations?.enabled !== true)
-    return misused(`Invitations are off: see the key ${config.ldap === undefined ? 'invitations.enabled' : 'ldap'}.`);
+  const owner = ownerOf(config.data);
+  const domain = (options.hasDomain ? undefined : owner?.domain) ?? config.domain;
+  const draft = draftInvitation({ ...config, domain }, { ...options, name: wanted });
+  if (typeof draft === 'string') return misused(draft);
   const missing = existing(config);
   if (missing !== undefined) return missing;
-  const domain = (options.hasDomain ? undefined : ownerOf(data)?.domain) ?? config.domain;
   if (options.revoke !== undefined)
     return wanted === undefined ? revoke(config, domain, options.revoke) : misused('--revoke takes no name.');
 
-  const wrong = [wanted, options.contact].find((text) => text !== undefined && nameIn(text, domain) === undefined);
-  if (wrong !== undefined) return misused(`${JSON.stringify(wrong)} is not the name of an account at ${domain}.`);
-  const [name, contact] = [wanted, options.contact].map((text) => text && nameIn(text, domain));
-  const folded = name && storedSpellingOf({ ...config, domain }, `${name}@${domain}`);
-  if (folded && folded !== `${name}@${domain}`)
-    return misused(`With the key nodeprep, ${name}@${domain} means ${folded}. Invite that name instead.`);
-  const token = randomBytes(16).toString('hex');
-  const at = Date.now();
-  const expires = at + (options.days ?? invitations.days) * 86_400_000;
-  const invitation = { id: idOf(token), at, expires, mayRegister: true, name, contact };
+  const { token, invitation } = draft;
+  const { name, expires } = invitation;
+  // A running server may have been started with other ports than this command's configuration has.
+  const origin = owner?.control === undefined ? pagesOriginOf(config) : owner.pages;
   return within(config, async (accounts) => {
     await accounts.invite(domain, invitation);
     const uri = uriOf(domain, token, invitation);
-    const links = invitations.landingPage === undefined ? [uri] : [uri, landingUrlOf(invitations.landingPage, uri)];
+    const url = landingUrlOf({ ...config.invitations, origin }, token, uri);
     const until = new Date(expires).toISOString().slice(0, 16).replace('T', ' ');
     return done(
-      [...links, ...(options.qr ? ['', qrCode(uri, options.colours)] : [])].join('\n'),
+      [uri, ...(url === undefined ? [] : [url]), ...(options.qr ? ['', qrCode(uri, options.colours)] : [])].join('\n'),
       `The invitation to ${name === undefined ? domain : `${name}@${domain}`} works once, until ${until} UTC.`,
     );
   });
@@ -65,13 +58,6 @@ async function revoke(config: Config, domain: string, link: string): Promise<Out
       ? done('Revoked the invitation.')
       : failed(`${domain} has no such invitation. It may have been used, replaced or revoked.`),
   );
-}
-
-/** The localpart of a name or of an address at the domain. */
-function nameIn(text: string, domain: string): string | undefined {
-  if (!text.includes('@')) return prepareLocalpart(text);
-  const account = parseBare(text);
-  return account?.endsWith(`@${domain}`) === true ? account.slice(0, account.indexOf('@')) : undefined;
 }
 
 /** A QR code, two rows of modules to a line. It is black on white whatever the terminal's theme, since many scanners

@@ -1,9 +1,13 @@
-/** An operator's operations on invitations, carried out on a store. Not here: the command (../commands/invite.ts), how
- *  invitations are stored (src/core/features/invitations/records.ts). @module */
-import { issue, spend } from '../../core/features/invitations/records.ts';
+/** An operator's operations on invitations, carried out on a store. Not here: the command
+ *  (src/cli/commands/invite.ts), how invitations are stored (src/core/features/invitations/records.ts). @module */
+import { randomBytes } from 'node:crypto';
+import type { Config } from '../../config/config.ts';
+import { idOf, issue, spend } from '../../core/features/invitations/records.ts';
 import type { Invitation } from '../../core/features/invitations/records.ts';
-import type { Store, StoreRequest } from '../../core/store/store.ts';
-import type { Task } from '../../core/store/task.ts';
+import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
+import type { Store } from '../../core/store/store.ts';
+import { runTask } from '../run-task.ts';
+import { storedSpellingOf } from '../start-nodeprep.ts';
 
 /** The invitations of a data directory. */
 export interface Invitations {
@@ -15,17 +19,44 @@ export interface Invitations {
 
 /** The invitations of a store. */
 export function invitationsOf(store: Store): Invitations {
-  async function run<R>(task: Task<R>): Promise<R> {
-    let next = task.next();
-    while (next.done !== true) next = task.next(await store.perform(next.value as StoreRequest));
-    return next.value;
-  }
   return {
     async invite(domain, invitation) {
-      const refusal = await run(issue(domain, invitation));
+      const refusal = await runTask(store, issue(domain, invitation));
       if (refusal !== undefined) throw new Error(refusal.text);
       return null;
     },
-    revoke: (domain, id) => run(spend(domain, id)),
+    revoke: (domain, id) => runTask(store, spend(domain, id)),
   };
+}
+
+/** What an operator asks for. Accounts are names or addresses, as they were typed. */
+interface Terms {
+  readonly name?: string | undefined;
+  readonly contact?: string | undefined;
+  readonly days?: number | undefined;
+}
+
+/** Makes a token and its invitation, which is not stored yet.
+ *  @returns a sentence instead, if the terms are wrong or invitations are off */
+export function draftInvitation(config: Config, terms: Terms): { token: string; invitation: Invitation } | string {
+  const { domain, invitations, ldap } = config;
+  if (invitations?.enabled !== true)
+    return `Invitations are off: see the key ${ldap === undefined ? 'invitations.enabled' : 'ldap'}.`;
+  const wrong = [terms.name, terms.contact].find((text) => text !== undefined && nameIn(text, domain) === undefined);
+  if (wrong !== undefined) return `${JSON.stringify(wrong)} is not the name of an account at ${domain}.`;
+  const [name, contact] = [terms.name, terms.contact].map((text) => text && nameIn(text, domain));
+  const folded = name && storedSpellingOf(config, `${name}@${domain}`);
+  if (folded && folded !== `${name}@${domain}`)
+    return `With the key nodeprep, ${name}@${domain} means ${folded}. Invite that name instead.`;
+  const token = randomBytes(16).toString('hex');
+  const at = Date.now();
+  const expires = at + (terms.days ?? invitations.days) * 86_400_000;
+  return { token, invitation: { id: idOf(token), at, expires, mayRegister: true, name, contact } };
+}
+
+/** The localpart of a name or of an address at the domain. */
+function nameIn(text: string, domain: string): string | undefined {
+  if (!text.includes('@')) return prepareLocalpart(text);
+  const account = parseBare(text);
+  return account?.endsWith(`@${domain}`) === true ? account.slice(0, account.indexOf('@')) : undefined;
 }

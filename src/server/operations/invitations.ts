@@ -1,3 +1,110 @@
-/** Operations on invitations. @module */
+/** Operations on invitations. Not here: how they are stored (src/core/features/invitations), the landing page
+ *  (../pages). @module */
+import { landingUrlOf, uriOf } from '../../core/features/invitations/link.ts';
+import { issue, spend, unexpired, type Invitation } from '../../core/features/invitations/records.ts';
+import { NS } from '../../core/xml/namespaces.ts';
+import { draftInvitation } from '../control/invitations.ts';
+import { pagesOriginOf } from '../pages/origin.ts';
+import { runTask } from '../run-task.ts';
+import { BackendError } from './backend-error.ts';
+import { operation, type OperatedServer } from './operation.ts';
+import { cutPage, pageOf, paging } from './page.ts';
+import { boolean, integer, object, text, time } from './schema.ts';
 
-export const invitationOperations = {};
+const id = text('Names the invitation in lists. Nobody can accept it with this.');
+const expires = time('When the invitation expires.');
+
+/** The beginning of the token's hash. */
+const shortIdOf = (invitation: Invitation): string => invitation.id.replace('invitation-', '').slice(0, 16);
+
+/** A server without invitations may have a store that can't keep any. */
+async function openInvitations(server: OperatedServer): Promise<readonly Invitation[]> {
+  const { domain, invitations } = server.config();
+  return invitations?.enabled === true ? runTask(server.store, unexpired(domain, Date.now())) : [];
+}
+
+export const invitationOperations = {
+  /** Makes a link with which one person can create an account. Rejects with `conflict` when `name` exists. */
+  create: operation({
+    title: 'Invite somebody',
+    description: 'Makes a link with which one person can create an account, also while registration is closed.',
+    input: object(
+      {},
+      {
+        name: text('The name of the new account. Without it, the invitee chooses one.'),
+        contact: text('An account that the invitee gets as a contact, and that the landing page names as the inviter.'),
+        days: integer('For how many days the link is valid; invitations.days by default.', {
+          minimum: 1,
+          maximum: 365,
+        }),
+      },
+    ),
+    output: object(
+      { id, uri: text('The xmpp: link, for an app.'), expires },
+      { url: text('The landing page, for a person without an app. It is missing if browsers can reach none.') },
+    ),
+    node: `${NS.invite}#create-account`,
+    audit: { action: 'create-account', targets: ({ name }, made) => [made.id, ...(name === undefined ? [] : [name])] },
+    async run(server, terms) {
+      const config = server.config();
+      const draft = draftInvitation(config, terms);
+      if (typeof draft === 'string')
+        throw new BackendError(config.invitations?.enabled === true ? 'bad-request' : 'not-allowed', draft);
+      const { token, invitation } = draft;
+      const refusal = await runTask(server.store, issue(config.domain, invitation));
+      if (refusal !== undefined) throw new BackendError(refusal.condition, refusal.text ?? refusal.condition);
+      const uri = uriOf(config.domain, token, invitation);
+      const origin = pagesOriginOf(config, server.runtime.addresses);
+      const url = landingUrlOf({ ...config.invitations, origin }, token, uri);
+      return {
+        id: shortIdOf(invitation),
+        uri,
+        ...(url !== undefined && { url }),
+        expires: new Date(invitation.expires).toISOString(),
+      };
+    },
+  }),
+
+  /** Lists the open invitations, oldest first, without their links. */
+  list: operation({
+    title: 'List invitations',
+    description: "Lists the open invitations, oldest first. Their links can't be shown again: only a hash is stored.",
+    input: object({}, paging),
+    output: pageOf(
+      object(
+        {
+          id,
+          created: time('When the invitation was made.'),
+          expires,
+          createsAccount: boolean('False if the invitation only makes an existing account a contact.'),
+        },
+        { name: text('The name that is reserved for the invitee.'), contact: text("The invitee's first contact.") },
+      ),
+    ),
+    async run(server, page) {
+      const items = (await openInvitations(server)).map((each) => ({
+        id: shortIdOf(each),
+        created: new Date(each.at).toISOString(),
+        expires: new Date(each.expires).toISOString(),
+        createsAccount: each.mayRegister,
+        ...(each.name !== undefined && { name: each.name }),
+        ...(each.contact !== undefined && { contact: `${each.contact}@${server.config().domain}` }),
+      }));
+      return cutPage(items, (each) => `${each.created} ${each.id}`, page);
+    },
+  }),
+
+  /** Makes the link of an invitation useless. Rejects with `item-not-found` when it is not open. */
+  revoke: operation({
+    title: 'Revoke an invitation',
+    description: 'Makes the link of an invitation useless, and frees its name.',
+    input: object({ id }),
+    output: object({}),
+    audit: { action: 'revoke-invitation', targets: (input) => [input.id] },
+    async run(server, input) {
+      const found = (await openInvitations(server)).find((each) => shortIdOf(each) === input.id);
+      if (found !== undefined && (await runTask(server.store, spend(server.config().domain, found.id)))) return {};
+      throw new BackendError('item-not-found', 'There is no such invitation. It may have been used, or have expired.');
+    },
+  }),
+};

@@ -1,3 +1,47 @@
-/** The operation that lets a user set a new password. @module */
+/** The operation that lets a user set a new password. Not here: the link and its page (../pages). @module */
+import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
+import { externalPasswordsOf } from '../control/accounts.ts';
+import { pagesOriginOf } from '../pages/origin.ts';
+import { issuePasswordLink } from '../pages/password-links.ts';
+import { accountIn, accountName, noAccount } from './addresses.ts';
+import { BackendError } from './backend-error.ts';
+import { operation } from './operation.ts';
+import { integer, object, text, time } from './schema.ts';
 
-export const passwordLinkOperations = {};
+const defaultHours = 24;
+const noPages = "Browsers can't reach this server. Set ports.https or, behind a proxy, ports.http and webSocket.url.";
+
+export const passwordLinkOperations = {
+  /** Makes a link with which the user sets a new password, once. Rejects with `not-allowed` under the key `ldap`. */
+  passwordLink: operation({
+    title: 'Make a link for a new password',
+    description:
+      'Makes a link with which the user sets a new password, once. It replaces an earlier link. '
+      + 'The old password works until the link is used.',
+    input: object(
+      { account: accountName },
+      { hours: integer('For how many hours the link is valid.', { minimum: 1, maximum: 168, default: defaultHours }) },
+    ),
+    output: object({
+      account: text('The address of the account.'),
+      url: text('The link. Whoever has it can take the account.'),
+      expires: time('When the link expires.'),
+    }),
+    audit: { action: 'create-password-link', targets: (_input, { account }) => [account] },
+    async run(server, { account: given, hours = defaultHours }) {
+      const { store, runtime } = server;
+      const config = server.config();
+      const external = externalPasswordsOf(config);
+      if (external !== undefined) throw new BackendError('not-allowed', external);
+      const origin = pagesOriginOf(config, runtime.addresses);
+      if (origin === undefined) throw new BackendError('not-allowed', noPages);
+      const account = accountIn(server, given);
+      if (isDisabledMark(await store.perform(readDisabled(account))))
+        throw new BackendError('not-allowed', `The account ${account} is disabled. Enable it first.`);
+      const expires = Date.now() + hours * 3_600_000;
+      const path = await issuePasswordLink(store, account, expires);
+      if (path === undefined) throw noAccount(account);
+      return { account, url: `${origin}${path}`, expires: new Date(expires).toISOString() };
+    },
+  }),
+};

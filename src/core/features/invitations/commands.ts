@@ -22,7 +22,7 @@ const formType = `${NS.invite}#invitation`;
  *  no entropy of its own. */
 export function invitationCommands({ invitations, secret = '', admins = [] }: CoreConfig): readonly Command[] {
   if (invitations === undefined || (invitations.users === 'none' && admins.length === 0)) return [];
-  const { time, users, landingPage } = invitations;
+  const { time, users, ...pages } = invitations;
   let made = 0;
 
   function* invite(
@@ -37,11 +37,10 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
     const refusal = yield* issue(config.domain, invitation, isAdmin(host, from) ? Infinity : invitationLimits.perUser);
     if (refusal !== undefined) return refusal;
     const uri = uriOf(config.domain, token, invitation);
+    const url = landingUrlOf(pages, token, uri);
     const fields = [
       { var: 'uri', label: 'Link', values: [uri] },
-      ...(landingPage === undefined
-        ? []
-        : [{ var: 'landing-url', label: 'Web page', values: [landingUrlOf(landingPage, uri)] }]),
+      ...(url === undefined ? [] : [{ var: 'landing-url', label: 'Web page', values: [url] }]),
       { var: 'expire', label: 'Valid until', values: [new Date(invitation.expires).toISOString()] },
     ];
     return { fields: fields.map((field) => ({ ...field, type: 'text-single' })) };

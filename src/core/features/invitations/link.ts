@@ -10,8 +10,20 @@ export function uriOf(domain: string, token: string, { name, contact, mayRegiste
     : `${address(contact)}?roster;preauth=${token}${mayRegister ? ';ibr=y' : ''}`;
 }
 
-/** The URL of a landing page for a URI. The token is in the fragment, which a browser doesn't send. */
-export const landingUrlOf = (page: string, uri: string): string => `${page}#${uri.slice('xmpp:'.length)}`;
+/** The path of the server's own landing page, before the token. */
+export const landingPath = '/invite/';
 
-/** The token in either link; undefined if there is none. */
-export const tokenIn = (link: string): string | undefined => /[?;]preauth=(\w+)/.exec(link)?.[1];
+/** The URL of the landing page; undefined if there is none. The operator's page gets the URI as its fragment, which a
+ *  browser doesn't send. The server's own page works without scripts, so it needs the token in the path. */
+export function landingUrlOf(
+  { landingPage, origin }: { readonly landingPage?: string | undefined; readonly origin?: string | undefined },
+  token: string,
+  uri: string,
+): string | undefined {
+  if (landingPage !== undefined) return `${landingPage}#${uri.slice('xmpp:'.length)}`;
+  return origin === undefined ? undefined : `${origin}${landingPath}${token}`;
+}
+
+/** The token in any of the links; undefined if there is none. */
+export const tokenIn = (link: string): string | undefined =>
+  (/[?;]preauth=(\w+)/.exec(link) ?? /\/invite\/([0-9a-f]{32})\b/.exec(link))?.[1];

@@ -1,6 +1,5 @@
 /** Open invitations in the store: items of a node that the server's domain owns. The store has a hash of each token and
- *  never the token. Removing an item is atomic in every store, so a token works once however many processes there are.
- *  @module */
+ *  never the token. Not here: how a registration gets an invitation to itself (claims.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element, parse } from 'ltx';
@@ -12,6 +11,7 @@ import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
+import { allClaims, claimsOn, isClaimOn, isFulfilled, withdraw } from './claims.ts';
 
 /** An invitation. Names are localparts, so that it survives a change of the domain. */
 export interface Invitation {
@@ -30,6 +30,9 @@ export interface Invitation {
 
 /** The most invitations that may be open, in all and of one user who is no administrator. */
 export const invitationLimits = { total: 2_000, perUser: 20 } as const;
+
+/** A stream that has presented a token in time may register after the expiry, so claims are kept this much longer. */
+const claimGraceMs = 86_400_000;
 
 const node = NS.invite;
 /** Writes may overlap, so the node has room beyond the limit: the store would drop the oldest invitation. */
@@ -61,6 +64,10 @@ export function* issue(domain: string, invitation: Invitation, limit = Infinity)
   yield* keep(domain, invitation);
   if (open.length < all.length)
     yield* ask({ op: 'item.remove', owner, node, ids: all.filter(isOver).map(({ id }) => id) });
+  yield* withdraw(
+    domain,
+    (yield* allClaims(domain)).filter(({ expires }) => expires + claimGraceMs <= at),
+  );
   return undefined;
 }
 
@@ -68,10 +75,21 @@ export function* issue(domain: string, invitation: Invitation, limit = Infinity)
 export function* find(domain: string, token: string, at: number): Task<Invitation | undefined> {
   const [invitation] = yield* read(domain, idOf(token));
   if (invitation === undefined || invitation.expires <= at) return undefined;
+  if (yield* isFulfilled(domain, yield* claimsOn(domain, invitation))) return undefined;
   if (invitation.contact === undefined) return invitation;
   const contact = accountAt(domain, invitation.contact);
   const isSame = ((yield* inviterSince(contact)) ?? Infinity) <= invitation.at;
   return isSame && !isDisabledMark(yield* ask(readDisabled(contact))) ? invitation : undefined;
+}
+
+/** The invitations that have not expired at this time. */
+export function* unexpired(domain: string, at: number): Task<readonly Invitation[]> {
+  return (yield* read(domain)).filter(({ expires }) => expires > at);
+}
+
+/** Whether the store still has an invitation. */
+export function* isStored(domain: string, id: string): Task<boolean> {
+  return (yield* read(domain, id)).length > 0;
 }
 
 /** Removes an invitation; false if somebody else has done so first. */
@@ -79,17 +97,20 @@ export function* spend(domain: string, id: string): Task<boolean> {
   return (yield* ask({ op: 'item.remove', owner: domain as BareJid, node, ids: [id] })) > 0;
 }
 
-/** Stores an invitation without any checks, such as one that was spent in vain. */
-export function* keep(domain: string, { id, at, expires, mayRegister, name, contact }: Invitation): Task {
+function* keep(domain: string, { id, at, expires, mayRegister, name, contact }: Invitation): Task {
   const owner = domain as BareJid;
   const attributes = { xmlns: NS.invite, expires: String(expires), register: String(mayRegister) };
   const element = new Element('invitation', { ...attributes, ...(name && { name }), ...(contact && { contact }) });
   yield* ask({ op: 'item.write', owner, node, most, item: { id, at, publisher: owner, xml: serialize(element) } });
 }
 
-/** Whether an open invitation is for this name (XEP-0445 §5). */
+/** Whether an open invitation is for this name (XEP-0445 §5), or is claimed for it. */
 export function* isReserved(domain: string, name: string, at: number): Task<boolean> {
-  return (yield* read(domain)).some((invitation) => invitation.name === name && invitation.expires > at);
+  const open = yield* unexpired(domain, at);
+  if (open.length === 0) return false;
+  if (open.some((invitation) => invitation.name === name)) return true;
+  const claims = (yield* allClaims(domain)).filter((claim) => claim.name === name);
+  return claims.some((claim) => open.some((invitation) => isClaimOn(claim, invitation)));
 }
 
 function* read(domain: string, id?: string): Task<readonly Invitation[]> {

@@ -1,20 +1,21 @@
 /** In-band registration with the token of an invitation. Spec: XEP-0445. Not here: registration without one
- *  (../register.ts). @module */
+ *  (../register.ts), the rules that the landing page shares (sign-up.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { credentialsOf } from '../../accounts/passwords.ts';
 import type { Feature, Host, IqAnswer } from '../../kernel/feature.ts';
 import { createAccount } from '../../sessions/creation.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { childIn } from '../../stanzas/stanza.ts';
-import { StoreFailure, ask } from '../../store/task.ts';
+import { StoreFailure } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { kernelOf } from '../kernel-of.ts';
-import { formOf, isNameReserved, reserved, wantedBy } from '../register.ts';
+import { formOf, reserved, wantedBy } from '../register.ts';
 import { befriend } from './contacts.ts';
-import { accountAt, find, keep, spend } from './records.ts';
+import { accountAt, find } from './records.ts';
 import type { Invitation } from './records.ts';
+import { signUp } from './sign-up.ts';
+import type { SignUpRefusal } from './sign-up.ts';
 
 const invalid = new StanzaError('item-not-found', 'The invitation is not valid, has expired, or has been used.');
 
@@ -54,28 +55,31 @@ export function invitedRegistration(isOpen: boolean): NonNullable<Feature['befor
 }
 
 function* register(host: Host, invitation: Invitation, query: Element): Task<IqAnswer> {
-  const { domain } = host.config;
   const wanted = wantedBy(query);
   if (wanted instanceof StanzaError) return wanted;
-  const { name, contact } = invitation;
-  if (name !== undefined && wanted.username !== name)
-    return new StanzaError('not-acceptable', `The invitation is for the name ${name}.`);
-  const account = accountAt(domain, wanted.username);
-  if (name === undefined && (yield* isNameReserved(host, account))) return reserved;
-  if ((yield* ask({ op: 'account.read', account })).exists) return new StanzaError('conflict');
-  const credentials = yield* credentialsOf(wanted.password);
-  if (credentials instanceof StanzaError) return credentials;
-  if (!(yield* spend(domain, invitation.id))) return invalid;
-  let isNew = false;
-  try {
-    isNew = yield* createAccount(host, account, credentials);
-  } finally {
-    // A token is used only by a registration that succeeds (XEP-0445 §4).
-    if (!isNew) yield* keep(domain, invitation);
-  }
-  if (!isNew) return new StanzaError('conflict');
-  if (contact !== undefined) yield* introduce(host, accountAt(domain, contact), account);
+  const outcome = yield* signUp(host, invitation, wanted, (...account) => createAccount(host, ...account));
+  if (outcome !== 'created') return errorOf(outcome, invitation);
+  const { domain } = host.config;
+  if (invitation.contact !== undefined)
+    yield* introduce(host, accountAt(domain, invitation.contact), accountAt(domain, wanted.username));
   return null;
+}
+
+function errorOf(refusal: SignUpRefusal, { name }: Invitation): StanzaError {
+  switch (refusal) {
+    case 'other-name':
+      return new StanzaError('not-acceptable', `The invitation is for the name ${name}.`);
+    case 'reserved':
+      return reserved;
+    case 'taken':
+      return new StanzaError('conflict');
+    case 'unusable-password':
+      return new StanzaError('not-acceptable', "The password can't be used.");
+    case 'in-use':
+      return new StanzaError('item-not-found', 'The invitation is being used for another name. Try again in a minute.');
+    case 'spent':
+      return invalid;
+  }
 }
 
 /** The account exists by now, so the registration succeeds even if the two can't be made contacts. */

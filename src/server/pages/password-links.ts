@@ -1,0 +1,57 @@
+/** Password links in the store. An account has at most one, as a document that is removed with the account. The
+ *  document has one hash of the token and the account's keys together. So any new password makes the link void, and
+ *  the link is used up by the very write that it allows. Not here: the page (password-page.ts). @module */
+import { createHash, randomBytes } from 'node:crypto';
+import { parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
+import { prepareLocalpart } from '../../core/stanzas/jid.ts';
+import { scramFamilies } from '../../core/store/keys.ts';
+import type { Credentials, Store } from '../../core/store/store.ts';
+
+/** The path of the page, before the account's name and the token. */
+export const passwordPath = '/password/';
+
+const document = { space: 'urn:waystate:password-link', key: '' } as const;
+
+const hashOf = (token: string, credentials: Credentials): string =>
+  createHash('sha256')
+    .update([token, ...scramFamilies.map((family) => credentials[family]?.storedKey)].join(' '))
+    .digest('hex');
+
+/** Stores a new link, in the place of the account's former one.
+ *  @param expires in milliseconds since the epoch
+ *  @returns its path; undefined if there is no such account */
+export async function issuePasswordLink(store: Store, account: BareJid, expires: number): Promise<string | undefined> {
+  const credentials = await store.perform({ op: 'credentials.read', account });
+  if (credentials === null) return undefined;
+  const token = randomBytes(16).toString('hex');
+  const xml = `<link xmlns="${document.space}" hash="${hashOf(token, credentials)}" expires="${expires}"/>`;
+  await store.perform({ op: 'document.write', account, ...document, xml });
+  // In base64url, since a name may be `..`, or have characters at which a messenger ends a link.
+  const name = Buffer.from(account.slice(0, account.indexOf('@'))).toString('base64url');
+  return `${passwordPath}${name}/${token}`;
+}
+
+/** A valid link. */
+export interface PasswordLink {
+  readonly account: BareJid;
+  /** The credentials that it may replace. */
+  readonly previous: Credentials;
+}
+
+/** The link of a path, if it is valid now and its account is not disabled. */
+export async function findPasswordLink(store: Store, domain: string, path: string): Promise<PasswordLink | undefined> {
+  const [, encoded = '', token = ''] = /^([\w-]+)\/([0-9a-f]{32})\b/.exec(path.slice(passwordPath.length)) ?? [];
+  const name = prepareLocalpart(Buffer.from(encoded, 'base64url').toString());
+  if (name === undefined) return undefined;
+  const account = `${name}@${domain}` as BareJid;
+  const [xml, previous, mark] = await Promise.all([
+    store.perform({ op: 'document.read', account, ...document }),
+    store.perform({ op: 'credentials.read', account }),
+    store.perform(readDisabled(account)),
+  ]);
+  if (xml === null || previous === null || isDisabledMark(mark)) return undefined;
+  const { hash, expires } = parse(xml).attrs;
+  return hash === hashOf(token, previous) && Date.now() < Number(expires) ? { account, previous } : undefined;
+}
