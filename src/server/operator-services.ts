@@ -14,6 +14,7 @@ import type { Config } from '../config/config.ts';
 import { openControl } from './control/control.ts';
 import { keyStatus } from './control/keys.ts';
 import type { Engine } from './engine.ts';
+import { pagesOriginOf } from './pages/origin.ts';
 import { registerServer } from './control/local-servers.ts';
 import { domainsOf, type OpenedStore } from './data/store.ts';
 
@@ -72,12 +73,14 @@ export async function startOperatorServices(
     return undefined;
   });
   const owner = ownerOf(data);
+  const pages = pagesOriginOf(config, server.addresses);
   if (owner !== undefined)
     describe(data, {
       ...owner,
       domain,
       ...(address !== undefined && { address }),
       ...(control && { control: control.path }),
+      ...(pages !== undefined && { pages }),
     });
   const unregister = control === undefined ? () => {} : registerServer(data);
   return async () => {

@@ -17,6 +17,7 @@ import { version } from '../version.ts';
 import type { ComponentSettings, PubsubSettings, S2sConfig } from '../config/config-federation.ts';
 import type { CallsSettings, Config } from '../config/config.ts';
 import { keptSecret, makeSecret, readSecret } from '../config/secret.ts';
+import { pagesOriginOf } from './pages/origin.ts';
 
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
 export type CoreExternals = Pick<CoreConfig, 'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery'>;
@@ -77,10 +78,12 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
   };
 }
 
-function invitationsOf({ invitations }: Config): Pick<CoreConfig, 'invitations'> {
-  if (invitations?.enabled !== true) return {};
-  const { days, users, landingPage } = invitations;
-  return { invitations: { time: days * 86_400_000, users, ...(landingPage !== undefined && { landingPage }) } };
+function invitationsOf(config: Config): Pick<CoreConfig, 'invitations'> {
+  if (config.invitations?.enabled !== true) return {};
+  const { days, users, landingPage } = config.invitations;
+  const origin = pagesOriginOf(config);
+  const pages = { ...(landingPage !== undefined && { landingPage }), ...(origin !== undefined && { origin }) };
+  return { invitations: { time: days * 86_400_000, users, ...pages } };
 }
 
 /** How a server that is one process recovers.
