@@ -7,6 +7,7 @@ import { messageOf, reload } from './loaded.js';
 import { notify } from './notice.js';
 
 /** @import { Child } from '/inspector/shared/dom.js' */
+/** @import { Schema } from '../../../server/operations/schema.ts' */
 /** @import { Input, Name, Output } from './api.js' */
 /** @import { FieldOptions } from './form.js' */
 
@@ -26,7 +27,9 @@ import { notify } from './notice.js';
  *  @property {string} submit the text of the button that runs the operation
  *  @property {string} [text] what will happen
  *  @property {boolean} [isDestructive] it can't be undone, or it cuts somebody off
- *  @property {{ [K in keyof Input<N>]?: FieldOptions }} [fields] */
+ *  @property {{ [K in keyof Input<N>]?: FieldOptions }} [fields]
+ *  @property {readonly (keyof Input<N>)[]} [only] the members to ask for; all that are not given, unless it is given
+ *  @property {Readonly<Record<string, unknown>>} [current] the values that the dialog edits; only changes are sent */
 
 /** @typedef {{ title: string, content: readonly Child[] }} Result */
 
@@ -71,24 +74,38 @@ async function run(name, { done, next }, members, question) {
  *  @param {N} name
  *  @param {Action<N>} action
  *  @param {Question<N>} question */
-async function openQuestion(name, action, { title, submit, text, isDestructive, fields: options = {} }) {
-  const { given = {} } = action;
-  const { properties = {}, required = [] } = await inputSchemaOf(name);
-  /** @type {Readonly<Record<string, FieldOptions | undefined>>} */
-  const optionsOf = options;
-  const fields = Object.entries(properties)
-    .filter(([member]) => !(member in given))
-    .map(([member, schema]) => schemaField(member, schema, required.includes(member), optionsOf[member] ?? {}));
+async function openQuestion(name, action, question) {
+  const { title, submit, text, isDestructive } = question;
+  const { elements, entered } = fieldsOf(await inputSchemaOf(name), question, action.given ?? {});
   // Without fields, a second press of Enter must not confirm.
-  const autofocus = isDestructive && fields.length === 0;
+  const autofocus = isDestructive && elements.length === 0;
   const buttons = [
     h('button', { class: isDestructive ? 'primary destructive' : 'primary' }, submit),
     h('button', { type: 'button', autofocus, click: () => dialog.close() }, 'Cancel'),
   ];
-  const entered = () => Object.fromEntries(fields.map(({ name: member, read }) => [member, read()]));
-  const send = () => run(name, action, { ...entered(), ...given }, dialog);
-  const elements = fields.map(({ element }) => element);
+  const send = () => run(name, action, { ...entered(), ...action.given }, dialog);
   const dialog = openDialog(title, [text && h('p', { id: 'dialog-text' }, text), form(elements, buttons, send)]);
+}
+
+/** @template {Name} N
+ *  @param {Schema<unknown>} schema
+ *  @param {Question<N>} question
+ *  @param {object} given */
+function fieldsOf({ properties = {}, required = [] }, { fields: options, only, current }, given) {
+  /** @type {Readonly<Record<string, FieldOptions | undefined>>} */
+  const optionsOf = options ?? {};
+  const fields = Object.entries(properties)
+    .filter(([name]) => !(name in given) && (only?.some((each) => each === name) ?? true))
+    .map(([name, schema]) =>
+      schemaField(name, schema, required.includes(name), { value: current?.[name], ...optionsOf[name] }),
+    );
+  /** An empty field leaves the server's default, and an untouched setting what somebody else has set meanwhile.
+   *  @param {(typeof fields)[number]} field */
+  const isSent = ({ name, read }) => required.includes(name) || read() !== (current?.[name] ?? '');
+  return {
+    elements: fields.map(({ element }) => element),
+    entered: () => Object.fromEntries(fields.filter(isSent).map(({ name, read }) => [name, read()])),
+  };
 }
 
 /** @param {Result} result */

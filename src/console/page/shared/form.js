@@ -48,7 +48,7 @@ export function form(fields, buttons, send) {
 /** How a field differs from what its schema says.
  *  @typedef {{ label?: string, hint?: string, value?: unknown, isLong?: boolean }} FieldOptions */
 
-/** The field for one member of an input. `read` gives undefined for a member that is to be left out.
+/** The field for one member of an input. `read` gives its value, which is undefined for an empty number.
  *  @param {string} name
  *  @param {Schema<unknown>} schema
  *  @param {boolean} isRequired
@@ -57,19 +57,12 @@ export function schemaField(name, schema, isRequired, options) {
   const { label = labelOf(name), hint = schema.description, value = schema.default } = options;
   const control = controlOf(schema, isRequired, value, options.isLong === true);
   const isOptional = !isRequired && value === undefined && schema.type !== 'boolean';
-  const first = valueOf(control, schema);
-  const read = () => {
-    const now = valueOf(control, schema);
-    // Only changes are sent, so that the server's defaults and other people's changes stay.
-    if (!isRequired && JSON.stringify(now) === JSON.stringify(first)) return undefined;
-    return now;
-  };
-  return { name, read, element: field(label, control, { hint, isOptional }) };
+  return { name, read: () => valueOf(control, schema), element: field(label, control, { hint, isOptional }) };
 }
 
 /** `isMembersOnly` becomes `Members only`.
  *  @param {string} name */
-export const labelOf = (name) =>
+const labelOf = (name) =>
   sentenceCase(name.replace(/^is(?=[A-Z])/, '').replaceAll(/(?<=.)[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`));
 
 /** @param {Schema<unknown>} schema
@@ -78,14 +71,14 @@ export const labelOf = (name) =>
  *  @param {boolean} isLong
  *  @returns {Control} */
 function controlOf({ type, enum: choices, minimum: min, maximum: max, writeOnly }, required, value, isLong) {
-  const text = [value ?? []].flat().join('\n');
+  const text = String(value ?? '');
   if (type === 'boolean') return h('input', { type: 'checkbox', checked: value === true });
   if (type === 'integer') return h('input', { type: 'number', required, min, max, value: text });
   if (choices !== undefined) {
     const options = choices.map(String).map((each) => h('option', { value: each, selected: each === text }, each));
     return h('select', { required }, value === undefined && h('option', { value: '' }), ...options);
   }
-  if (type === 'array' || isLong || text.includes('\n')) return h('textarea', { required, rows: 4 }, text);
+  if (isLong || text.includes('\n')) return h('textarea', { required, rows: 4 }, text);
   if (writeOnly) return h('input', { type: 'password', required, autocomplete: 'new-password' });
   return h('input', { required, value: text, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' });
 }
@@ -95,6 +88,5 @@ function controlOf({ type, enum: choices, minimum: min, maximum: max, writeOnly 
 function valueOf(control, { type, writeOnly }) {
   if (control instanceof HTMLInputElement && type === 'boolean') return control.checked;
   if (type === 'integer') return control.value === '' ? undefined : Number(control.value);
-  if (type === 'array') return control.value.split('\n').flatMap((line) => line.trim() || []);
   return writeOnly ? control.value : control.value.trim();
 }

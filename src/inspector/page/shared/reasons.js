@@ -7,13 +7,14 @@ import { cites, h, moment } from './dom.js';
 const verdicts = { yes: 'holds', no: 'does not hold', unknown: 'not known' };
 
 /** Makes the list.
- *  @param {readonly Reason[]} steps */
-export function reasonList(steps) {
+ *  @param {readonly Reason[]} steps
+ *  @param {(spec: string) => Node} [citesOf] shows the sections of a step; as buttons that open them unless given */
+export function reasonList(steps, citesOf = cites) {
   return h('ol.reasons', {}, ...steps.map(({ step, text, spec, verdict, time }) => h('li',
     { class: `reason${verdict === undefined ? '' : ` is-${verdict}`}` },
     h('b', {}, verdict !== undefined && h('i.mark', { role: 'img', 'aria-label': verdicts[verdict] }), titleOf(step)),
     h('span', {}, text, time && h('small.when', {}, ` ${titleOf(time.label)} `, h('time', {}, moment(time.at)), '.')),
-    cites(spec))));
+    citesOf(spec))));
 }
 
 /** @param {string} step */

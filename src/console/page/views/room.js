@@ -1,0 +1,107 @@
+/** One room: its settings and its members. @module */
+import { h } from '/inspector/shared/dom.js';
+import { actionButton } from '../shared/action.js';
+import { addressOf } from '../shared/address.js';
+import { call } from '../shared/api.js';
+import { count } from '../shared/format.js';
+import { address, badge, fact, facts, heading, section } from '../shared/layout.js';
+import { paged, table } from '../shared/list.js';
+import { loaded } from '../shared/loaded.js';
+
+/** @import { Output } from '../shared/api.js' */
+/** @import { Column } from '../shared/list.js' */
+/** @typedef {Output<'rooms.describe'>} Room */
+
+/** @param {string} room */
+export const roomView = (room) => [
+  heading(room, h('a', { href: addressOf('rooms') }, 'All rooms')),
+  loaded(() => call('rooms.describe', { room }), settingsOf),
+  section(
+    'Members',
+    paged({
+      name: 'after',
+      load: (page) => call('rooms.members', { room, ...page }),
+      items: ({ items }) => table('Members', columnsOf(room), items),
+      empty: () => 'The room has no owner and no members.',
+    }),
+    actionButton('rooms.setMember', {
+      label: 'Add a member',
+      given: { room },
+      ask: { title: 'Add a member', submit: 'Add', fields: { affiliation: { value: 'member' } } },
+      done: ({ account }) => `Set the affiliation of ${account}.`,
+    }),
+  ),
+];
+
+/** @param {Room} room */
+const settingsOf = (room) => [
+  facts(
+    fact('Name', room.name || 'None', room.description),
+    fact('Who may join', room.membersOnly ? 'Members' : 'Anyone', room.hasPassword && 'With the password'),
+    fact('Visibility', room.public ? 'Public' : 'Hidden', `For up to ${count(room.maxUsers)} occupants`),
+    fact('Messages', room.archived ? 'Archived' : 'Not archived', room.moderated && 'Moderated'),
+    fact('When empty', room.persistent ? 'Stays' : 'Ends'),
+  ),
+  h('p.buttons', {}, configureButton(room), room.hasPassword && removePasswordButton(room), destroyButton(room)),
+];
+
+/** @param {Room} current */
+const configureButton = (current) =>
+  actionButton('rooms.configure', {
+    label: 'Change settings',
+    isPrimary: true,
+    given: { room: current.room },
+    ask: {
+      title: `Settings of ${current.room}`,
+      submit: 'Save',
+      current,
+      fields: {
+        whois: { label: 'Addresses are shown to' },
+        maxUsers: { label: 'Occupant limit' },
+        password: { label: 'New password', hint: 'The password for joining. Leave it empty to change nothing.' },
+      },
+    },
+    done: () => 'Saved the settings.',
+  });
+
+/** @param {Room} room */
+const removePasswordButton = ({ room }) =>
+  actionButton('rooms.configure', {
+    label: 'Remove the password',
+    given: { room, password: '' },
+    ask: { title: `Remove the password of ${room}?`, submit: 'Remove', only: [], isDestructive: true },
+    done: () => 'Removed the password.',
+  });
+
+/** @param {Room} room */
+const destroyButton = ({ room }) =>
+  actionButton('rooms.destroy', {
+    label: 'Destroy',
+    given: { room },
+    ask: {
+      title: `Destroy ${room}?`,
+      text: 'Its occupants are removed, and its archive is deleted. This can’t be undone.',
+      submit: 'Destroy the room',
+      isDestructive: true,
+    },
+    done: () => `Destroyed ${room}.`,
+    next: () => addressOf('rooms'),
+  });
+
+/** @param {string} room
+ *  @returns {readonly Column<Output<'rooms.members'>['items'][number]>[]} */
+const columnsOf = (room) => [
+  ['User', ({ account }) => address(account)],
+  ['Affiliation', ({ affiliation }) => badge(affiliation, affiliation === 'outcast' ? 'bad' : 'plain')],
+  [
+    '',
+    ({ account, affiliation }) =>
+      actionButton('rooms.setMember', {
+        label: 'Change',
+        of: account,
+        given: { room, account },
+        ask: { title: `${account} in this room`, submit: 'Save', current: { affiliation } },
+        done: () => `Set the affiliation of ${account}.`,
+      }),
+  ],
+];
