@@ -47,6 +47,18 @@ export const accountOperations = {
       return { items, total, ...(accounts.length > limit && { next: accounts[limit - 1] }) };
     },
   }),
+  /** Returns the state and the last login of one account. Rejects with `item-not-found` when there is none. */
+  describe: operation({
+    title: 'Show an account',
+    description: 'Shows the state and the last login of one account.',
+    input: named,
+    output: listed,
+    async run(context, { account: name }) {
+      const account = accountIn(context, name);
+      if (!(await context.store.perform({ op: 'account.read', account })).exists) throw noAccount(account);
+      return describe(context, account);
+    },
+  }),
   /** Creates an account. Rejects with `conflict` when it exists. */
   add: operation({
     title: 'Add an account',
