@@ -14,6 +14,8 @@
  *  @typedef {Named<N> extends { run(context: never, input: never): Promise<infer O> } ? O : never} Output */
 /** @typedef {{ readonly domain: string, readonly by: string }} Session */
 
+const apiRoot = '/api/v1';
+
 /** A request has failed. The message is a sentence for the administrator. */
 export class ApiError extends Error {
   /** @param {number} status that of HTTP; 0 without an answer
@@ -44,10 +46,10 @@ export async function request(method, path, body) {
 /** @template {Name} N
  *  @param {N} name
  *  @param {Input<N>} input */
-export const call = (name, input) => /** @type {Promise<Output<N>>} */ (request('POST', pathOf(name), input));
+export const call = (name, input) => /** @type {Promise<Output<N>>} */ (request('POST', apiRoot + pathOf(name), input));
 
 /** @param {Name} name */
-const pathOf = (name) => `/api/v1/${name.replace('.', '/')}`;
+const pathOf = (name) => `/${name.replace('.', '/')}`;
 
 /** @typedef {{ requestBody: { content: { 'application/json': { schema: Schema<unknown> } } } }} Described */
 /** @type {{ paths: Record<string, { post: Described }> } | undefined} */
@@ -56,7 +58,7 @@ let openApi;
 /** The schema of an operation's input, from the OpenAPI description.
  *  @param {Name} name */
 export async function inputSchemaOf(name) {
-  openApi ??= /** @type {NonNullable<typeof openApi>} */ (await request('GET', '/api/v1/openapi.json'));
+  openApi ??= /** @type {NonNullable<typeof openApi>} */ (await request('GET', `${apiRoot}/openapi.json`));
   const described = openApi.paths[pathOf(name)]?.post;
   if (described === undefined) throw new ApiError(404, `The server has no operation ${name}. Reload the page.`);
   return described.requestBody.content['application/json'].schema;
