@@ -66,7 +66,7 @@ if (missing.length > 0) throw new Error(`Remove from .prettierignore what does n
 const generated = ['dist', 'dist-site', 'docs/reference/api'];
 /** Programs of the release, and its declarations: nobody changes them. */
 const released = ['test/released/programs', 'test/released/unnamed.d.ts'];
-const pages = ['docs/tools/site/**/*.js', 'src/inspector/page/**/*.js'];
+const pages = ['docs/tools/site/**/*.js', 'src/inspector/page/**/*.js', 'src/console/page/**/*.js'];
 
 export default defineConfig(
   globalIgnores([...generated, ...released]),
