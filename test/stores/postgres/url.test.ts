@@ -52,3 +52,14 @@ test.each([
 ])('url: %s has the hosts %s', (url, hosts) => {
   expect(databaseName(url)).toBe(`PostgreSQL database w at ${hosts}`);
 });
+
+test('url: a + is kept wherever it stands, as in libpq', () => {
+  const query = 'host=/run/a+b&user=c+d%20e&sslrootcert=/f+g&sslcert=/h%2Bi&sslkey=/j+k';
+  expect(readUrl(`postgres://:p+q@/w+x?${query}`)).toMatchObject({
+    hosts: [{ host: '/run/a+b' }],
+    database: 'w+x',
+    user: 'c+d e',
+    password: 'p+q',
+    files: { ca: '/f+g', cert: '/h+i', key: '/j+k' },
+  });
+});
