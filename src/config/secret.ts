@@ -46,11 +46,22 @@ export async function readSecret(file: string): Promise<string> {
  *  White space stays part of it, because it may be in use like that. */
 export function whiteSpaceFault(text: string): string | undefined {
   const secret = text.replace(/[\r\n]+$/, '');
-  if (secret.trim() === '') return undefined;
+  if (secret === '') return undefined;
   const kept = 'Remove it unless it is meant.';
-  if (/[\r\n]/.test(secret)) return `has a second line, which counts as part of it. ${kept}`;
+  const line = extraLineOf(secret);
+  if (line !== undefined) return `has ${line}, which counts as part of it. ${kept}`;
+  if (secret.trim() === '') return 'consists of white space only.';
   if (secret !== secret.trim()) return `has white space around it, which counts as part of it. ${kept}`;
   return /\n\r?\n$/.test(text) ? 'is followed by a blank line, which is ignored.' : undefined;
+}
+
+/** Names the line that a secret has too many, which its author may not see; undefined when it has only one. */
+export function extraLineOf(secret: string): string | undefined {
+  const [first = '', ...others] = secret.split(/\r\n?|\n/);
+  if (others.length === 0) return undefined;
+  const rest = others.join('');
+  if (rest.trim() === '') return 'a second line with only white space';
+  return first.trim() === '' ? 'a blank first line' : 'a second line';
 }
 
 /** A warning about the white space in a file with a secret. Whoever needs the secret reports an unreadable file. */

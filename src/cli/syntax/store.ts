@@ -59,7 +59,7 @@ export function addStoreCommands(program: Command): void {
     .addHelpText('after', storeExportText)
     .action(async (folder: string, { account: only }: { readonly account?: string }, command: Command) => {
       const { exportStore } = await import('../commands/store-export.ts');
-      return report(exportStore(loadConfig(configArguments(command)), folder, only, process.stderr));
+      return report(exportStore(loadConfig(configArguments(command), warn), folder, only, process.stderr));
     });
 
   store
@@ -83,7 +83,7 @@ export function addStoreCommands(program: Command): void {
     .addHelpText('after', importText)
     .action(async (path: string, { dryRun = false }: { readonly dryRun?: boolean }, command: Command) => {
       const { runImport } = await import('../commands/import.ts');
-      return report(runImport(loadConfig(configArguments(command)), path, dryRun, process.stderr));
+      return report(runImport(loadConfig(configArguments(command), warn), path, dryRun, process.stderr));
     });
 }
 
