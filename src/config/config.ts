@@ -21,6 +21,7 @@ import { fileSource, optionSource, settingsText, wholeFile } from './config-sour
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import { checkStoreKeys, storeIn } from './config-store.ts';
 import { asMeant, type Warn } from './config-typed.ts';
+import { environmentSources, misspelledVariables } from './environment.ts';
 
 /** A port to listen on; 0 is any free one, false is none. */
 export type Port = number | false;
@@ -149,6 +150,9 @@ export interface ConfigArguments {
   readonly options: JsonObject;
   /** The option behind each key, for the messages. */
   readonly flags: ReadonlyMap<string, string>;
+  /** Environment variables, of which those such as `WAYSTATE__DOMAIN` set keys: over the file, and under the options.
+   *  None is read unless given. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
 }
 
 /** Reads and checks a configuration file, with options that override its keys as those of the command line do.
@@ -161,9 +165,16 @@ export interface ConfigArguments {
  *  @public */
 export function loadConfig(given: Partial<ConfigArguments> = {}, warn?: (sentence: string) => void): Config {
   const args = { options: {}, flags: new Map<string, string>(), ...given };
-  // `--data` or `--store` takes the place of a file's `memory`, as `--memory` does that of its `data`.
-  const options = 'data' in args.options || 'url' in storeIn(args.options) ? { memory: false, ...args.options } : args.options;
-  return combine([...sourcesIn(args.file), optionSource(options, args.flags)], warn);
+  const { env = {} } = args;
+  for (const sentence of misspelledVariables(env)) warn?.(sentence);
+  const overrides = [...environmentSources(env), optionSource(args.options, args.flags)];
+  return combine([...sourcesIn(args.file), ...overrides.map(withoutMemoryBelow)], warn);
+}
+
+/** `--data` or `--store` takes the place of a file's `memory`, as `--memory` does that of its `data`. */
+function withoutMemoryBelow(source: ConfigSource): ConfigSource {
+  const { value } = source;
+  return 'data' in value || 'url' in storeIn(value) ? { ...source, value: { memory: false, ...value } } : source;
 }
 
 /** Reads a configuration file, if one is named.

@@ -4,6 +4,7 @@ import { Option, type Command } from 'commander';
 import type { ConfigArguments } from './config.ts';
 import { configKeys, summary } from './config-schema.ts';
 import type { JsonObject } from './config-source.ts';
+import { fileVariable, variableOf } from './environment.ts';
 
 interface ConfigOption {
   readonly flags: string;
@@ -55,7 +56,7 @@ export function addConfigOptions(command: Command, keys: readonly string[] = con
   return command;
 }
 
-/** What the options of a command say about the configuration. */
+/** What the options of a command, and the environment, say about the configuration. */
 export function configArguments(command: Command): ConfigArguments {
   const values = command.opts<JsonObject>();
   const flags = new Map<string, string>();
@@ -68,9 +69,14 @@ export function configArguments(command: Command): ConfigArguments {
     const [group = '', name] = key.split('.');
     options[group] = name === undefined ? value : { ...(options[group] as JsonObject | undefined), [name]: value };
   }
-  const file = values['config'];
-  return { options, flags, ...(typeof file === 'string' && { file }) };
+  const { env } = process;
+  const file = values['config'] ?? (env[fileVariable] || undefined);
+  return { options, flags, env, ...(typeof file === 'string' && { file }) };
 }
+
+/** Whether the operator may have chosen the value of a key: by a file, an option or a variable. */
+export const mayBeSet = ({ file, options, env }: ConfigArguments, key: 'data' | 'domain'): boolean =>
+  file !== undefined || key in options || Boolean(env?.[variableOf(key)]);
 
 function helpOf(key: string, note?: string): string {
   const node = configKeys.get(key);

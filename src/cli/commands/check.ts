@@ -10,6 +10,7 @@ import { checkPorts } from '../check/ports.ts';
 import { checkProxy } from '../check/proxy.ts';
 import { checkStore } from '../check/store.ts';
 import { loadConfig, type Config, type ConfigArguments } from '../../config/config.ts';
+import { environmentSources } from '../../config/environment.ts';
 import { statusAt } from '../../server/control/control.ts';
 import { counted, misused, type Outcome } from '../terminal/outcome.ts';
 import { printable } from '../../printable.ts';
@@ -24,7 +25,8 @@ export async function check(args: ConfigArguments, resolver?: string): Promise<O
   const dns = dnsAt(resolver);
   if (dns === undefined) return misused('--resolver must be an IP address, such as 192.0.2.1 or 127.0.0.1:5353.');
   const isRunning = await isServed(config);
-  const source = ok(`${args.file ?? 'the defaults'}, for ${config.domain}`);
+  const withoutFile = environmentSources(args.env ?? {}).length > 0 ? 'the environment' : 'the defaults';
+  const source = ok(`${args.file ?? withoutFile}, for ${config.domain}`);
   const sections: readonly (readonly [subject: string, findings: readonly Finding[]])[] = [
     ['Configuration', [source, ...warnings, ...(await checkNamedFiles(config))]],
     ['Certificate', await checkCertificate(config)],

@@ -15,7 +15,7 @@ import { loadConfig, type ConfigArguments } from '../../config/config.ts';
 import { inviteText, moveText, passwordText } from '../help.ts';
 import type { InviteOptions } from '../commands/invite.ts';
 import type { moveAccounts } from '../commands/move.ts';
-import { addConfigOptions, configArguments, storeKeys } from '../../config/options.ts';
+import { addConfigOptions, configArguments, mayBeSet, storeKeys } from '../../config/options.ts';
 import { type Outcome } from '../terminal/outcome.ts';
 import { report, warn } from '../terminal/output.ts';
 
@@ -124,7 +124,7 @@ function takesPassword(command: Command): void {
 function contextOf(command: Command): AccountContext {
   const terminal = { input: process.stdin, output: process.stderr };
   const args = configArguments(command);
-  const isByDefault = args.file === undefined && !('data' in args.options);
+  const isByDefault = !mayBeSet(args, 'data');
   return { config: loadConfig(args, warn), sources: { stdin: process.stdin, env: process.env, terminal }, isByDefault };
 }
 
@@ -135,7 +135,7 @@ async function inviteSomebody(
 ): Promise<Outcome> {
   // Loaded only here: the other commands draw no QR code.
   const { invite } = await import('../commands/invite.ts');
-  const hasDomain = args.file !== undefined || 'domain' in args.options;
+  const hasDomain = mayBeSet(args, 'domain');
   return invite(loadConfig(args, warn), name, { ...options, hasDomain, colours: process.stdout.isTTY === true });
 }
 
