@@ -5,6 +5,7 @@ import { clientFor } from './client.ts';
 import type { Target } from './client.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
 import type { DatabaseOptions } from './options.ts';
+import { connectAsMeant } from './plus-sign.ts';
 import { hostName, readUrl, urlText } from './url.ts';
 
 /** A connection that owes an answer for so long counts as lost: a network that drops packets says nothing.
@@ -53,7 +54,11 @@ export class Connection {
   /** Opens a connection and changes none of its settings. As in libpq, the next host is tried when one is away, but not
    *  when it refuses the user or fails a check of TLS. Of several hosts, those that are read-only are skipped.
    *  @throws (rejects) DatabaseFailure */
-  static async openPlain(options: DatabaseOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
+  static openPlain(options: DatabaseOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
+    return connectAsMeant(options, (url) => Connection.#openFirstHost({ ...options, url }, name, longestSilenceMs));
+  }
+
+  static async #openFirstHost(options: DatabaseOptions, name: string, longestSilenceMs: number): Promise<Connection> {
     const url = readUrl(options.url);
     if (url === undefined) throw new DatabaseFailure(options.url, `needs ${urlText}`, 'address');
     const problems: string[] = [];

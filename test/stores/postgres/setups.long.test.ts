@@ -1,10 +1,11 @@
 /** PostgreSQL as people set it up: with publications, poolers, several hosts and TLS. Not here: a whole server that
  *  waits for it (test/cli/data/readiness.long.test.ts). @module */
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { Connection } from '../../../src/stores/postgres/connection.ts';
 import { risksOf } from '../../../src/stores/postgres/diagnostics.ts';
 import { migrations } from '../../../src/stores/postgres/schema.ts';
 import { createAuthority } from '../../peers/authority.ts';
@@ -44,6 +45,28 @@ withPostgres('postgres, as it is set up', (cluster, open) => {
     expect(await store.perform({ op: 'document.read', ...vCard })).toBe('<b/>');
     await store.perform({ op: 'account.remove', account: juliet });
     expect(await contentOf((request) => store.perform(request))).toEqual(nothing);
+  });
+
+  test('a + in a user or path is kept, unless the URL works with a space as it used to', async () => {
+    await cluster.sql('CREATE USER "new+one"; CREATE USER "old one"; CREATE USER "old+one"');
+    for (const name of ['new+one', 'old one']) symlinkSync('.', join(cluster.directory, name));
+    const logIn = async (user: string, folder: string) => {
+      const url = `postgres:///waystate?host=${cluster.directory}/${folder}&port=${cluster.port}&user=${user}`;
+      const warnings: string[] = [];
+      const log = { info: () => {}, warn: (_: unknown, sentence: string) => warnings.push(sentence) };
+      const names = new Set<string>();
+      for (const name of ['first', 'second']) {
+        const connection = await Connection.openPlain({ url, log }, name);
+        names.add((await connection.row<{ user: string }>('SELECT user').finally(() => connection.close())).user);
+      }
+      return [...names, ...warnings];
+    };
+    const warning = expect.stringContaining('write %20');
+    expect(await logIn('new+one', 'new+one')).toEqual(['new+one']);
+    expect(await logIn('old%2Bone', '.')).toEqual(['old+one']);
+    expect(await logIn('old+one', '.')).toEqual(['old one', warning]);
+    expect(await logIn('new+one', 'old+one')).toEqual(['new+one', warning]);
+    await expect(logIn('no+one', '.')).rejects.toThrow('role "no+one" does not exist');
   });
 
   test('every table has a replica identity', async () => {
