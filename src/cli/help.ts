@@ -21,9 +21,9 @@ export const serveText = `
 Without options, the server serves localhost on the standard ports, on loopback
 only. It stores all data and a self-signed certificate in ./data.
 
-For localhost, the inspector is on, and connections with other servers are off;
---s2s-port turns them on. For any other domain, connections with other servers
-are on, and the inspector is off; --inspector-port turns it on.
+For localhost, the inspector and the console are on, and connections with other
+servers are off; --s2s-port turns them on. For any other domain, those
+connections are on; --inspector-port and --console-port turn the two pages on.
 
 Examples:
   waystate serve

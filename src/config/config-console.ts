@@ -24,34 +24,41 @@ export interface WrittenConsole {
   readonly behindProxy: boolean;
 }
 
-/** What else of the configuration concerns the console. */
-interface Surroundings {
-  readonly isOnByDefault: boolean;
-  readonly trustedProxies: readonly string[] | undefined;
+/** The other keys that concern the console. */
+interface OtherKeys {
+  readonly webSocket: { readonly trustedProxies?: readonly string[] };
+  readonly files?: { readonly url?: string };
+  readonly bosh?: { readonly url?: string };
 }
 
 /** The console of a configuration; nothing where it is off.
- *  @throws ConfigError `config-conflict` when other machines could reach it without HTTPS */
+ *  @throws ConfigError `config-conflict` when other machines could reach it without HTTPS, or it would share its origin
+ *    with what users write */
 export function consoleOf(
   { enabled, host, port, url, behindProxy }: WrittenConsole,
-  { isOnByDefault, trustedProxies = [] }: Surroundings,
+  others: OtherKeys,
+  isOnByDefault: boolean,
   sources: readonly ConfigSource[],
 ): { readonly console?: ConsoleSettings } {
   const isPublic = url !== undefined || behindProxy || !isLoopback(host);
   if (port === false || !(enabled ?? (port !== undefined || isPublic || isOnByDefault))) return {};
   const refuse = (key: keyof WrittenConsole, problem: string, hint: string): void => {
-    const source = sources.findLast(({ value }) => (value['console'] as WrittenConsole | undefined)?.[key] !== undefined);
+    const source = sources.findLast(({ value }) => key in ((value['console'] ?? {}) as object));
     if (source !== undefined) conflict(source, ['console', key], problem, hint);
   };
   if (url === undefined) {
-    const hint = 'Set it to the address that browsers use, such as "https://admin.example.org:5284".';
+    const hint = 'Set it to the address that browsers use, such as "https://example.org:5284".';
     if (behindProxy) refuse('behindProxy', 'needs console.url too', hint);
     if (isPublic) refuse('host', 'is not a loopback address, and needs console.url too', hint);
     return { console: { host, port: port ?? 0, behindProxy } };
   }
-  if (!url.startsWith('https:')) refuse('url', 'must begin with https://', 'Other machines reach the console only over HTTPS.');
-  if (port === undefined) refuse('url', 'needs console.port too', 'Set it to the port that the console listens on.');
-  if (behindProxy && trustedProxies.length === 0)
+  if (!url.startsWith('https:')) refuse('url', 'must begin with https://', 'A public console needs HTTPS.');
+  const shared = (['files', 'bosh'] as const).find((key) => URL.parse(others[key]?.url ?? '')?.origin === url);
+  if (shared !== undefined)
+    refuse('url', `has the origin of ${shared}.url`, 'Give the console a host name or a port of its own.');
+  if (behindProxy && port === undefined)
+    refuse('behindProxy', 'needs console.port too', 'Set it to the port that the proxy forwards to.');
+  if (behindProxy && (others.webSocket.trustedProxies ?? []).length === 0)
     refuse('behindProxy', 'needs webSocket.trustedProxies too', 'List the address of the proxy there.');
-  return { console: { host, port: port ?? 0, url, behindProxy } };
+  return { console: { host, port: port ?? Number(new URL(url).port || 443), url, behindProxy } };
 }

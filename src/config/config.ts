@@ -212,7 +212,7 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
   const isAtHome = domain === 'localhost' && isLoopbackOnly(hosts);
   const inspector = inspectorOf(config.inspector, isAtHome);
   // An operator who has turned the inspector off gets no other port unasked.
-  const ofConsole = { isOnByDefault: isAtHome && inspector.port !== false, trustedProxies: config.webSocket.trustedProxies };
+  const hasConsoleByDefault = isAtHome && inspector.port !== false;
   const complete: Config = {
     ...config,
     ...others,
@@ -230,7 +230,7 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
       && { slowLoginTimeoutMs: config.slowLoginTimeoutMs ?? 120_000 }),
     registration: config.registration || config.openRegistration,
     inspector,
-    ...consoleOf(writtenConsole as WrittenConsole, ofConsole, sources),
+    ...consoleOf(writtenConsole as WrittenConsole, config, hasConsoleByDefault, sources),
   };
   refuseInsecurePlain(complete, sources);
   refuseTwoSecrets(complete, sources);

@@ -719,14 +719,14 @@ export interface ServerSettings {
   /** A web page and an HTTP API for administrators: docs/guides/console.md. */
   readonly console?:
     | {
-        /** Serve the console. By default, true if console.port is set, and where waystate serve has the
-         *  inspector for the domain localhost on loopback. */
+        /** Serve the console. By default, true if console.port or console.url is set, and where waystate serve
+         *  has the inspector for the domain localhost on loopback. */
         readonly enabled?: boolean | undefined;
-        /** The address of the console. Any other than a loopback address needs console.url. Default:
-         *  `"127.0.0.1"`. */
+        /** The address of the console. Any other than a loopback address, such as :: for all, needs console.url.
+         *  Default: `"127.0.0.1"`. */
         readonly host?: string | undefined;
-        /** The port of the console. By default, or with 0, any free port. Without console.url, the server prints
-         *  a link with a new token at each start. */
+        /** The port of the console. By default, the port of console.url; without that key, any free port, and
+         *  the server prints a link with a new token at each start. */
         readonly port?: number | false | undefined;
         /** The HTTPS address under which browsers reach the console, without a path or a final slash. The
          *  console then uses the certificate of the server, prints no token, and admits only the accounts in

@@ -62,6 +62,7 @@ const byDefault: Config = {
   calls: { ports: { plain: 3478, tls: false } },
   record: { bodies: false, maxBytes: 67_108_864 },
   inspector: { host: '127.0.0.1', port: 0, bodies: false },
+  console: { host: '127.0.0.1', port: 0, behindProxy: false },
   workers: 1,
   health: { host: '127.0.0.1', port: false },
   bosh: { enabled: false },
@@ -69,7 +70,7 @@ const byDefault: Config = {
 };
 
 /** What another domain than localhost brings with it. */
-const federated: Partial<Config> = {
+const federated: { readonly [Key in keyof Config]?: Config[Key] | undefined } = {
   domain: 'example.org',
   ports: { ...byDefault.ports, s2s: 5269, s2sTls: 5270 },
   rooms: { ...byDefault.rooms, domain: 'rooms.example.org' },
@@ -77,6 +78,7 @@ const federated: Partial<Config> = {
   files: { ...byDefault.files!, domain: 'upload.example.org' },
   s2s: { ...byDefault.s2s, enabled: true },
   inspector: { ...byDefault.inspector, port: false },
+  console: undefined,
 };
 
 const refusal = (read: () => unknown): ConfigError => {
