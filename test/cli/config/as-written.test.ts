@@ -59,7 +59,7 @@ test.each([
   ['secret\r\n', 'secret', undefined],
   ['two words\n', 'two words', undefined],
   ['secret  \n', 'secret  ', 'has white space around it, which counts as part of it'],
-  ['secret\n \n', 'secret\n ', 'has a second line, which counts as part of it'],
+  ['  \n', '  ', 'consists of white space only'],
   ['secret\r\n\r\n', 'secret', 'is followed by a blank line, which is ignored'],
 ])('a secret or password written as %j', async (text, password, fault) => {
   writeFileSync(join(folder, 's'), text);
@@ -76,6 +76,29 @@ test.each([
     password,
     generated: false,
     warning: fault && (expect.stringContaining(fault) as unknown),
+  });
+});
+
+test.each([
+  ['secret\n  \n', 'a second line with only white space'],
+  ['secret\r\n\t\r\n\r\n', 'a second line with only white space'],
+  ['secret\rsecond\r', 'a second line'],
+  [' \nsecret\n', 'a blank first line'],
+])('%j has %s: a secret keeps it, and the password of an account is refused', async (text, line) => {
+  writeFileSync(join(folder, 's'), text);
+  const { warnings } = load({
+    ports: { component: 5347 },
+    components: [{ domain: 'gate.localhost', secretFile: 's' }],
+    store: { url: 'postgres://localhost/waystate', passwordFile: 's' },
+    nodes: { name: 'verona', nats: 'nats://127.0.0.1', secretFile: 's' },
+    ldap: { url: 'ldap://127.0.0.1', base: 'dc=example', bindDn: 'cn=admin', bindPasswordFile: 's' },
+    calls: { host: 'turn.localhost', secretFile: 's' },
+  });
+  expect(warnings).toEqual(Array(5).fill(expect.stringContaining(`in s has ${line}, which counts as part of it`)));
+  const terminal = { input: process.stdin, output: process.stderr };
+  const sources = { stdin: Readable.from([Buffer.from(text)]), env: {}, terminal };
+  expect(await choosePassword({ passwordStdin: true }, sources, 'juliet')).toEqual({
+    complaint: `The password has ${line}, which is not allowed. Remove it.`,
   });
 });
 
