@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import type { Readable } from 'node:stream';
 import { isDamaged, savedText } from '../../runtime/saved-text.ts';
-import { whiteSpaceFault } from '../../config/secret.ts';
+import { extraLineOf, whiteSpaceFault } from '../../config/secret.ts';
 import { ask, type Terminal } from './prompt.ts';
 
 /** The options that choose a source; with neither it is the environment, or else the terminal. */
@@ -44,9 +44,13 @@ export async function choosePassword(options: PasswordOptions, sources: Password
 /** One that was in a file; line breaks at its end are none of it, and nobody could type them. */
 function written(text: string): Password {
   if (isDamaged(text)) return { complaint: 'The password is not in UTF-8, so nobody could log in with it. Save the file as UTF-8.' };
+  const password = text.replace(/[\r\n]+$/, '');
+  // Both are control characters to SASLprep, whose refusal would not say what to look for in the file.
+  const surplus = extraLineOf(password) ?? (password.includes('\t') ? 'a tab' : undefined);
+  if (surplus) return { complaint: `The password has ${surplus}, which is not allowed. Remove it.` };
   const fault = whiteSpaceFault(text);
   const warning = fault && { warning: `Warning: the password ${fault}` };
-  return { password: text.replace(/[\r\n]+$/, ''), generated: false, ...warning };
+  return { password, generated: false, ...warning };
 }
 
 /** 32 letters and digits that can't be taken for one another. */
