@@ -47,6 +47,16 @@ Examples:
   waystate status
   waystate status --config /etc/waystate.json --json`;
 
+/** Under the help of `admin`. */
+export const adminText = `
+Run the command on the machine of any node, as the user of the server.
+
+Examples:
+  waystate admin accounts list --search jul
+  waystate admin rooms create lobby --name Lobby --members-only
+  waystate admin sessions list --json
+  waystate admin rooms configure --help`;
+
 /** Under the help of `invite`. */
 export const inviteText = `
 The invitee opens the link, or scans the code, with an XMPP client and chooses a password.

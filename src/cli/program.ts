@@ -5,7 +5,7 @@ import { banner, invocationOf, linkLines } from '../server/banner.ts';
 import { commandFor } from '../server/built.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { loadConfig, type ConfigArguments } from '../config/config.ts';
-import { checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
+import { adminText, checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
 import { LogFile } from '../server/log-file.ts';
 import { createLog } from '../server/log.ts';
 import { addConfigOptions, configArguments } from '../config/options.ts';
@@ -68,6 +68,17 @@ addConfigOptions(
   .action(({ json = false }: { readonly json?: boolean }, command: Command) =>
     report(showStatus(loadConfig(configArguments(command), warn), json)),
   );
+
+const admin = program
+  .command('admin')
+  .summary('manage the accounts, sessions, rooms and links of the running server')
+  .description('Performs an operation on the running server, as the console does.')
+  .helpCommand(false)
+  .addHelpText('after', adminText);
+// Loaded only here: the other commands need no table of operations.
+program.hook('preSubcommand', async (_program, command) => {
+  if (command === admin) (await import('./syntax/admin.ts')).addOperations(admin);
+});
 
 addAccountCommands(program);
 addStoreCommands(program);

@@ -5,6 +5,7 @@ import type { Reloaded } from '../server/reload.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { ListenerKind } from '../runtime/listeners/listener.ts';
 import type { ServerAccounts } from './accounts.ts';
+import type { ServerAdmin } from './admin.ts';
 import type { ServerArchive } from './archive.ts';
 import type { ServerContacts } from './contacts.ts';
 import type { ServerEvents } from './events.ts';
@@ -23,6 +24,8 @@ export interface EmbeddedServer {
    *  full control of the server. */
   readonly console: string | undefined;
   readonly accounts: ServerAccounts;
+  /** The operations of the console and of `waystate admin`. */
+  readonly admin: ServerAdmin;
   readonly contacts: ServerContacts;
   readonly rooms: ServerRooms;
   readonly archive: ServerArchive;

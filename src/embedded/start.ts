@@ -17,6 +17,7 @@ import { textOfMetrics } from '../runtime/driver/metrics.ts';
 import type { Log } from '../runtime/log.ts';
 import { stanzaOf } from '../runtime/stanza-of.ts';
 import { serverAccounts } from './accounts.ts';
+import { serverAdmin } from './admin.ts';
 import { serverArchive } from './archive.ts';
 import type { Calls } from '../server/operations/calls.ts';
 import { serverContacts } from './contacts.ts';
@@ -87,6 +88,7 @@ function serverOf(started: Started): EmbeddedServer {
     inspector: running.inspector,
     console: running.console,
     accounts: serverAccounts(config, parts, calls, log),
+    admin: serverAdmin(parts),
     contacts: serverContacts(domain, calls),
     rooms: serverRooms(config, calls),
     archive: serverArchive(config, calls),

@@ -1,6 +1,7 @@
 /** The shape of an implementation of the store: one function for each operation. Shared by every
  *  store; what the operations mean is said in core/store/store.ts, core/store/archive-operations.ts and core/store/node-operations.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
+import type { PagingOperations } from '../core/store/account-pages.ts';
 import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
 import type { NoteOperations } from '../core/shards.ts';
@@ -9,7 +10,7 @@ import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 
 /** The operations of the stores of this package.
  *  @internal */
-export interface KnownOperations extends AllOperations, SurveyOperations, NoteOperations {}
+export interface KnownOperations extends AllOperations, PagingOperations, SurveyOperations, NoteOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -42,6 +43,7 @@ export function carryOut<O extends Operation>(
  *  @internal */
 export const isWrite: Readonly<Record<Operation, boolean>> = {
   'account.list': false,
+  'account.page': false,
   'account.create': true,
   'account.remove': true,
   'account.read': false,

@@ -1,33 +1,21 @@
 /** `waystate status`: asks the server that has a data directory for its own status and its cluster's. Not here: how the
  *  server collects it (overview.ts). @module */
 import type { Status } from '../../cluster/node/status.ts';
-import { ownerOf } from '../../stores/sqlite/owner.ts';
 import type { Config } from '../../config/config.ts';
 import { statusAt } from '../../server/control/control.ts';
-import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
+import { counted, done, failed, type Outcome } from '../terminal/outcome.ts';
+import { tableOf } from '../terminal/table.ts';
+import { withControl } from './running.ts';
 
-export async function showStatus({ memory, data }: Config, json: boolean): Promise<Outcome> {
-  if (memory)
-    return misused(
-      'With the key memory, the server has no data directory, '
-        + "and this command can't reach it. Use the key health.port instead.",
-    );
-  const absent = failed(
-    `No server that this user can reach serves the data directory ${data}. `
-      + 'Use --data or --config to name the data directory of the server.',
-  );
-  const control = ownerOf(data)?.control;
-  if (control === undefined) return absent;
-  try {
+export function showStatus(config: Config, json: boolean): Promise<Outcome> {
+  const show = async (control: string): Promise<Outcome> => {
     const status = await statusAt(control);
     return {
       ...(status.problems.length === 0 ? done() : failed(status.problems.join(' '))),
       output: json ? JSON.stringify(status, undefined, 2) : textOf(status),
     };
-  } catch (error) {
-    const { syscall, message } = error as NodeJS.ErrnoException;
-    return syscall === 'connect' ? absent : failed(message);
-  }
+  };
+  return withControl(config, show, 'the key health.port');
 }
 
 function textOf({ domain, problems, nodes, silent, shards, keys }: Status): string {
@@ -78,15 +66,3 @@ const waitingOf = (counts: Readonly<Record<string, number>>): string =>
   Object.entries(counts)
     .flatMap(([noun, count]) => (count === 0 ? [] : counted(count, noun)))
     .join(', ') || '-';
-
-function tableOf(heads: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
-  const widths = heads.map((head, column) => Math.max(head.length, ...rows.map((row) => String(row[column]).length)));
-  return [heads, ...rows]
-    .map((row) =>
-      row
-        .map((cell, column) => String(cell).padEnd(widths[column] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n');
-}

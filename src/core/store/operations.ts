@@ -14,6 +14,8 @@ export type AnyRequest = {
 export interface FullStore extends ArchivingStore, NodeStore {
   /** True if the store also answers `credentials.survey` (`SurveyOperations`). */
   readonly surveysKeys?: true;
+  /** True if the store also answers `account.page`, which lists a part of the accounts. */
+  readonly pagesAccounts?: true;
   /** The package's own stores also keep the notes from which a server recovers its messages after a restart. */
   readonly keepsRecoveryNotes?: true;
   perform<O extends keyof AllOperations>(

@@ -1,7 +1,7 @@
-/** How `account` and `status` reach the server that has their data directory: a Unix socket that its user alone can
- *  open, a named pipe on Windows. A connection is one call: a line of JSON with its name and arguments, and a line with
- *  the result. Nothing of it is logged, and a password never travels, only its derived credentials. Not here: what can
- *  be called (accounts.ts). @module */
+/** How `account`, `admin` and `status` reach the server that has their data directory: a Unix socket that its user
+ *  alone can open, a named pipe on Windows. A connection is one call: a line of JSON with its name and arguments, and a
+ *  line with the result. Nothing of it is logged, since it may have a password. Not here: what can be called
+ *  (accounts.ts, ../operations). @module */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
@@ -9,8 +9,10 @@ import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Status } from '../../cluster/node/status.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
+import { BackendError } from '../operations/backend-error.ts';
 import type { Accounts } from './accounts.ts';
 
 /** A server's control socket. */
@@ -20,10 +22,10 @@ export interface Control {
   close(): Promise<void>;
 }
 
-type Calls = Accounts & { status?(): Promise<Status> };
+type Calls = Accounts & { status?(): Promise<Status>; perform?(name: string, input: unknown): Promise<unknown> };
 
 /** The answer to a call. */
-type Answer = { readonly result: unknown } | { readonly error: string };
+type Answer = { readonly result: unknown } | { readonly error: string; readonly condition?: StanzaErrorCondition };
 
 /** The limits on a call: its length in characters, and the silence before it is complete. */
 const mostCharacters = 65_536;
@@ -89,11 +91,12 @@ async function carriedOut(calls: Calls, line: string): Promise<Answer> {
     const { call, given } = JSON.parse(line) as { readonly call: keyof Calls; readonly given: readonly unknown[] };
     if (!Object.hasOwn(calls, call))
       return { error: `the server does not know the call ${call}; it may be another release` };
-    if (!['list', 'listDisabled', 'status'].includes(call) && parseBare(String(given[0])) !== given[0])
+    if (!['list', 'listDisabled', 'status', 'perform'].includes(call) && parseBare(String(given[0])) !== given[0])
       return { error: 'this is not the address of an account' };
     const carryOut = calls[call] as (...given: readonly unknown[]) => Promise<unknown>;
     return { result: await carryOut(...given) };
   } catch (error) {
+    if (error instanceof BackendError) return { error: error.message, condition: error.condition };
     return { error: error instanceof Error ? error.message : String(error) };
   }
 }
@@ -136,6 +139,11 @@ export function accountsAt(path: string): Accounts {
 /** The status of a running server. A server that hangs is not waited for. */
 export const statusAt = (path: string): Promise<Status> => callAt(path, 'status', [], AbortSignal.timeout(statusMs));
 
+/** Has a running server perform an operation.
+ *  @throws (rejects) BackendError when the server refuses it */
+export const performAt = (path: string, name: string, input: object): Promise<object> =>
+  callAt(path, 'perform', [name, input]);
+
 async function callAt(
   path: string,
   call: keyof Calls,
@@ -150,6 +158,6 @@ async function callAt(
   if (line === undefined)
     throw new Error(signal?.aborted === true ? 'the server does not answer' : 'the server stopped before it answered');
   const answer = JSON.parse(line) as Answer;
-  if ('error' in answer) throw new Error(answer.error);
-  return answer.result as never;
+  if (!('error' in answer)) return answer.result as never;
+  throw answer.condition === undefined ? new Error(answer.error) : new BackendError(answer.condition, answer.error);
 }

@@ -8,8 +8,10 @@ import { PRE_AUTH, shardOf } from '../../core/shards.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
 import type { Metric, Metrics } from '../../runtime/driver/metrics.ts';
 import { version } from '../../version.ts';
+import { BackendError } from '../operations/backend-error.ts';
 import type { Accounts } from './accounts.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
+import { within } from './within.ts';
 
 interface Questions {
   report(given: null): Report;
@@ -101,7 +103,8 @@ export class Overview {
     const shard = shardOf(account, this.#own.shards);
     const { shards } = await this.status();
     if (shards[shard]?.state !== 'serving')
-      throw new Error(
+      throw new BackendError(
+        'service-unavailable',
         `${otherwise}: shard ${shard}, which has ${account}, is not served. See waystate status, then try again.`,
       );
   }
@@ -138,10 +141,3 @@ export class Overview {
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0);
-
-function within<T>(mostMs: number, work: Promise<T>, otherwise: string): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const deadline = setTimeout(() => reject(new Error(otherwise)), mostMs);
-    void work.then(resolve, reject).finally(() => clearTimeout(deadline));
-  });
-}

@@ -67,7 +67,7 @@ export const accountOperations = {
       { account: accountName },
       { password: text('The password. Without one, nobody can log in until one is set.', { writeOnly: true }) },
     ),
-    output: object({ account: address }, { warning: text('Why the password has no effect.') }),
+    output: object({ account: address }, { warning: text('Why no password opens the account.') }),
     ...sameAs('add-user'),
     async run(context, { account: name, password }) {
       const account = accountIn(context, name);
@@ -77,8 +77,9 @@ export const accountOperations = {
       const credentials = await credentialsOf(context, password ?? randomBytes(32).toString('base64url'));
       if (!(await accountsIn(context).add(account, credentials)))
         throw new BackendError('conflict', `The account ${account} already exists.`);
-      const warning = password === undefined ? undefined : externalPasswordsOf(context.config());
-      return { account, ...(warning !== undefined && { warning }) };
+      const external = externalPasswordsOf(context.config());
+      if (password !== undefined) return { account, ...(external !== undefined && { warning: external }) };
+      return { account, ...(external === undefined && { warning: 'The account has no password yet.' }) };
     },
   }),
   /** Removes an account with all its data, ends its sessions, and tells its contacts and rooms. */

@@ -11,9 +11,16 @@ const mostCharacters = 10_000;
 const forbiddenCharacter = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;
 
 /** @param by who asks, for the log
+ *  @param address the IP address that the request has come from, for the log
  *  @throws (rejects) BackendError: `item-not-found` for an unknown name, `bad-request` for an invalid input,
  *    `internal-server-error` for a failure, which is logged, or what the operation refuses */
-export async function perform(server: OperatedServer, by: string, name: string, input: unknown): Promise<unknown> {
+export async function perform(
+  server: OperatedServer,
+  by: string,
+  name: string,
+  input: unknown,
+  address?: string,
+): Promise<unknown> {
   const operation = operationsByName.get(name);
   if (operation === undefined) throw new BackendError('item-not-found', `There is no operation ${name}.`);
   server.calls.requireRunning();
@@ -30,12 +37,13 @@ export async function perform(server: OperatedServer, by: string, name: string, 
   const { audit } = operation;
   if (audit !== undefined) {
     const targets = audit.targets(input as never, output);
-    server.log.info({ by, action: audit.action, targets }, 'administrative action');
+    server.log.info({ ...(address !== undefined && { address }), by, action: audit.action, targets }, 'administrative action');
   }
   return output;
 }
 
-function complaintAbout(input: unknown, operation: Operation): string | undefined {
+/** Why an input is invalid, in a sentence; undefined for a valid one. */
+export function complaintAbout(input: unknown, operation: Operation): string | undefined {
   const [fault] = faultsOf(input, operation.input);
   if (fault !== undefined) return sentenceOf(fault, operation);
   for (const [name, value] of Object.entries(input as object)) {

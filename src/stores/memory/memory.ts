@@ -2,6 +2,7 @@
  *  embedding and for `--memory`. Not here: its archives (memory-archive.ts) and nodes (memory-nodes.ts), durability (sqlite.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ReaderStanding } from '../../core/store/node-operations.ts';
+import { accountPageOf } from '../../core/store/account-pages.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import type { Aside, Credentials, OfflineMessage, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
 import { Archives } from './memory-archive.ts';
@@ -56,6 +57,7 @@ export function memoryStore(): FullStore {
     keepsArchives: true,
     keepsNodes: true,
     surveysKeys: true,
+    pagesAccounts: true,
     keepsRecoveryNotes: true,
     async perform(request) {
       if (closed) throw storeClosed();
@@ -95,6 +97,7 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
   return {
     'account.list': ({ domain, contact }) =>
       [...accounts].flatMap(([jid, { roster }]) => (jid.slice(jid.indexOf('@') + 1) === domain && (contact === undefined || roster.has(contact)) ? [jid] : [])),
+    'account.page': (range) => accountPageOf([...accounts.keys()].filter((jid) => jid.endsWith(`@${range.domain}`)), range),
     'account.create': ({ account, credentials }) => {
       if (accounts.has(account)) return false;
       accounts.set(account, {

@@ -25,6 +25,10 @@ const changingRoster = (statement: string) => ({
   reply: (version: number | null, { account }: OfAccount): number => version ?? refuse(noAccount(account)),
 });
 
+/** The accounts that `account.page` lists. */
+const matching = `
+  FROM account WHERE strpos(split_part(jid, '@', 1), _search) > 0 AND split_part(jid, '@', 2) = _domain`;
+
 /** The `KeyShape` of the keys in `value`. */
 const keyShape = `jsonb_build_object('iterations', value->'iterations', 'salt', CASE
   WHEN CASE WHEN value->>'salt' ~ '^[A-Za-z0-9+/]{48}$'
@@ -45,6 +49,15 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
     sql: all(`
       SELECT jid FROM account WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain'
         AND (NOT r ? 'contact' OR EXISTS (SELECT FROM roster WHERE roster.account = account.id AND roster.jid = r->>'contact')) ORDER BY jid`),
+  },
+  'account.page': {
+    sql: `
+      DECLARE _domain text := r->>'domain'; _search text := r->>'search'; _after text := r->>'after';
+      BEGIN
+        RETURN jsonb_build_object(
+          'accounts', ARRAY(SELECT jid ${matching} AND jid > _after ORDER BY jid LIMIT (r->'limit')::bigint),
+          'total', (SELECT count(*) ${matching}));
+      END`,
   },
   'account.create': {
     send: ({ credentials }) => ({ credentials: JSON.stringify(credentials) }),

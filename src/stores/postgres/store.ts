@@ -36,6 +36,7 @@ export class GroupedStore implements FullStore {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly pagesAccounts = true;
   readonly keepsRecoveryNotes = true;
   readonly #failed = Promise.withResolvers<Error>();
   readonly failure = this.#failed.promise;

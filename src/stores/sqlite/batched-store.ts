@@ -56,6 +56,7 @@ export class BatchedStore implements FullStore {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly pagesAccounts = true;
   readonly keepsRecoveryNotes = true;
   /** Settles when the thread has opened the store, or could not. */
   readonly opened: Promise<void>;

@@ -47,6 +47,10 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
   const list = database.prepare("SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
   const listHolders = database.prepare(`
     SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? AND id IN (SELECT account FROM roster WHERE jid = ?) ORDER BY jid`);
+  const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix
+    AND instr(jid, :search) BETWEEN 1 AND length(jid) - length(:suffix) - length(:search) + 1`;
+  const page = database.prepare(`SELECT jid ${matching} AND jid > :after ORDER BY jid LIMIT :limit`);
+  const count = database.prepare(`SELECT count(*) AS total ${matching}`);
   const create = database.prepare(`
     INSERT INTO account (jid, roster_version, offline_sequence)
     SELECT ?, roster_version, offline_sequence FROM retired WHERE true
@@ -65,6 +69,11 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     FROM account WHERE jid = ?`);
   return {
     'account.list': ({ domain, contact }) => (contact === undefined ? list.all(domain) : listHolders.all(domain, contact)).map((row) => row['jid'] as BareJid),
+    'account.page': ({ domain, search, after, limit }) => {
+      const wanted = { suffix: `@${domain}`, search };
+      const accounts = page.all({ ...wanted, after, limit }).map((row) => row['jid'] as BareJid);
+      return { accounts, total: count.get(wanted)?.['total'] as number };
+    },
     'account.create': ({ account, credentials }) => {
       const created = create.get(account) as { id: number } | undefined;
       if (created === undefined) return false;

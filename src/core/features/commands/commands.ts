@@ -80,7 +80,8 @@ export function commands(all: readonly Command[]): Feature {
   }
 
   function* perform(host: Host, { payload, from, resource }: IqRequest): Task<Element | StanzaError> {
-    const { node, sessionid, action = 'execute' } = payload.attrs;
+    const { node, action = 'execute' } = payload.attrs;
+    const sessionid = payload.attrs.sessionid === '' ? undefined : payload.attrs.sessionid;
     const command = commandFor(host, node, from);
     if (command instanceof StanzaError) return command;
     if (!['execute', 'cancel', 'prev', 'next', 'complete'].includes(action))
@@ -98,11 +99,13 @@ export function commands(all: readonly Command[]): Feature {
       sessions.end(sessionid);
       return commandElement(command, sessionid, 'canceled');
     }
-    if (action !== 'execute' && (action !== 'complete' || sessionid === undefined))
+    if (action !== 'execute' && action !== 'complete')
       return refusal('bad-action', `The action ${action} is not possible here.`);
     const asked = command.form?.(host);
     const form = isTask(asked) ? yield* asked : asked;
-    if (form !== undefined && sessionid === undefined)
+    // Conversations begins a command with `complete`. With the form filled in, such a command has only this step.
+    const isSubmitted = action === 'complete' && formIn(payload)?.attrs.type === 'submit';
+    if (form !== undefined && sessionid === undefined && !isSubmitted)
       return formResponse(command, sessions.begin(command.node, from, host.at), form);
     const values = form === undefined ? new Map<string, readonly string[]>() : valuesOf(payload, form);
     if (values instanceof StanzaError) return values;

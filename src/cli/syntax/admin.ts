@@ -1,0 +1,79 @@
+/** The arguments and options of `waystate admin`: a command for each operation, made of its definition. A required
+ *  member of the input is an argument, an optional one an option, and a secret neither. Not here: what the commands do
+ *  (../commands/admin.ts). @module */
+import { Argument, Option, type Command } from 'commander';
+import { loadConfig } from '../../config/config.ts';
+import { addConfigOptions, configArguments } from '../../config/options.ts';
+import { operations } from '../../server/operations/all.ts';
+import { membersOf, valueOf, type Member } from '../../server/operations/members.ts';
+import type { Operation } from '../../server/operations/operation.ts';
+import { runOperation, type AdminOptions } from '../commands/admin.ts';
+import { report, warn } from '../terminal/output.ts';
+
+const dashed = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+
+/** Adds a command for each subject and verb. */
+export function addOperations(admin: Command): void {
+  for (const [subject, verbs] of Object.entries(operations)) {
+    const group = admin.command(subject).summary(Object.keys(verbs).map(dashed).join(', ')).helpCommand(false);
+    for (const [verb, operation] of Object.entries<Operation>(verbs))
+      addOperation(group.command(dashed(verb)), `${subject}.${verb}`, operation);
+  }
+}
+
+function addOperation(command: Command, name: string, operation: Operation): void {
+  const { title, description, input, isDestructive } = operation;
+  command.summary(title.replace(/^./, (letter) => letter.toLowerCase())).description(description);
+  const members = membersOf(input);
+  const secret = members.find(({ schema }) => schema.writeOnly === true);
+  const positional = members.filter((member) => member.isRequired && member !== secret);
+  const optional = members.filter((member) => !member.isRequired && member !== secret);
+  for (const member of positional) command.addArgument(argumentOf(member));
+  for (const option of optional.flatMap(optionsOf)) command.addOption(option);
+  if (secret !== undefined) addSources(command, secret);
+  if (isDestructive === true) command.option('--yes', "Don't ask for confirmation.");
+  addConfigOptions(command.option('--json', 'Print the result as JSON.'), ['data']).action(() => {
+    const options = command.opts<AdminOptions & Readonly<Record<string, unknown>>>();
+    const given = Object.fromEntries([
+      ...positional.map((member, index) => [member.name, command.processedArgs[index]] as const),
+      ...optional.map((member) => [member.name, options[member.name]] as const),
+    ]) as Readonly<Record<string, unknown>>;
+    const { options: keys, ...args } = configArguments(command);
+    // An option of the operation may have the name of a key, such as `domain`.
+    const config = loadConfig({ ...args, options: 'data' in keys ? { data: keys['data'] } : {} }, warn);
+    const terminal = { input: process.stdin, output: process.stderr };
+    const sources = { stdin: process.stdin, env: process.env, terminal };
+    return report(runOperation({ config, sources }, { name, operation, given, secret }, options));
+  });
+}
+
+function helpOf({ schema: { description = '', enum: values, default: preset } }: Member): string {
+  const facts = [...(values ? [values.join(', ')] : []), ...(preset ? [`default ${JSON.stringify(preset)}`] : [])];
+  return facts.length === 0 ? description : `${description} (${facts.join('; ')})`;
+}
+
+function argumentOf(member: Member): Argument {
+  const { name, schema } = member;
+  if (schema.type === 'array') return new Argument(`<${dashed(name)}...>`, helpOf(member));
+  return new Argument(`<${dashed(name)}>`, helpOf(member)).argParser((text) => valueOf(text, schema));
+}
+
+function optionsOf(member: Member): readonly Option[] {
+  const { name, schema } = member;
+  const [flag, help] = [`--${dashed(name)}`, helpOf(member)];
+  if (schema.type === 'boolean')
+    return [new Option(flag, help), new Option(`--no-${dashed(name)}`, `The opposite of ${flag}.`)];
+  if (schema.type === 'array') return [new Option(`${flag} <text...>`, help)];
+  const option = new Option(`${flag} <${schema.type === 'integer' ? 'number' : 'text'}>`, help);
+  return [option.argParser((text) => valueOf(text, schema))];
+}
+
+/** Every user of the machine can read the arguments of a process, so a secret comes from elsewhere. */
+function addSources(command: Command, { isRequired, schema }: Member): void {
+  command
+    .addOption(new Option('--password-stdin', 'Read the password from standard input.').conflicts('generate'))
+    .option('--generate', 'Generate a password and print it once.');
+  if (!isRequired) command.option('--ask-password', 'Take the password from WAYSTATE_PASSWORD, or ask for it.');
+  const otherwise = isRequired ? ' Without an option, it is taken from WAYSTATE_PASSWORD, or asked for.' : '';
+  command.addHelpText('after', `\n${schema.description ?? ''}${otherwise}`);
+}
