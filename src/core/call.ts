@@ -22,8 +22,8 @@ export type Call =
   | { readonly type: 'account.describe'; readonly address: BareJid; readonly withContacts: boolean }
   /** Runs the `<query/>` in `xml` on the archive of an account or a room. The value has `messages` and `more`. */
   | { readonly type: 'archive.read'; readonly address: BareJid; readonly xml: string }
-  /** Sends a headline to every session. `address` is the server's domain. The value is null. */
-  | { readonly type: 'announcement.send'; readonly address: string; readonly text: string }
+  /** Sends the `<body/>` in `xml` to every session, as a headline. `address` is the domain. The value is null. */
+  | { readonly type: 'announcement.send'; readonly address: string; readonly xml: string }
   /** The value lists all rooms. `address` is the server's domain. */
   | { readonly type: 'rooms.list'; readonly address: string }
   /** The value lists the accounts that have a session. `address` is the domain. */

@@ -1,6 +1,7 @@
 /** What the core is told about itself. Not here: what it offers beside chat (config-services.ts), addresses, certificates, limits of the sockets
  *  (runtime), the configuration file (cli). @module */
 import type { ArchiveConfig, CallsConfig, FilesConfig, PubsubConfig, RoomsConfig } from './config-services.ts';
+import type { OfferedOperation } from './operation.ts';
 
 export * from './config-services.ts';
 
@@ -180,6 +181,8 @@ export interface CoreConfig extends AccountLimits {
   readonly recovery?: { readonly epoch: number; readonly acrossRestarts?: boolean };
   /** Who administers the server from a client (XEP-0133): bare JIDs of accounts of the domain, prepared and enforced. Nobody unless given. */
   readonly admins?: readonly string[];
+  /** Further commands for administrators, which the driver's `performOperation` carries out. */
+  readonly operations?: readonly OfferedOperation[];
   /** Whether administrators get commands that disable accounts. Set it only where logins of such accounts are refused,
    *  as `startServer` does with `loginProtection`. */
   readonly disablesAccounts?: boolean;
@@ -242,7 +245,7 @@ export const defaultConfig: Omit<CoreConfig, 'domain'> = {
 export type ReloadableConfig = Partial<
   Pick<
     CoreConfig,
-    | 'admins' | 'contacts' | 'pushText' | 'strangersMayAsk'
+    | 'admins' | 'operations' | 'contacts' | 'pushText' | 'strangersMayAsk'
     | 'privacy' | 'rosterLimit' | 'resourceLimit' | 'documentLimit'
   >
 >;

@@ -1,6 +1,6 @@
-/** The operator's services of a server with a data directory: the control socket for `account` and `status`, the entry
- *  by which these commands find the server, and a log line about accounts of other domains. Not here: the commands
- *  (account.ts). @module */
+/** The operator's services of a server with a data directory: the control socket for `account`, `admin` and `status`,
+ *  the entry by which these commands find the server, and a log line about accounts of other domains. Not here: the
+ *  commands (src/cli/commands). @module */
 import { existsSync } from 'node:fs';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Log } from '../runtime/log.ts';
@@ -17,13 +17,15 @@ import type { Engine } from './engine.ts';
 import { pagesOriginOf } from './pages/origin.ts';
 import { registerServer } from './control/local-servers.ts';
 import { domainsOf, type OpenedStore } from './data/store.ts';
+import type { OperatedServer } from './operations/operation.ts';
 
 /** The server that the services are for. */
-interface OperatedServer {
+interface ServedParts {
   readonly server: RunningServer;
   readonly engine: Engine;
   readonly store: OpenedStore;
   readonly log: Log;
+  readonly operated: OperatedServer;
 }
 
 const invitationsOff = 'The running server accepts no invitations: see its keys invitations.enabled and ldap.';
@@ -33,7 +35,7 @@ const invitationsOff = 'The running server accepts no invitations: see its keys 
  *  @returns a function that stops them, to be called before the server stops */
 export async function startOperatorServices(
   config: Config,
-  { server, engine, store, log }: OperatedServer,
+  { server, engine, store, log, operated }: ServedParts,
   address: string | undefined,
 ): Promise<() => Promise<void>> {
   const { data, domain, nodes, invitations } = config;
@@ -65,6 +67,9 @@ export async function startOperatorServices(
       // The command may have read another configuration than the server's.
       ...(invitations?.enabled !== true && { invite: () => Promise.reject(new Error(invitationsOff)) }),
       ...(external !== undefined && { changePassword: () => Promise.reject(new Error(external)) }),
+      // Loaded only here: most servers never perform an operation.
+      perform: async (name, input) =>
+        (await import('./operations/perform.ts')).perform(operated, 'command line', name, input),
       status: async () => ({ ...(await engine.status()), ...(await keyStatus(store, config)) }),
     },
     data,

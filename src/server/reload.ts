@@ -24,7 +24,7 @@ export const reloadableKeys: readonly string[] = [
 ];
 
 /** The core's share of these keys. A key that was removed has its default. */
-export const reloadableOf = (config: Config): Required<ReloadableConfig> => ({
+export const reloadableOf = (config: Config): Required<Omit<ReloadableConfig, 'operations'>> => ({
   admins: config.admins ?? [],
   contacts: config.contacts ?? {},
   pushText: config.pushText ?? [],

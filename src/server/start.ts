@@ -1,5 +1,6 @@
 /** The order in which the parts of a server start; they stop in the opposite one. Not here: the parts (start-*.ts), signals and messages (serve.ts). @module */
 import type { Cluster } from '../cluster/node/cluster.ts';
+import type { CoreConfig } from '../core/config.ts';
 import type { Feature } from '../core/kernel/feature.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { DisplayNames, Groups } from '../core/groups.ts';
@@ -92,6 +93,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   if (recovers) await reshardNotes(store, 1);
   const coreConfig = {
     ...(await coreConfigOf(config, cluster?.secret)),
+    ...(await commandsOf(config)),
     ...(files && { files: files.core }),
     ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
   };
@@ -140,7 +142,9 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(program?.http && { sharedHttp: program.http.kind }),
   };
   const tls = await certificates.read();
+  const started = Promise.withResolvers<OperatedServer>();
   const server = await startRuntime({
+    performOperation: async (request) => (await adHoc()).performCommand(await started.promise, request),
     ...engine.driven, onDriver, recovers, log, tls, ...options,
     savesSessions: coreConfig.recovery?.acrossRestarts === true,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
@@ -156,12 +160,13 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const own = { runtime: server, engine, store, feed, deriveCredentials: options.deriveCredentials };
   let current = config;
   const operated: OperatedServer = { ...own, config: () => current, calls: new Calls(own), lastLogins, log };
+  started.resolve(operated);
 
   const addresses = addressesOf(server.addresses);
   // The commands know only the stores that a configuration can name.
   if (servesOperators && !config.memory && program?.store === undefined) {
     const address = addresses.c2s ?? Object.values(addresses)[0];
-    atStop(await startOperatorServices(config, { server, engine, store, log }, address));
+    atStop(await startOperatorServices(config, { server, engine, store, log, operated }, address));
   }
   const adminConsole = servesOperators && config.console !== undefined
     ? await (await import('./start-console.ts')).startConsole(config.console, operated, { ...options, tls })
@@ -179,15 +184,23 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(adminConsole && { console: adminConsole.address }),
     async reconfigure(changed) {
       const before = current;
+      const commands = await commandsOf(changed);
       current = changed;
       certificates.reconfigure(changed);
       groups.reconfigure(changed);
-      feed({ type: 'config.changed', config: reloadableOf(changed) });
+      feed({ type: 'config.changed', config: { ...reloadableOf(changed), ...commands } });
       await adminConsole?.reconfigure(before, changed);
     },
     renewCertificates: async () => renew(await certificates.read(), (await authoritiesOf(config)).authorities),
     readGroups: () => groups.look().then(() => ldap?.sync?.refresh()),
   };
+}
+
+/** Loaded only for a server that has administrators. */
+const adHoc = () => import('./control/ad-hoc.ts');
+
+async function commandsOf({ admins = [] }: Config): Promise<Pick<CoreConfig, 'operations'>> {
+  return admins.length === 0 ? {} : { operations: (await adHoc()).offeredOperations() };
 }
 
 async function startEngine(config: Config, cluster: Cluster | undefined, parts: EngineParts): Promise<Engine> {

@@ -27,6 +27,7 @@ export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'f
     keepsArchives: true,
     keepsNodes: true,
     surveysKeys: true,
+    pagesAccounts: true,
     keepsRecoveryNotes: true,
     perform: (request) => present().store.perform(request),
     domains: () => present().store.domains(),

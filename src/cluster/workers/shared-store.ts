@@ -138,6 +138,7 @@ export class RemoteStore implements FullStore, AccountLocks {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly pagesAccounts = true;
   readonly keepsRecoveryNotes = true;
   readonly #call: Call<StoreCalls>;
   readonly #tell: Tell<StoreCalls>;

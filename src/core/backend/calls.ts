@@ -101,8 +101,8 @@ function* askRoom(kernel: Kernel, call: CallOf<'room.request'>): Task<string | n
   return answer === null || answer instanceof StanzaError ? answer : serialize(answer);
 }
 
-function* sendAnnouncement(kernel: Kernel, { text }: CallOf<'announcement.send'>): Task<null> {
-  announce(kernel, text);
+function* sendAnnouncement(kernel: Kernel, { xml }: CallOf<'announcement.send'>): Task<null> {
+  announce(kernel, parse(xml).getText());
   return null;
 }
 

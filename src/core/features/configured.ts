@@ -7,6 +7,7 @@ import { administration } from './administration/administration.ts';
 import { archive } from './archive.ts';
 import { calls } from './calls.ts';
 import { commands } from './commands/commands.ts';
+import { operationCommands } from './commands/operations.ts';
 import { invitationCommands } from './invitations/commands.ts';
 import { invitations } from './invitations/invitations.ts';
 import { pep } from './pep/pep.ts';
@@ -32,7 +33,8 @@ const hasAdmins = ({ admins = [] }: CoreConfig): boolean => admins.length > 0;
 /** Adds administration where there are administrators, and the menu of all commands. */
 export function withCommands(config: CoreConfig, fixed: readonly Feature[]): readonly Feature[] {
   const all = hasAdmins(config) ? [...fixed, administration(config)] : fixed;
-  const menu = [...all.flatMap((feature) => feature.commands ?? []), ...invitationCommands(config)];
+  const own = [...invitationCommands(config), ...operationCommands(config)];
+  const menu = [...all.flatMap((feature) => feature.commands ?? []), ...own];
   return menu.length === 0 ? all : [...all, commands(menu)];
 }
 

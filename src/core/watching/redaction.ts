@@ -4,6 +4,7 @@
  *  fed redacted inputs orders effects that, redacted, are the recorded ones. Not here: the log, which
  *  has rules of its own (src/server/log.ts). @module */
 import { Element, parse } from 'ltx';
+import { operationNodePrefix } from '../operation.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { isSealed, REDACTED, sealed } from './sealed.ts';
@@ -160,7 +161,15 @@ function isCapability(element: Element, namespace: string, outerNamespace: strin
   return namespace === NS.dataForms && outerNamespace === NS.discoInfo && !element.getChildElements().some(({ attrs }) => attrs.var?.startsWith('muc#'));
 }
 
-function innerRule({ name, attrs }: Element, namespace: string, outer: Rule): Rule {
+/** The result of an operation may have a token or a link under any name. */
+const isOfOperation = (form: Element): boolean =>
+  form
+    .getChildren('field')
+    .some((field) => field.attrs.var === 'FORM_TYPE' && field.getChildText('value')?.startsWith(operationNodePrefix));
+
+function innerRule(element: Element, namespace: string, outer: Rule): Rule {
+  const { name, attrs } = element;
+  if (namespace === NS.dataForms && name === 'x' && isOfOperation(element)) return 'dots';
   if (namespace === NS.register) return name === 'username' ? 'keep' : 'word';
   // The tag of a client is part of its address (XEP-0386 §3.2.1).
   if (namespace === NS.resultSets || namespace === NS.bind2) return 'keep';

@@ -9,6 +9,7 @@ import type { Effect } from '../../core/effect.ts';
 import { isOrder } from '../../core/input.ts';
 import type { AnyOrder, Input, StreamHeader, StreamId } from '../../core/input.ts';
 import type { Core } from '../../core/server.ts';
+import type { OperationReply, OperationRequest } from '../../core/operation.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
 import { tell } from '../../core/traces/recording.ts';
 import type { Authenticator } from '../authenticator.ts';
@@ -45,6 +46,8 @@ export interface DriverOptions {
   readonly addressMapping?: AddressMapping;
   /** Makes what is kept of a password. */
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
+  /** Carries out the commands of the core's `operations`. It must settle. */
+  readonly performOperation?: (request: OperationRequest) => Promise<OperationReply>;
   readonly log: Log;
   /** Milliseconds since the epoch; `Date.now` unless given. */
   readonly clock?: () => number;
@@ -134,6 +137,7 @@ class CoreDriver implements StartableDriver {
     this.#performer = new Performer({
       store, authenticator, deriveCredentials, log, feed: (input, cause) => this.#feed(input, cause),
       timers, ...(connect && { connect }),
+      ...(options.performOperation && { performOperation: options.performOperation }),
       ...(options.addressMapping && { mapAddress: options.addressMapping.address }),
       ...(options.loginProtection && { logins: new LoginGuard(options.loginProtection, options, clock) }),
     });

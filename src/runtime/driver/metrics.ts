@@ -1,6 +1,7 @@
 /** What a server counts, for whatever collects it: numbers by name and labels, and the text that Prometheus and OpenMetrics collectors
  *  read. No address, and nothing that a peer has chosen, is in it: labels come from short lists. Not here: who asks for it. @module */
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
+import { isOperationRequest } from '../../core/operation.ts';
 import type { Effect } from '../../core/effect.ts';
 import type { AnyOrder, Input } from '../../core/input.ts';
 import type { Core } from '../../core/server.ts';
@@ -148,7 +149,7 @@ export class Metrics {
 
   #ordered(effect: Effect): void {
     if (effect.type === 'send') this.#add('waystate_elements_sent_total', kindOf(/^<([^\s/>]*)/.exec(effect.xml)?.[1] ?? ''));
-    else if (effect.type === 'store' && !isVerdictRequest(effect.operation))
+    else if (effect.type === 'store' && !isVerdictRequest(effect.operation) && !isOperationRequest(effect.operation))
       this.#add('waystate_store_requests_total', '');
     else if (effect.type === 'report') this.#add('waystate_invariants_broken_total', '');
   }

@@ -6,6 +6,8 @@ import type { Effect } from '../../core/effect.ts';
 import type { AnyOrder, ConnectCause, ConnectFailure, Input, StreamId } from '../../core/input.ts';
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import type { VerdictReply, VerdictRequest } from '../../core/kernel/promised.ts';
+import { isOperationRequest } from '../../core/operation.ts';
+import type { OperationReply, OperationRequest } from '../../core/operation.ts';
 import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/store/store.ts';
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authenticator.ts';
 import { FairQueue } from './fair-queue.ts';
@@ -30,6 +32,7 @@ export interface PerformerOptions {
   readonly store: Store;
   readonly authenticator: Authenticator;
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
+  readonly performOperation?: (request: OperationRequest) => Promise<OperationReply>;
   readonly log: Log;
   readonly connect?: Connect;
   readonly logins?: LoginGuard;
@@ -274,6 +277,7 @@ export class Performer {
   #ask({ request, operation, after }: Extract<Effect, { type: 'store' }>, cause: StreamId | undefined): void {
     this.#asked += 1;
     if (isVerdictRequest(operation)) return this.#awaitVerdict(request, operation, cause);
+    if (isOperationRequest(operation)) return this.#performOperation(request, operation, cause);
     if (after === undefined) return this.#askStore(request, operation, cause);
     this.#sent(after).then(
       (isSent) => (isSent ? this.#askStore(request, operation, cause) : this.#answer({ type: 'store.failed', request }, cause)),
@@ -284,6 +288,13 @@ export class Performer {
   #askStore(request: number, operation: StoreRequest, cause: StreamId | undefined): void {
     attempt(() => this.#options.store.perform(operation)).then(
       (reply) => this.#answer({ type: 'store.replied', request, reply }, cause),
+      (error: unknown) => this.#fail(request, operation.op, cause, error));
+  }
+
+  #performOperation(request: number, operation: OperationRequest, cause: StreamId | undefined): void {
+    const { performOperation = () => Promise.reject(new Error('the driver has no performOperation')) } = this.#options;
+    attempt(() => performOperation(operation)).then(
+      (reply) => this.#answer({ type: 'store.replied', request, reply: reply as unknown as StoreReply }, cause),
       (error: unknown) => this.#fail(request, operation.op, cause, error));
   }
 

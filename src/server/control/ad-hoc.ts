@@ -56,12 +56,16 @@ export async function performCommand(server: OperatedServer, request: OperationR
 }
 
 function inputOf({ name, xml }: OperationRequest): object {
-  const form = parse(xml);
+  const fields = new Map(
+    parse(xml)
+      .getChildren('field')
+      .map((field) => [field.attrs.var, field]),
+  );
   const members = membersOf(operationsByName.get(name)?.input ?? {});
   return Object.fromEntries(
     members.flatMap(({ name: member, schema }) => {
       const isChoice = schema.type === 'boolean' || schema.enum !== undefined;
-      const texts = (form.getChildByAttr('var', member)?.getChildren('value') ?? [])
+      const texts = (fields.get(member)?.getChildren('value') ?? [])
         .map((value) => value.getText())
         .filter((text) => text !== '' && !(isChoice && text === unset));
       if (texts.length === 0) return [];

@@ -61,6 +61,7 @@ export async function openPostgres(
     keepsArchives: true,
     keepsNodes: true,
     surveysKeys: true,
+    pagesAccounts: true,
     keepsRecoveryNotes: true,
     failure: store.failure,
     perform: (request) => store.perform(request),

@@ -73,7 +73,10 @@ export const accountOperations = {
       const account = accountIn(context, name);
       const stored = storedSpellingOf(context.config(), account);
       if (stored !== account)
-        throw new BackendError('not-acceptable', `With the key nodeprep, ${account} means ${stored}. Add that instead.`);
+        throw new BackendError(
+          'not-acceptable',
+          `With the key nodeprep, ${account} means ${stored}. Add that instead.`,
+        );
       const credentials = await credentialsOf(context, password ?? randomBytes(32).toString('base64url'));
       if (!(await accountsIn(context).add(account, credentials)))
         throw new BackendError('conflict', `The account ${account} already exists.`);

@@ -1,5 +1,7 @@
 /** Announcements and reports of spam. Not here: how reports are stored (../control/reports.ts). @module */
+import { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
+import { serialize } from '../../core/xml/writer.ts';
 import { mostReports, readReports } from '../control/reports.ts';
 import { BackendError } from './backend-error.ts';
 import { operation } from './operation.ts';
@@ -15,8 +17,9 @@ export const noticeOperations = {
     output: object({}),
     audit: { action: 'announce', targets: () => [] },
     node: `${NS.admin}#announce`,
-    async run(context, input) {
-      await context.calls.make({ type: 'announcement.send', address: context.config().domain, text: input.text });
+    async run({ calls, config }, input) {
+      const xml = serialize(new Element('body').t(input.text));
+      await calls.make({ type: 'announcement.send', address: config().domain, xml });
       return {};
     },
   }),

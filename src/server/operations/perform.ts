@@ -37,7 +37,10 @@ export async function perform(
   const { audit } = operation;
   if (audit !== undefined) {
     const targets = audit.targets(input as never, output);
-    server.log.info({ ...(address !== undefined && { address }), by, action: audit.action, targets }, 'administrative action');
+    server.log.info(
+      { ...(address !== undefined && { address }), by, action: audit.action, targets },
+      'administrative action',
+    );
   }
   return output;
 }

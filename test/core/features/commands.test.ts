@@ -127,7 +127,7 @@ describe('how one runs', () => {
       attributes: 'action="prev" sessionid="SESSION"',
       status: 'bad-request bad-action',
     },
-    { what: 'a step that was never begun', attributes: 'action="complete"', status: 'bad-request bad-action' },
+    { what: 'a step that was never begun', attributes: 'action="next"', status: 'bad-request bad-action' },
     {
       what: 'a session that there is none of',
       attributes: 'sessionid="nothing"',
