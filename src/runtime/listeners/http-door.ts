@@ -1,5 +1,5 @@
-/** What is answered over HTTP, by whosever server it came in: where a WebSocket begins, BOSH, the documents that say where they are, and files.
- *  Spec: RFC 7395 §3.1, §4, XEP-0156, RFC 6415. Not here: a listener of its own (http.ts), the stream over a WebSocket
+/** What is answered over HTTP, by whosever server it came in: where a WebSocket begins, BOSH, the documents that say where they are, files
+ *  and public pages. Spec: RFC 7395 §3.1, §4, XEP-0156, RFC 6415. Not here: a listener of its own (http.ts), the stream over a WebSocket
  *  (websocket.ts) or BOSH (../bosh), what is done with files (files/handler.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -36,6 +36,21 @@ export interface WebSocketOptions {
   readonly url?: string;
 }
 
+/** A request for a public page. */
+export interface PageRequest {
+  readonly path: string;
+  /** The client's IP address, which is not that of the socket's peer behind a trusted proxy. */
+  readonly client: string;
+  /** Tells a client that waits for it to send the body. */
+  readonly proceed?: (() => void) | undefined;
+}
+
+/** Serves the pages for browsers, such as the landing page of an invitation. */
+export interface PageHandler {
+  serves(path: string): boolean;
+  answer(request: IncomingMessage, response: ServerResponse, given: PageRequest): void;
+}
+
 /** What a door is made with. */
 export interface HttpDoorOptions {
   readonly webSocket: WebSocketOptions;
@@ -44,6 +59,8 @@ export interface HttpDoorOptions {
   readonly lingerMs?: number;
   readonly domain: string;
   readonly files?: FileHandler;
+  /** Never for a program's HTTP server, whose own routes may have the same paths. */
+  readonly pages?: PageHandler | undefined;
   /** Only where BOSH is served; `url` is the address that clients are told, if one is configured. */
   readonly bosh?: { readonly endpoint: BoshEndpoint; readonly url: string | undefined };
   /** Whether nobody else can reach this socket: it may be served without TLS. */
@@ -78,7 +95,7 @@ export class HttpDoor {
     });
   }
 
-  /** Answers a request for a document that says where the WebSocket is, for a file, or of BOSH.
+  /** Answers a request for a document that says where the WebSocket is, for a file, for a page, or of BOSH.
    *  @param proceed tells a client that waits for it to send the body; without it, the body is on its way
    *  @returns false, with nothing done, when it is for something else, or nobody would be let in */
   answer(request: IncomingMessage, response: ServerResponse, proceed?: () => void): boolean {
@@ -86,6 +103,10 @@ export class HttpDoor {
     if (this.#isServed(request.socket) && this.#options.files?.answer(request, response, path, proceed) === true) return true;
     if (this.#options.bosh !== undefined && isBoshPath(path)) {
       this.#answerBosh(this.#options.bosh.endpoint, request, response, proceed);
+      return true;
+    }
+    if (this.#hasPage(request.socket, path)) {
+      this.#options.pages?.answer(request, response, { path, client: this.#proxies.clientOf(request), proceed });
       return true;
     }
     const document = documentOf(path, this.#linksFor(request.socket));
@@ -130,7 +151,12 @@ export class HttpDoor {
     const path = pathOf(request) ?? '';
     if (this.#isServed(request.socket) && this.#options.files?.serves(path) === true) return true;
     if (this.#options.bosh !== undefined && isBoshPath(path)) return true;
-    return documentOf(path, this.#linksFor(request.socket)) !== undefined;
+    return this.#hasPage(request.socket, path) || documentOf(path, this.#linksFor(request.socket)) !== undefined;
+  }
+
+  /** The pages take passwords, so they are served only where WebSockets are. */
+  #hasPage(socket: Socket, path: string): boolean {
+    return this.#options.pages?.serves(path) === true && this.#isServed(socket);
   }
 
   #answerBosh(endpoint: BoshEndpoint, request: IncomingMessage, response: ServerResponse, proceed?: () => void): void {

@@ -55,7 +55,7 @@ export function draftInvitation(config: Config, terms: Terms): { token: string; 
 }
 
 /** The localpart of a name or of an address at the domain. */
-function nameIn(text: string, domain: string): string | undefined {
+export function nameIn(text: string, domain: string): string | undefined {
   if (!text.includes('@')) return prepareLocalpart(text);
   const account = parseBare(text);
   return account?.endsWith(`@${domain}`) === true ? account.slice(0, account.indexOf('@')) : undefined;
