@@ -27,6 +27,7 @@ import { LastLogins } from './control/last-logins.ts';
 import { reportKeeper } from './control/reports.ts';
 import { Calls } from './operations/calls.ts';
 import type { OperatedServer } from './operations/operation.ts';
+import { pageHandler } from './pages/handler.ts';
 import { isExposed } from '../config/secret.ts';
 import type { Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
@@ -146,6 +147,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const server = await startRuntime({
     performOperation: async (request) => (await adHoc()).performCommand(await started.promise, request),
     ...engine.driven, onDriver, recovers, log, tls, ...options,
+    pages: pageHandler(started.promise, surroundings.countLogin),
     savesSessions: coreConfig.recovery?.acrossRestarts === true,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });

@@ -27,7 +27,7 @@ import type { FileHandler } from '../files/handler.ts';
 import { tcpFraming } from '../connection/framing.ts';
 import { createHttpServer } from './http.ts';
 import { HttpDoor } from './http-door.ts';
-import type { HttpDoorOptions, WebSocketOptions } from './http-door.ts';
+import type { HttpDoorOptions, PageHandler, WebSocketOptions } from './http-door.ts';
 import { readsProxyHeader, TrustedProxies } from './proxies.ts';
 import type { ProxyProtocolReceiver } from './proxy-protocol.ts';
 import { lingerOf, regimesOf } from '../limits.ts';
@@ -88,6 +88,9 @@ export interface ListenerConfig {
   readonly metrics?: Metrics;
   /** Answers for files, on each port that speaks HTTP. */
   readonly fileDoor?: FileHandler;
+  /** Answers for the public pages, on the server's own ports that speak HTTP.
+   *  @internal */
+  readonly pages?: PageHandler;
 }
 
 /** The open ports.
@@ -293,7 +296,8 @@ class Ports implements Listeners {
     const surroundings = this.#surroundings('client', loopback);
     const enter = (socket: Socket, client: string): number | undefined =>
       (this.#refusing ? 503 : this.#enterForwarded(socket, client));
-    const door = this.#door({ isLoopback: () => loopback, surroundingsOf: () => surroundings, enter });
+    const { pages } = this.#config;
+    const door = this.#door({ isLoopback: () => loopback, surroundingsOf: () => surroundings, enter, pages });
     const server = createHttpServer({ door, tlsHandshakeTimeoutMs, ...(tls !== undefined && { tls }) });
     // HTTPS tells of the connection before its handshake, too.
     return server.on('connection', (socket: Socket) => {
@@ -301,7 +305,7 @@ class Ports implements Listeners {
     });
   }
 
-  #door(means: Pick<HttpDoorOptions, 'isLoopback' | 'surroundingsOf' | 'enter'>): HttpDoor {
+  #door(means: Pick<HttpDoorOptions, 'isLoopback' | 'surroundingsOf' | 'enter' | 'pages'>): HttpDoor {
     const { webSocket = {}, limits: { maxStanzaBytes }, domain, fileDoor } = this.#config;
     const lingerMs = lingerOf(this.#config.limits);
     const bosh = this.#bosh && { bosh: { endpoint: this.#bosh, url: this.#config.bosh?.url } };
