@@ -83,7 +83,9 @@ async function openQuestion(name, action, question) {
     h('button', { class: isDestructive ? 'primary destructive' : 'primary' }, submit),
     h('button', { type: 'button', autofocus, click: () => dialog.close() }, 'Cancel'),
   ];
-  const send = () => run(name, action, { ...entered(), ...action.given }, dialog);
+  /** @param {unknown} error */
+  const report = (error) => (dialog.open ? Promise.reject(error) : notify(messageOf(error), 'bad'));
+  const send = () => run(name, action, { ...entered(), ...action.given }, dialog).catch(report);
   const dialog = openDialog(title, [text && h('p', { id: 'dialog-text' }, text), form(elements, buttons, send)]);
 }
 

@@ -7,6 +7,10 @@ export const count = (number) => number.toLocaleString('en');
 /** @param {string} text */
 export const sentenceCase = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
+/** A sentence about the workers or nodes that have not answered; empty where all have.
+ *  @param {readonly string[]} [silent] */
+export const noAnswerFrom = (silent = []) => (silent.length === 0 ? '' : `No answer came from ${silent.join(', ')}.`);
+
 /** @param {number} bytes */
 export function size(bytes) {
   const power = Math.min(4, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
@@ -14,7 +18,7 @@ export function size(bytes) {
   return `${number} ${['bytes', 'kB', 'MB', 'GB', 'TB'][power]}`;
 }
 
-export const dayMs = 86_400_000;
+const dayMs = 86_400_000;
 const relative = new Intl.RelativeTimeFormat('en');
 
 /** @param {string} time RFC 3339 */

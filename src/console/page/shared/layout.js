@@ -37,6 +37,11 @@ export const facts = (...all) => h('dl.facts', {}, ...all);
  *  @param {Tone} [tone] */
 export const badge = (text, tone = 'plain') => h('span', { class: `chip is-${tone}` }, h('span', {}, text));
 
+/** A sentence that stands out.
+ *  @param {string} text
+ *  @param {Tone} tone */
+export const callout = (text, tone) => h('p', { class: `callout is-${tone}` }, text);
+
 /** An XMPP address, a domain or an IP address.
  *  @param {string} text */
 export const address = (text) => h('span.jid', {}, text);

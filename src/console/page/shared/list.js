@@ -1,13 +1,13 @@
 /** Paged lists and their search fields. The search and the page are parameters of the address. @module */
 import { h } from '/inspector/shared/dom.js';
 import { changeParams, currentAddress } from './address.js';
-import { count } from './format.js';
+import { count, noAnswerFrom } from './format.js';
+import { callout } from './layout.js';
 import { loaded, reload } from './loaded.js';
 
 /** @import { Child } from '/inspector/shared/dom.js' */
 /** @import { Page } from '../../../server/operations/page.ts' */
 
-const pageLength = 50;
 const typingPauseMs = 200;
 
 /** @template T
@@ -31,19 +31,21 @@ export function table(label, columns, items) {
   return h('table', { 'aria-label': label }, h('thead', {}, h('tr', {}, ...headings)), h('tbody', {}, ...rows));
 }
 
-/** @template {Page<unknown>} P
+/** @typedef {Page<unknown> & { readonly silent?: readonly string[] }} AnyPage */
+/** @template {AnyPage} P
  *  @typedef {object} Paged
  *  @property {string} name the parameter of the address that has the start of each page after the first
  *  @property {(paging: { limit: number, after?: string }) => Promise<P>} load
  *  @property {(page: P) => Child} items shows a page that has items
  *  @property {() => string} empty what is said instead, where the list has none
  *  @property {(page: P) => Child} [note] stands below the list
+ *  @property {number} [pageLength]
  *  @property {number} [refreshMs] */
 
 /** One page of a list, with buttons for the pages beside it.
- *  @template {Page<unknown>} P
+ *  @template {AnyPage} P
  *  @param {Paged<P>} list */
-export function paged({ name, load, items, empty, note, refreshMs }) {
+export function paged({ name, load, items, empty, note, refreshMs, pageLength = 50 }) {
   const element = loaded(
     async () => {
       const { params } = currentAddress();
@@ -54,6 +56,7 @@ export function paged({ name, load, items, empty, note, refreshMs }) {
       return { page, starts, params: String(params) };
     },
     ({ page, starts }) => [
+      (page.silent ?? []).length > 0 && callout(`${noAnswerFrom(page.silent)} The list may be incomplete.`, 'warn'),
       page.items.length > 0 ? items(page) : h('p.empty', {}, starts.length > 0 ? 'This page is empty.' : empty()),
       (starts.length > 0 || page.next !== undefined) && pager(page, starts),
       note?.(page),

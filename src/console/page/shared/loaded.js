@@ -76,3 +76,5 @@ const nameOf = (control) => control?.ariaLabel ?? control?.textContent;
 export function reload(parts = document.querySelectorAll('.loaded')) {
   for (const part of parts) part.dispatchEvent(new Event('reload'));
 }
+
+export const reloadButton = () => h('button', { type: 'button', click: () => reload() }, 'Refresh');

@@ -15,7 +15,10 @@ import { inviteButton } from './invitations.js';
 const columns = [
   ['Account', ({ account }) => linkTo('accounts', account)],
   ['Last login', ({ lastLogin }) => (lastLogin === undefined ? 'none known' : when(lastLogin))],
-  ['State', (item) => [item.isDisabled ? badge('disabled', 'bad') : badge('enabled', 'good'), item.isAdmin && badge('admin')]],
+  [
+    'State',
+    (item) => [item.isDisabled ? badge('disabled', 'bad') : badge('enabled', 'good'), item.isAdmin && badge('admin')],
+  ],
 ];
 
 /** @param {Session} session */

@@ -71,17 +71,12 @@ function messageItem({ at, from, to, fate, summary, condition, type, id, place, 
 
 /** What the list can't know.
  *  @param {Explained} explained */
-function limitsOf({ failuresSince, storedSince, deliveriesSince, hasMore, silent }) {
+function limitsOf({ failuresSince, storedSince, deliveriesSince, hasMore }) {
   const [failures, stored, deliveries] = [failuresSince, storedSince, deliveriesSince].map(Date.parse).map(moment);
   return h(
-    'div',
+    'p.hint',
     {},
-    silent.length > 0 && h('p.callout.is-warn', {}, `No answer from ${silent.join(', ')}: messages may be missing.`),
-    h(
-      'p.hint',
-      {},
-      `Failures are known since ${failures}, stored messages since ${stored}, deliveries since ${deliveries}.`,
-      hasMore && ' More messages match than are listed: narrow the search.',
-    ),
+    `Failures are known since ${failures}, stored messages since ${stored}, deliveries since ${deliveries}.`,
+    hasMore && ' More messages match than are listed: narrow the search.',
   );
 }

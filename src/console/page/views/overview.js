@@ -1,0 +1,128 @@
+/** The first view: the server's health, its recent warnings, and what users have reported. @module */
+import { h } from '/inspector/shared/dom.js';
+import { actionButton } from '../shared/action.js';
+import { addressOf } from '../shared/address.js';
+import { call } from '../shared/api.js';
+import { count, dateOf, fromNow, noAnswerFrom, sentenceCase, size, when } from '../shared/format.js';
+import { address, badge, callout, fact, facts, heading, linkTo, section } from '../shared/layout.js';
+import { paged, table } from '../shared/list.js';
+import { loaded, reloadButton } from '../shared/loaded.js';
+import { inviteButton } from './invitations.js';
+
+/** @import { Output, Session } from '../shared/api.js' */
+/** @import { Column } from '../shared/list.js' */
+/** @typedef {Output<'server.health'>} Health */
+
+/** Two lists share this view, so their pages are short. */
+const pageLength = 10;
+
+/** @type {readonly Column<Health['nodes'][number]>[]} */
+const nodeColumns = [
+  ['Node', ({ name }) => address(name)],
+  ['State', ({ state }) => badge(state, state === 'serving' ? 'good' : 'warn')],
+  ['Version', ({ release }) => release],
+  ['Sessions', ({ sessions }) => count(sessions)],
+  ['Connections', ({ connections }) => count(connections)],
+];
+
+/** @type {readonly Column<Output<'server.warnings'>['items'][number]>[]} */
+const warningColumns = [
+  ['Warning', ({ message, details }) => [sentenceCase(message), h('small', {}, details)]],
+  ['Level', ({ level }) => (level === 'error' ? badge('error', 'bad') : badge('warning', 'warn'))],
+  ['Times', (warning) => count(warning.count)],
+  ['Last', ({ time, node }) => [when(time), h('small', {}, node)]],
+];
+
+/** @type {readonly Column<Output<'server.reports'>['items'][number]>[]} */
+const reportColumns = [
+  ['Reported', ({ reported }) => address(reported)],
+  ['For', ({ reason }) => reason],
+  ['By', ({ reporter }) => linkTo('accounts', reporter)],
+  ['When', ({ at }) => when(at)],
+];
+
+/** @param {Session} session */
+export const overviewView = ({ domain }) => [
+  heading('Overview', `The server of ${domain}.`, reloadButton()),
+  loaded(() => call('server.health', {}), healthOf),
+  h('p.buttons', {}, inviteButton(), announceButton(), clearDelayButton()),
+  section(
+    'Recent warnings',
+    paged({
+      name: 'warnings',
+      pageLength,
+      load: (page) => call('server.warnings', page),
+      items: ({ items }) => table('Recent warnings', warningColumns, items),
+      empty: () => 'The server has logged no warning since its start.',
+    }),
+  ),
+  section(
+    'Reports of spam and abuse',
+    paged({
+      name: 'reports',
+      pageLength,
+      load: (page) => call('server.reports', page),
+      items: ({ items }) => table('Reports', reportColumns, items),
+      empty: () => 'Nobody has reported anything.',
+    }),
+  ),
+];
+
+/** @param {Health} health */
+function healthOf({ state, problems, nodes, sessions, connections, certificateExpires, storage, lastBackup }) {
+  const releases = `Waystate ${[...new Set(nodes.map(({ release }) => release))].join(', ')}`;
+  const { storeBytes, filesBytes } = storage;
+  return [
+    ...problems.map((problem) => callout(sentenceCase(problem), 'bad')),
+    facts(
+      fact('Health', sentenceCase(state), releases, state === 'healthy' ? 'good' : 'bad'),
+      fact(
+        'Sessions',
+        h('a', { href: addressOf('sessions'), 'aria-label': `Sessions: ${sessions}` }, count(sessions)),
+        `${count(connections)} ${connections === 1 ? 'connection' : 'connections'}`,
+      ),
+      certificateOf(certificateExpires),
+      fact(
+        'Storage used',
+        storeBytes === undefined ? 'Not measured' : size(storeBytes + (filesBytes ?? 0)),
+        storeBytes !== undefined && filesBytes !== undefined && `${size(filesBytes)} of it uploads`,
+      ),
+      lastBackup === undefined
+        ? fact('Last backup', 'None known', h('code', {}, 'waystate store backup'), 'warn')
+        : fact('Last backup', fromNow(lastBackup.time), lastBackup.directory),
+    ),
+    nodes.length > 1 && table('Nodes', nodeColumns, nodes),
+  ];
+}
+
+/** @param {string | undefined} expires */
+function certificateOf(expires) {
+  if (expires === undefined) return fact('Certificate', 'None');
+  if (Date.parse(expires) < Date.now()) return fact('Certificate expired', fromNow(expires), dateOf(expires), 'bad');
+  return fact('Certificate expires', fromNow(expires), dateOf(expires));
+}
+
+const announceButton = () =>
+  actionButton('server.announce', {
+    label: 'Send an announcement',
+    ask: {
+      title: 'Send an announcement',
+      text: 'Everybody who is connected gets it at once. It can’t be taken back.',
+      submit: 'Send to everybody',
+      fields: { text: { label: 'Announcement', hint: '', isLong: true } },
+    },
+    done: () => 'Sent the announcement.',
+  });
+
+const clearDelayButton = () =>
+  actionButton('server.clearLoginDelay', {
+    label: 'Clear a login delay',
+    ask: {
+      title: 'Clear a login delay',
+      text: 'After wrong passwords, logins from an address have to wait. This forgets its failures.',
+      submit: 'Clear',
+      fields: { ip: { label: 'IP address' } },
+    },
+    done: ({ hadFailures, silent }, { ip }) =>
+      `${hadFailures ? `Cleared the delay of ${ip}.` : `No login from ${ip} has failed.`} ${noAnswerFrom(silent)}`,
+  });
