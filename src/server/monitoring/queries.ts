@@ -1,0 +1,91 @@
+/** What each process of a server answers about its own memory, for the operations on sessions, links and health. One
+ *  process asks itself. Not here: how the answers are put together (../operations). @module */
+import { hostname } from 'node:os';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { AskAll } from '../../cluster/node/admin-queries.ts';
+import type { LinkStatus } from '../../core/federation/link-status.ts';
+import type { StreamId } from '../../core/input.ts';
+import type { SessionStatus } from '../../core/watching/sessions.ts';
+import type { ConnectionStatus } from '../../runtime/driver/transport.ts';
+import type { RunningServer } from '../../runtime/server.ts';
+import type { BlockedDomains } from '../blocked-domains.ts';
+import type { Certificates } from '../certificates.ts';
+import type { Engine } from '../engine.ts';
+import { cutPage, type Page } from '../operations/page.ts';
+import { readLastBackup, type LastBackup } from './last-backup.ts';
+import type { Warning } from './warnings.ts';
+
+/** How long an operation waits for a node. */
+const deadlineMs = 3_000;
+
+/** What only a node's own machine knows of its health. */
+export interface NodeHealth {
+  /** In milliseconds since the epoch. */
+  readonly certificateExpires: number | undefined;
+  readonly lastBackup: LastBackup | undefined;
+}
+
+export interface SessionsWanted {
+  readonly account?: BareJid | undefined;
+  readonly after?: string | undefined;
+  readonly limit?: number | undefined;
+}
+
+/** The admin queries. A release may add queries and fields, and changes none. */
+export interface NodeQueries {
+  /** The first sessions of the node's homes behind `after`. */
+  'sessions.page'(wanted: SessionsWanted): Page<SessionStatus>;
+  /** Of the streams whose sockets the node has, in the order of the question. */
+  'sessions.connections'(streams: readonly StreamId[]): readonly (ConnectionStatus | null)[];
+  'links.list'(given: null): readonly LinkStatus[];
+  /** Answered once the node enforces the stored list of blocked domains. */
+  'links.readBlocked'(given: null): Promise<null>;
+  'server.health'(given: null): Promise<NodeHealth>;
+  'server.warnings'(given: null): Promise<readonly Warning[]>;
+  /** Whether the node had failed logins from this network. */
+  'server.clearLoginDelay'(network: string): Promise<boolean>;
+}
+
+/** What there is once for a machine: with workers, the primary has it. */
+export interface MachineState {
+  warnings(): readonly Warning[] | Promise<readonly Warning[]>;
+  clearLoginDelay(network: string): boolean | Promise<boolean>;
+}
+
+/** The parts of the process that answers. */
+export interface Answering {
+  readonly engine: Engine;
+  readonly runtime: RunningServer;
+  readonly certificates: Certificates;
+  readonly blocked: BlockedDomains;
+  readonly machine: MachineState;
+  /** Undefined for a server in memory. */
+  readonly data: string | undefined;
+}
+
+/** Answers the queries from now on.
+ *  @returns the function that asks all processes */
+export function openQueries(parts: Answering): AskAll<NodeQueries> {
+  const answerers = answerersOf(parts);
+  const askItself = async (query: keyof NodeQueries, given: never): Promise<unknown> => ({
+    answers: new Map([[hostname(), await answerers[query](given)]]),
+    silent: [],
+  });
+  return parts.engine.openQueries?.(answerers, deadlineMs) ?? (askItself as AskAll<NodeQueries>);
+}
+
+function answerersOf({ engine, runtime, certificates, blocked, machine, data }: Answering): NodeQueries {
+  return {
+    'sessions.page': ({ account, ...page }) =>
+      cutPage([...(engine.listings.sessions?.(account) ?? [])], ({ jid }) => jid, page),
+    'sessions.connections': (streams) => streams.map((stream) => runtime.connectionOf(stream) ?? null),
+    'links.list': () => [...(engine.listings.links?.() ?? [])],
+    'links.readBlocked': () => blocked.read().then(() => null),
+    'server.health': async () => ({
+      certificateExpires: certificates.expires,
+      lastBackup: data === undefined ? undefined : await readLastBackup(data),
+    }),
+    'server.warnings': async () => machine.warnings(),
+    'server.clearLoginDelay': async (network) => machine.clearLoginDelay(network),
+  };
+}

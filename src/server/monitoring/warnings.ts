@@ -1,0 +1,77 @@
+/** The latest warnings and errors of a log, kept in memory for administrators. Not here: the log itself (../log.ts).
+ *  @module */
+import { Recent } from '../../core/recent.ts';
+import type { Log, LogLine } from '../../runtime/log.ts';
+import { isConfidential } from '../log-keys.ts';
+
+/** A sentence of the log, with the facts of its last occurrence. */
+export interface Warning {
+  readonly level: 'warn' | 'error';
+  readonly message: string;
+  /** Such as `address=192.0.2.7 error=ENOSPC`; empty without facts. */
+  readonly details: string;
+  /** When it was last logged, in milliseconds since the epoch. */
+  readonly at: number;
+  readonly count: number;
+}
+
+const mostWarnings = 200;
+const mostCharacters = 500;
+
+/** Equal sentences are one entry, so that a stranger who causes thousands of one kind displaces no other. */
+export class RecentWarnings {
+  readonly #warnings = new Recent<Warning>(mostWarnings);
+
+  add(warning: Warning): void {
+    const key = `${warning.level} ${warning.message}`;
+    this.#warnings.set(key, { ...warning, count: warning.count + (this.#warnings.get(key)?.count ?? 0) });
+  }
+
+  /** The oldest first. */
+  list(): readonly Warning[] {
+    return this.#warnings.entries().map(([, warning]) => warning);
+  }
+}
+
+/** A log that remembers its warnings. */
+export interface LogWithWarnings extends Log {
+  readonly warnings: RecentWarnings;
+}
+
+/** The same log, which also hands each warning and error to `keep`, whatever its level lets through. */
+export function tapWarnings(log: Log, keep: (warning: Warning) => void): Log {
+  const tapped =
+    (level: Warning['level']): LogLine =>
+    (facts, sentence) => {
+      keep({ level, message: shortened(sentence), details: detailsOf(facts), at: Date.now(), count: 1 });
+      log[level](facts, sentence);
+    };
+  return {
+    debug: (facts, sentence) => log.debug(facts, sentence),
+    info: (facts, sentence) => log.info(facts, sentence),
+    warn: tapped('warn'),
+    error: tapped('error'),
+  };
+}
+
+/** A log that remembers its warnings: the given one if it does so already. */
+export function withWarnings(log: Log | LogWithWarnings): LogWithWarnings {
+  if ('warnings' in log && log.warnings instanceof RecentWarnings) return log;
+  const warnings = new RecentWarnings();
+  return { ...tapWarnings(log, (warning) => warnings.add(warning)), warnings };
+}
+
+/** Stricter than the log: only plain values, and of an error only its kind. The message of an error that a program's
+ *  filter or store has thrown may quote what a user wrote. */
+function detailsOf(facts: Record<string, unknown>): string {
+  const words = Object.entries(facts).flatMap(([key, value]) => {
+    if (value instanceof Error) return `error=${(value as NodeJS.ErrnoException).code ?? value.name}`;
+    const isPlain = typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
+    return isPlain && key !== 'err' && !isConfidential(key) ? `${key}=${value}` : [];
+  });
+  return shortened(words.join(' '));
+}
+
+/** Without control characters, since peers choose some of what is logged. */
+const shortened = (text: string): string =>
+  text.slice(0, mostCharacters).replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\ufffe\uffff]/gu, ' ');
