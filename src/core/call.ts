@@ -24,6 +24,12 @@ export type Call =
   | { readonly type: 'archive.read'; readonly address: BareJid; readonly xml: string }
   /** Sends the `<body/>` in `xml` to every session, as a headline. `address` is the domain. The value is null. */
   | { readonly type: 'announcement.send'; readonly address: string; readonly xml: string }
+  /** Ends the session of the full JID in `address`. The value is false if there is none. */
+  | { readonly type: 'session.end'; readonly address: string }
+  /** Ends the sessions and push notifications of one device of an account. The value is false if it had no session. */
+  | { readonly type: 'device.revoke'; readonly address: BareJid; readonly device: string }
+  /** Pings the other server of the domain in `address`. The value is a `LinkTest`. */
+  | { readonly type: 'link.test'; readonly address: string }
   /** The value lists all rooms. `address` is the server's domain. */
   | { readonly type: 'rooms.list'; readonly address: string }
   /** The value lists the accounts that have a session. `address` is the domain. */

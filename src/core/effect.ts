@@ -22,6 +22,8 @@ export interface UserAgent {
   readonly fast?: { readonly invalidate: boolean };
   /** The mechanism for which it wants a token (XEP-0484 §3.2). */
   readonly tokenFor?: string;
+  /** With `tokenFor`, what it calls its software and device; an administrator recognises the token by it. */
+  readonly name?: string;
 }
 
 /** One effect: on a stream, on the store, on a timer, or for the log. */

@@ -144,6 +144,8 @@ export type AnyOrder =
   | { readonly type: 'groups.changed'; readonly groups?: Groups; readonly names?: DisplayNames }
   /** These keys of the configuration have other values from now on. */
   | { readonly type: 'config.changed'; readonly config: ReloadableConfig }
+  /** These domains and their subdomains are blocked from now on, beside `federation.deny`, and no others. */
+  | { readonly type: 'domains.blocked'; readonly domains: readonly string[] }
   /** Backend code asks for something. Observers are told the result under this `id` (`onCallResult`). */
   | { readonly type: 'call.made'; readonly id: number; readonly call: Call }
   /** Only for a core with `recovery`, before any stream: it takes up what the former core has left. That is done when
@@ -165,6 +167,7 @@ export type Order = Extract<AnyOrder, {
 const orders: ReadonlySet<string> = new Set<AnyOrder['type']>([
   'stream.silent', 'stream.congested', 'stream.relieved', 'stream.unsent', 'account.removing', 'password.changed',
   'groups.changed', 'config.changed', 'call.made', 'server.starting', 'server.stopped', 'errand.arrived',
+  'domains.blocked',
 ]);
 
 /** Whether what a core is told is no input. */

@@ -1,6 +1,7 @@
 /** The sans-I/O server: `step(input, at)` gives the effects, in order; it composes and decides
  *  nothing. Feed it an input, carry out the whole batch in order, feed the results back as inputs.
  *  The same inputs at the same times give the same effects, byte for byte. @module */
+import type { BareJid } from '../../machines/vocabulary.ts';
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
 import { Notifier } from './features/push/notifier.ts';
 import { uploadService } from './features/upload/upload.ts';
@@ -37,6 +38,7 @@ import { expel, lockOut } from './sessions/expel.ts';
 import { removeAccount } from './sessions/removal.ts';
 import { request } from './routing/questions.ts';
 import { submit } from './routing/submit.ts';
+import { sessionsOf, type SessionStatus } from './watching/sessions.ts';
 import { sightOf } from './watching/sight.ts';
 import type { Sight } from './watching/sight.ts';
 import { placesOf, standingOf, waitingIn } from './watching/standing.ts';
@@ -46,6 +48,7 @@ import type { WaitingMessage } from './kernel/wait.ts';
 import type { Task } from './store/task.ts';
 import { Reconciler } from './federation/beliefs/reconciler.ts';
 import { Federation } from './federation/federation.ts';
+import type { LinkStatus } from './federation/link-status.ts';
 import { advanceShutdown, noteClientsLeft } from './homes/leaving.ts';
 import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
@@ -73,6 +76,11 @@ export interface Core {
   /** The messages that have no fate yet, and what each waits for. Take what you need before the next step. A core of
    *  your own may do without it. */
   waitingMessages?(): Iterable<WaitingMessage>;
+  /** The sessions of one account, or of all. Take what you need before the next step. A core of your own may do
+   *  without it. */
+  sessions?(account?: BareJid): Iterable<SessionStatus>;
+  /** The links to and from other servers, and those that have failed of late; likewise. */
+  links?(): Iterable<LinkStatus>;
   /** What decides whether one address sees another online, as far as it is in memory.
    *  @param watcher who would see, a bare or full JID
    *  @param contact who would be seen, likewise
@@ -187,6 +195,8 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     places: () => placesOf(kernel, () => federation.places()),
     waiting: () => waitingIn(kernel, () => federation.places()),
     waitingMessages: () => waitingMessagesIn(kernel, federation.waitingMessages()),
+    sessions: (account) => sessionsOf(kernel, account),
+    links: () => federation.statuses(),
     sight: (watcher, contact) => sightOf(kernel, watcher, contact, () => federation.places()),
     census: () => ({
       streams: kernel.streams.size,
@@ -280,6 +290,8 @@ function dispatch(
       return lockOut(kernel, input.account, undefined, input.isDisabled);
     case 'groups.changed':
       return regroupLater(kernel, input.groups, input.names);
+    case 'domains.blocked':
+      return federation.block(input.domains);
     case 'call.made':
       return takeCall(kernel, input.id, input.call);
     case 'errand.arrived': // only a home has a request queue

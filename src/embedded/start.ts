@@ -7,6 +7,7 @@ import { cleanUp } from '../server/cleanup.ts';
 import { hasHealthPort } from '../server/engine.ts';
 import { LogFile } from '../server/log-file.ts';
 import { createLog, type LeveledLog } from '../server/log.ts';
+import { withWarnings } from '../server/monitoring/warnings.ts';
 import { startHere } from '../server/processes.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
 import type { Program } from '../server/program-parts.ts';
@@ -46,7 +47,8 @@ export async function start(options: EmbeddedServerOptions): Promise<EmbeddedSer
   const { own, settings } = splitOptions(options);
   const warnings: string[] = [];
   const config = configOf(settings, own, (sentence) => warnings.push(sentence));
-  const { log, setLevel } = own.log === undefined ? defaultLog(config) : { log: own.log, setLevel: undefined };
+  const { log, setLevel } =
+    own.log === undefined ? defaultLog(config) : { log: withWarnings(own.log), setLevel: undefined };
   for (const sentence of warnings) log.warn({}, sentence);
   const { promise: parts, resolve: onStarted } = Promise.withResolvers<OperatedServer>();
   const running = await startHere(config, { log, program: { ...programOf(own), onStarted } }).catch(

@@ -7,13 +7,14 @@ import type { Element } from 'ltx';
 import type { Groups } from '../core/groups.ts';
 import { linkFailureText } from '../core/kernel/link-cause.ts';
 import type { AuditEntry, LinkFailureReport } from '../core/kernel/observer.ts';
-import type { AnyOrder, Input } from '../core/input.ts';
+import type { AnyOrder, Input, StreamId } from '../core/input.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { networkText } from './address.ts';
 import { Authorities } from './tls/authorities.ts';
 import type { KeyAndCertificate } from './tls/certificate.ts';
 import { createDriver } from './driver/driver.ts';
 import type { DriverOptions, StartableDriver } from './driver/driver.ts';
+import type { ConnectionStatus } from './driver/transport.ts';
 import { FileHandler } from './files/handler.ts';
 import type { FilesOptions } from './files/handler.ts';
 import { defaultLimits, lingerOf } from './limits.ts';
@@ -51,6 +52,8 @@ export interface RunningServer {
   readonly addresses: readonly ListenerAddress[];
   /** How many streams there are. */
   readonly streams: number;
+  /** Describes the connection of a stream; undefined once it has ended. */
+  connectionOf(stream: StreamId): ConnectionStatus | undefined;
   /** Answers a request that came in by an HTTP server of yours: `/.well-known/host-meta` and `host-meta.json`, which say where
    *  the WebSocket is (XEP-0156), and files and BOSH where they are on. Give such a server `requestTimeout: 0`, or Node ends each upload after five minutes.
    *  @returns false, with nothing done, when it is for something else
@@ -178,6 +181,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     get streams() {
       return driver.streams;
     },
+    connectionOf: (stream) => driver.connectionOf(stream),
     answer: (request, response) => listeners.shared.answer(request, response),
     upgrade: (request, socket, head) => listeners.shared.upgrade(request, socket, head),
     send(stanza) {

@@ -1,6 +1,7 @@
 /** The certificate that a server shows, from its start to its end: it is looked at now and then, and made or read anew before it ends; and
  *  the authorities that the operator trusts. Not here: files and what is wrong with them (src/runtime/tls/certificate.ts), SIGHUP, which has
  *  both read at once (serve.ts). @module */
+import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isTimely, loadCertificate, selfSignedCertificate } from '../runtime/tls/certificate.ts';
@@ -26,6 +27,11 @@ export class Certificates {
     this.#own = own;
     this.#config = config;
     this.#log = log;
+  }
+
+  /** When the one in use expires, in milliseconds since the epoch. */
+  get expires(): number | undefined {
+    return this.#inUse && new X509Certificate(this.#inUse.cert).validToDate.getTime();
   }
 
   /** Takes the paths of a configuration that was read again, for the next reading. */

@@ -1,8 +1,10 @@
 /** The engine behind a server's ports: one core (start-alone.ts), or a member of a cluster
  *  (start-member.ts). @module */
+import type { AskAll, Questions } from '../cluster/node/admin-queries.ts';
 import type { NodeState, Status } from '../cluster/node/status.ts';
 import type { CoreConfig } from '../core/config.ts';
 import type { Feature } from '../core/kernel/feature.ts';
+import type { Core } from '../core/server.ts';
 import type { Find } from '../inspector/views/find.ts';
 import type { Log } from '../runtime/log.ts';
 import type { Metric } from '../runtime/driver/metrics.ts';
@@ -35,6 +37,8 @@ export interface Engine {
   readonly inspector: string | undefined;
   /** Queries the inspector's recorders. One process has a recorder only with the inspector or the console. */
   readonly find?: Find | undefined;
+  /** The sessions and links of this process's cores. */
+  readonly listings: Pick<Core, 'sessions' | 'links'>;
   state(): NodeState;
   /** Why a process that is serving is not ready all the same. */
   problem?(): Promise<string | undefined>;
@@ -48,6 +52,9 @@ export interface Engine {
   /** Listens to a signal of this name from any process.
    *  @returns a function that sends it to all processes, this one included; one that is unreachable misses it */
   openSignal?(name: string, listener: () => void): () => Promise<void>;
+  /** Answers these admin queries of any process.
+   *  @returns a function that asks all processes, this one included */
+  openQueries?<Q extends Questions<Q>>(answerers: Q, deadlineMs: number): AskAll<Q>;
   /** Called once the ports are open. */
   begin?(): Promise<void>;
 }

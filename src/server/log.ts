@@ -5,6 +5,8 @@ import { pino, type DestinationStream } from 'pino';
 import type { Log } from '../runtime/log.ts';
 import type { LogLevel } from '../config/config.ts';
 import { LogFile } from './log-file.ts';
+import { isConfidential } from './log-keys.ts';
+import { withWarnings } from './monitoring/warnings.ts';
 
 /** How a log is made. */
 export interface LogOptions {
@@ -30,23 +32,12 @@ export function createLog({ level, plain, destination = new LogFile(2) }: LogOpt
   // Pino's own serializer of errors would add to what `speakableError` leaves.
   const logger = pino({ level, base: null, formatters, serializers: { err: (error: unknown) => error } }, stream);
   // No more of the logger is handed out: what its children are bound to escapes the formatter.
-  return {
-    debug: (facts, sentence) => logger.debug(facts, sentence),
-    info: (facts, sentence) => logger.info(facts, sentence),
-    warn: (facts, sentence) => logger.warn(facts, sentence),
-    error: (facts, sentence) => logger.error(facts, sentence),
-    setLevel: (next) => void (logger.level = next),
-  };
+  return { ...withWarnings(logger), setLevel: (next) => void (logger.level = next) };
 }
-
-/** Keys whose values are secrets (passwords, SASL data, keys) or what people write to each other. */
-const forbidden = new RegExp(
-  '^(.*password|passwd|pass|.*secret|.*token|cookie|authorization|credentials|proof|(stored|server|private|client)?key|salt|nonce'
-  + '|data|challenge|response|initialresponse|input|effects?|stanza|element|xml|body|text|subject|html|query)$', 'i');
 
 function redacted(facts: object, depth = 0): Record<string, unknown> {
   const entries = Object.entries(facts) as [string, unknown][];
-  return Object.fromEntries(entries.map(([key, value]) => [key, forbidden.test(key) ? '[redacted]' : speakable(value, depth + 1)]));
+  return Object.fromEntries(entries.map(([key, value]) => [key, isConfidential(key) ? '[redacted]' : speakable(value, depth + 1)]));
 }
 
 const deepest = 5;

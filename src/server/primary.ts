@@ -7,7 +7,7 @@ import { FIRST_SHARD, keepsNotes } from '../core/shards.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import type { Log } from '../runtime/log.ts';
 import { reshardNotes } from '../stores/reshard.ts';
-import { loginThrottle, type CountAttempt } from '../runtime/logins/throttle.ts';
+import { loginThrottle, type LoginThrottle } from '../runtime/logins/throttle.ts';
 import { version } from '../version.ts';
 import { Channel, type Call } from '../cluster/workers/channel.ts';
 import { forkWorker } from '../cluster/workers/child.ts';
@@ -21,6 +21,7 @@ import type { Config } from '../config/config.ts';
 import { cleanUp } from './cleanup.ts';
 import { storageOf } from './data/files.ts';
 import { keptSecret, makeSecret } from '../config/secret.ts';
+import { withWarnings, type LogWithWarnings } from './monitoring/warnings.ts';
 import type { Links, RunningServer } from './running-server.ts';
 import { stopTimeoutOf, throttleOptionsOf } from './start-runtime.ts';
 import { domainsOf, openStore, type OpenedStore } from './data/store.ts';
@@ -48,7 +49,8 @@ interface Shared extends PrimaryOptions {
   readonly store: SharedStore;
   readonly files: SharedFiles;
   readonly ownCertificate: () => Promise<KeyAndCertificate>;
-  readonly countLogin: CountAttempt;
+  readonly countLogin: LoginThrottle;
+  readonly log: LogWithWarnings;
   readonly onAddresses: (reported: WorkerAddresses) => void;
 }
 
@@ -78,11 +80,13 @@ export async function startPrimary(config: Config, options: PrimaryOptions): Pro
 }
 
 async function supervise(config: Config, store: OpenedStore, options: PrimaryOptions): Promise<RunningServer> {
-  const { workers: shards, log, showLinks } = options;
+  const { workers: shards, showLinks } = options;
+  const log = withWarnings(options.log);
   let reported: WorkerAddresses | undefined;
   if (keepsNotes(store)) await reshardNotes(store, shards);
   const shared: Shared = {
     ...options,
+    log,
     config,
     secret: config.memory ? makeSecret() : await keptSecret(config.data),
     store: new SharedStore(store, () => domainsOf(store, config.data)),
@@ -157,7 +161,10 @@ function startWorker(
     ...shared.files.serve(call),
     ownCertificate,
     countLogin: shared.countLogin,
+    clearLoginDelay: (network) => shared.countLogin.clear(network),
     log: (line) => logFile.write(line),
+    keepWarning: (warning) => log.warnings.add(warning),
+    warnings: () => log.warnings.list(),
   });
   void ended.then((reason) => channel.close(new Error(`A worker has ended unexpectedly (${reason}).`)));
   return {

@@ -34,6 +34,7 @@ export async function startAlone(config: Config, parts: EngineParts): Promise<En
     driven: { core, ...(metrics && { metrics }) },
     inspector: inspector?.address,
     find: recorder && lazyFinderOf(recorder),
+    listings: inner,
     state: phase,
     status: async () => statusOf(config, core, phase()),
     metrics: async () => metrics?.values() ?? [],

@@ -83,6 +83,7 @@ export async function startMember(
     },
     inspector: inspector?.address,
     find: clusterFinderOf(ask),
+    listings: node,
     state,
     status: () => overview.status(),
     metrics: () => overview.metrics(),
@@ -100,6 +101,7 @@ export async function startMember(
       );
       return async () => void (await send(name, null));
     },
+    openQueries: (answerers, deadlineMs) => adminQueries.open(answerers, deadlineMs, failed),
     async begin() {
       await cluster.begin(member);
       hasBegun = true;

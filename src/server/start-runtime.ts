@@ -3,7 +3,7 @@ import { isIPv6 } from 'node:net';
 import type { Store } from '../core/store/store.ts';
 import { lingerOf } from '../runtime/limits.ts';
 import type { ListenerAddress, ListenerKind } from '../runtime/listeners/listener.ts';
-import { loginThrottle, type CountAttempt, type ThrottleOptions } from '../runtime/logins/throttle.ts';
+import type { CountAttempt, ThrottleOptions } from '../runtime/logins/throttle.ts';
 import { saslAuthenticator } from '../runtime/sasl/authenticator.ts';
 import type { SaslOptions } from '../runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../runtime/sasl/credentials.ts';
@@ -26,7 +26,7 @@ export async function runtimeOptionsOf(
   store: Store,
   secret: string | undefined,
   // One count for the ports of clients and the console.
-  count: CountAttempt = loginThrottle(throttleOptionsOf(config), () => performance.now()),
+  count: CountAttempt,
 ): Promise<Omit<ServerOptions, 'core' | 'log'> & Required<Pick<ServerOptions, 'loginProtection'>>> {
   const { auth, domain, limits, insecurePlain, webSocket, bosh, proxyProtocol } = config;
   return {
@@ -51,8 +51,12 @@ export function throttleOptionsOf({ auth: { freeFailures = 5, maxDelayMs = 10_00
   return { freeFailures, maxDelayMs };
 }
 
-export function saslOptionsOf({ auth }: Config, store: Store, secret: string | undefined): SaslOptions {
-  const { anonymous, mechanisms, iterations, downgradeProtection = true, tokenDays = 21, tokenLimit = 50 } = auth;
+/** How long a login token is good, in milliseconds; 0 where there are none. */
+export const tokenLifetimeOf = ({ auth: { tokenDays = 21 } }: Config): number => tokenDays * 86_400_000;
+
+export function saslOptionsOf(config: Config, store: Store, secret: string | undefined): SaslOptions {
+  const tokenLifetimeMs = tokenLifetimeOf(config);
+  const { anonymous, mechanisms, iterations, downgradeProtection = true, tokenLimit = 50 } = config.auth;
   return {
     store,
     anonymous,
@@ -60,9 +64,9 @@ export function saslOptionsOf({ auth }: Config, store: Store, secret: string | u
     downgradeProtection,
     tokenLimit,
     mechanisms: anonymous ? [...mechanisms, 'ANONYMOUS'] : mechanisms,
-    tokenLifetimeMs: tokenDays * 86_400_000,
+    tokenLifetimeMs,
     ...(secret !== undefined && { decoySecret: secret }),
-    ...(secret !== undefined && tokenDays > 0 && { secret }),
+    ...(secret !== undefined && tokenLifetimeMs > 0 && { secret }),
   };
 }
 

@@ -11,10 +11,11 @@ import type { Driver } from '../runtime/driver/driver.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import type { FileStorage } from '../runtime/files/storage.ts';
 import type { Log } from '../runtime/log.ts';
-import type { CountAttempt } from '../runtime/logins/throttle.ts';
+import { loginThrottle, type CountAttempt } from '../runtime/logins/throttle.ts';
 import { startServer as startRuntime } from '../runtime/server.ts';
 import { reshardNotes } from '../stores/reshard.ts';
 import { startOperatorServices } from './operator-services.ts';
+import { BlockedDomains, BlockList } from './blocked-domains.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from '../config/config.ts';
 import { accountsOf, type Accounts } from './control/accounts.ts';
@@ -25,6 +26,8 @@ import { GroupsKeeper } from './groups.ts';
 import type { Health } from './health.ts';
 import { LastLogins } from './control/last-logins.ts';
 import { reportKeeper } from './control/reports.ts';
+import { openQueries, type MachineState } from './monitoring/queries.ts';
+import { withWarnings } from './monitoring/warnings.ts';
 import { Calls } from './operations/calls.ts';
 import type { OperatedServer } from './operations/operation.ts';
 import { pageHandler } from './pages/handler.ts';
@@ -35,7 +38,7 @@ import type { RunningServer } from './running-server.ts';
 import { startAlone } from './start-alone.ts';
 import { coreConfigOf, featuresOf, recoveryOf } from './start-core.ts';
 import { startNodeprep } from './start-nodeprep.ts';
-import { addressesOf, runtimeOptionsOf } from './start-runtime.ts';
+import { addressesOf, runtimeOptionsOf, throttleOptionsOf } from './start-runtime.ts';
 import { openStore, type OpenedStore } from './data/store.ts';
 import { collectAfterStart } from './young-generation.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -59,6 +62,8 @@ export interface Surroundings {
   readonly ownCertificate?: () => Promise<KeyAndCertificate>;
   /** Where another process counts failed logins, for all workers together. */
   readonly countLogin?: CountAttempt;
+  /** Where another process keeps these counts and the recent warnings. */
+  readonly machine?: MachineState;
   /** Where other processes take connections on the same ports. */
   readonly worker?: WorkerAddress;
 }
@@ -88,7 +93,8 @@ export async function startServer(config: Config, surroundings: Surroundings): P
 }
 
 async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
-  const { log, observer, cluster, servesOperators = true, fileStorage, ownCertificate, program } = surroundings;
+  const log = withWarnings(surroundings.log);
+  const { observer, cluster, servesOperators = true, fileStorage, ownCertificate, program } = surroundings;
   const files = Files.of(config, log, program?.http);
   const recovers = cluster === undefined && !config.memory && keepsNotes(store);
   if (recovers) await reshardNotes(store, 1);
@@ -129,14 +135,21 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
   // Before the core recovers: restored sessions have their groups' members as contacts already.
   await groups.read();
+  let blocks: AnyOrder | undefined;
+  const blockList = config.s2s.enabled ? BlockList.of(store, config.domain) : undefined;
+  const blocked = new BlockedDomains(blockList, (domains) => feed((blocks = { type: 'domains.blocked', domains })));
+  // Likewise, or what a former core has left would go to a blocked domain.
+  await blocked.read();
   const onDriver: Engine['driven']['onDriver'] = (driver) => {
     feed = (input) => driver.feed(input);
     engine.driven.onDriver?.(driver);
-    if (members !== undefined) feed(members);
+    for (const order of [members, blocks]) if (order !== undefined) feed(order);
   };
+  const throttle = loginThrottle(throttleOptionsOf(config), () => performance.now());
+  const { countLogin = throttle } = surroundings;
   const authenticator = program?.authenticator?.(store) ?? ldap?.authenticator;
   const options = {
-    ...(await runtimeOptionsOf(config, store, secret, surroundings.countLogin)),
+    ...(await runtimeOptionsOf(config, store, secret, countLogin)),
     ...(authenticator && { authenticator }),
     ...(config.nodeprep === true && { addressMapping: await startNodeprep(config, store) }),
     ...(surroundings.worker && { worker: surroundings.worker }),
@@ -147,21 +160,25 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const server = await startRuntime({
     performOperation: async (request) => (await adHoc()).performCommand(await started.promise, request),
     ...engine.driven, onDriver, recovers, log, tls, ...options,
-    pages: pageHandler(started.promise, surroundings.countLogin),
+    pages: pageHandler(started.promise, countLogin),
     savesSessions: coreConfig.recovery?.acrossRestarts === true,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
   atStop(() => server.stop());
   files?.listen(server.addresses);
 
+  const { machine = { warnings: () => log.warnings.list(), clearLoginDelay: throttle.clear } } = surroundings;
+  const data = config.memory ? undefined : config.data;
+  const askNodes = openQueries({ engine, runtime: server, certificates, blocked, machine, data });
   await engine.begin?.();
+  if (cluster !== undefined) atStop(blocked.keep(log));
   atStop(groups.keep());
   if (ldap?.sync) atStop(ldap.sync.keep(server));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
 
   const own = { runtime: server, engine, store, feed, deriveCredentials: options.deriveCredentials };
   let current = config;
-  const operated: OperatedServer = { ...own, config: () => current, calls: new Calls(own), lastLogins, log };
+  const operated: OperatedServer = { ...own, config: () => current, calls: new Calls(own), askNodes, lastLogins, log };
   started.resolve(operated);
 
   const addresses = addressesOf(server.addresses);

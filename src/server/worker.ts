@@ -6,12 +6,14 @@ import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import type { LogLine } from '../runtime/log.ts';
 import type { CountAttempt } from '../runtime/logins/throttle.ts';
 import { version } from '../version.ts';
-import { Channel, type Call, type Port } from '../cluster/workers/channel.ts';
+import { Channel, type Port } from '../cluster/workers/channel.ts';
 import { Membership, type MemberCalls, type WorkerSlot } from '../cluster/workers/membership.ts';
 import { remoteFiles, type FileCalls, type UploadCalls } from '../cluster/workers/shared-files.ts';
 import { RemoteStore, type OutcomeCalls, type StoreCalls } from '../cluster/workers/shared-store.ts';
 import type { Config } from '../config/config.ts';
 import { createLog, type LeveledLog } from './log.ts';
+import type { MachineState } from './monitoring/queries.ts';
+import { tapWarnings, type Warning } from './monitoring/warnings.ts';
 import type { RunningServer } from './running-server.ts';
 import { explainError } from './data/server-error.ts';
 
@@ -40,11 +42,13 @@ export interface WorkerCalls extends UploadCalls, OutcomeCalls {
 }
 
 /** What a worker asks of the primary. */
-export interface PrimaryCalls extends MemberCalls, StoreCalls, FileCalls {
+export interface PrimaryCalls extends MemberCalls, StoreCalls, FileCalls, MachineState {
   ownCertificate(): Promise<KeyAndCertificate>;
   readonly countLogin: CountAttempt;
   /** Writes a log line through the primary. Lines that several processes write to one pipe may get mixed up. */
   log(line: string): void;
+  /** The primary keeps the recent warnings, so that they outlive a worker that crashes. */
+  keepWarning(warning: Warning): void;
 }
 
 /** Makes this process a worker. Node ends it when the primary is gone. */
@@ -60,7 +64,7 @@ export function runWorker(): void {
         throw new Error(`The server runs version ${running}, and version ${version} is installed. Restart the server.`);
       // A primary that was killed has left the sockets' directory behind.
       process.prependOnceListener('disconnect', () => rmSync(slot.directory, { recursive: true, force: true }));
-      const log = (ownLog = logOf(config, slot, call));
+      const log = (ownLog = logOf(config, slot, channel));
       cluster = new Membership(slot, secret, call);
       const surroundings = {
         log,
@@ -71,6 +75,11 @@ export function runWorker(): void {
         servesOperators: slot.shard === FIRST_SHARD,
         ownCertificate: () => call('ownCertificate'),
         countLogin: (keys: readonly string[], isFailure: boolean) => call('countLogin', keys, isFailure),
+        machine: {
+          // One worker answers for all.
+          warnings: () => (slot.shard === FIRST_SHARD ? call('warnings') : []),
+          clearLoginDelay: (network: string) => call('clearLoginDelay', network),
+        },
       };
       server = import('./start.ts').then(({ startServer }) => startServer(config, surroundings));
       return addressesOf(
@@ -105,15 +114,20 @@ const addressesOf = ({ addresses, inspector, console }: RunningServer): WorkerAd
 });
 
 /** A worker's log, in which each line names the worker. Standard error is that of the primary. */
-function logOf({ logLevel: level }: Config, { shard }: WorkerSlot, call: Call<PrimaryCalls>): LeveledLog {
-  const log = createLog({
+function logOf(
+  { logLevel: level }: Config,
+  { shard }: WorkerSlot,
+  { call, tell }: Channel<WorkerCalls, PrimaryCalls>,
+): LeveledLog {
+  const own = createLog({
     level,
     plain: process.stderr.isTTY,
     destination: { write: (line) => void call('log', line) },
   });
+  const log = tapWarnings(own, (warning) => tell('keepWarning', warning));
   const named =
     (line: LogLine): LogLine =>
     (facts, sentence) =>
       line({ worker: shard, ...facts }, sentence);
-  return { ...log, debug: named(log.debug), info: named(log.info), warn: named(log.warn), error: named(log.error) };
+  return { ...own, debug: named(log.debug), info: named(log.info), warn: named(log.warn), error: named(log.error) };
 }

@@ -1,5 +1,6 @@
 /** `waystate store backup`: copies all that a server has stored into a new directory, while the server runs or not. It
- *  takes no lock and changes nothing. Not here: what a backup has (../backup/contents.ts). @module */
+ *  takes no lock, and changes only the note of the last backup. Not here: what a backup has (../backup/contents.ts).
+ *  @module */
 import { chmodSync, existsSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { makeDirectory, syncDirectory } from '../../stores/directory.ts';
@@ -13,6 +14,7 @@ import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
 import { Progress, sizeText, type ProgressOutput } from '../terminal/progress.ts';
 import { transfer, transferChecked } from '../backup/transfer.ts';
 import type { Config } from '../../config/config.ts';
+import { writeLastBackup, type LastBackup } from '../../server/monitoring/last-backup.ts';
 import { done, failed, type Outcome } from '../terminal/outcome.ts';
 
 /** Makes a backup.
@@ -25,12 +27,15 @@ export async function backUp(config: Config, target: string, output?: ProgressOu
   try {
     const obstacle = obstacleIn(config) ?? obstacleAt(backup);
     if (obstacle !== undefined) return failed(obstacle);
+    const time = new Date().toISOString();
     discard = begin(backup);
     const summary = await fill(config, backup, new Progress(output));
     rmSync(join(backup, incompleteEntry));
     for (const folder of [backup, dirname(backup)]) syncDirectory(folder);
     const from = `${config.store.url === undefined ? '' : `the ${databaseName(config.store.url)} and `}${config.data}`;
-    return done(`Backed up ${summary} from ${from} to ${backup}, and verified the copy.`, exposureOf(backup));
+    const warnings = [exposureOf(backup), await leaveNote(config.data, { time, directory: backup })];
+    const complaint = warnings.filter((warning) => warning !== undefined).join('\n') || undefined;
+    return done(`Backed up ${summary} from ${from} to ${backup}, and verified the copy.`, complaint);
   } catch (error) {
     discard();
     return failed(`${sentenceOf(error, config)} No backup was made.`);
@@ -102,6 +107,15 @@ async function snapshot({ data, store }: Config, file: string, progress: Progres
   const tables = await postgresSnapshot(await databaseOptions(store.url, store));
   await snapshotTables(tables, file, progress).finally(() => tables.close());
 }
+
+/** A backup of a directory that can only be read is a backup all the same.
+ *  @returns a warning if the note could not be written */
+const leaveNote = (data: string, note: LastBackup): Promise<string | undefined> =>
+  writeLastBackup(data, note).then(
+    () => undefined,
+    ({ code }: NodeJS.ErrnoException) =>
+      `Warning: ${data} can't be written (${code}), so the server's health won't show this backup.`,
+  );
 
 const exposureOf = (backup: string): string | undefined =>
   process.platform !== 'win32' && (statSync(backup).mode & 0o077) !== 0

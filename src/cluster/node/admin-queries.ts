@@ -1,11 +1,11 @@
 /** Admin queries: what one member asks the others for its operator. Unlike a shard request, a query is sent once and
- *  has a deadline. Not here: which questions there are (src/server/control/overview.ts, src/inspector/cluster).
- *  @module */
+ *  has a deadline. Not here: which questions there are (src/server/control/overview.ts, src/server/monitoring,
+ *  src/inspector/cluster). @module */
 import type { AdminQuery } from './envelope.ts';
 
-/** Questions by their names. What each takes and gives is JSON, and no answer is undefined. A release may add questions
- *  and fields, and changes none. */
-type Questions<Q> = Record<keyof Q, (given: never) => unknown>;
+/** Questions by their names. What each takes and gives is JSON, and no answer is undefined; an answer may be
+ *  promised. A release may add questions and fields, and changes none. */
+export type Questions<Q> = Record<keyof Q, (given: never) => unknown>;
 
 /** The replies to a query. */
 export interface Replies<A> {
@@ -15,11 +15,13 @@ export interface Replies<A> {
   readonly silent: readonly string[];
 }
 
-/** Asks every member, this one included. It never rejects. */
+/** Asks every member, this one included. It never rejects.
+ *  @param skipped nodes that were silent a moment ago; they count as silent again, without a second wait */
 export type AskAll<Q extends Questions<Q>> = <K extends keyof Q & string>(
   question: K,
   given: Parameters<Q[K]>[0],
-) => Promise<Replies<ReturnType<Q[K]>>>;
+  skipped?: readonly string[],
+) => Promise<Replies<Awaited<ReturnType<Q[K]>>>>;
 
 /** The member that asks and answers. */
 interface Links {
@@ -47,28 +49,33 @@ export class AdminQueries {
     for (const [question, answer] of Object.entries<(given: never) => unknown>(answerers)) {
       this.#answerers.set(question, (given) => {
         try {
-          return answer(given);
+          const answered = answer(given);
+          return answered instanceof Promise ? answered.catch((error: unknown) => void failed(error)) : answered;
         } catch (error) {
           return void failed(error);
         }
       });
     }
-    return (question, given) => this.#askAll(question, given, deadlineMs);
+    return (question, given, skipped = []) =>
+      this.#askAll(skipped, (member) => this.#ask(member, question, given, deadlineMs));
   }
 
   receive(from: string, query: AdminQuery): void {
     const { id } = query;
-    if ('question' in query)
-      this.#links.send(from, { id, answer: this.#answerers.get(query.question)?.(query.given as never) });
-    else this.#waiting.get(id)?.(query.answer);
+    if (!('question' in query)) return this.#waiting.get(id)?.(query.answer);
+    const reply = (answer: unknown): void => this.#links.send(from, { id, answer });
+    const answer = this.#answerers.get(query.question)?.(query.given as never);
+    if (answer instanceof Promise) void answer.then(reply);
+    else reply(answer);
   }
 
-  async #askAll<A>(question: string, given: unknown, deadlineMs: number): Promise<Replies<A>> {
+  async #askAll<A>(skipped: readonly string[], ask: (member: string) => Promise<unknown>): Promise<Replies<A>> {
     const { name, others } = this.#links.snapshot();
     const all = await Promise.all(
-      [name, ...others]
-        .sort()
-        .map(async (member) => [nodeOf(member), (await this.#ask(member, question, given, deadlineMs)) as A] as const),
+      [name, ...others].sort().map(async (member) => {
+        const node = nodeOf(member);
+        return [node, (skipped.includes(node) ? undefined : await ask(member)) as A] as const;
+      }),
     );
     const answers = new Map(all.filter(([, answer]) => answer !== undefined));
     // A node may be back before its former incarnation is known to be over.

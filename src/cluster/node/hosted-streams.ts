@@ -33,6 +33,12 @@ export interface StreamsHost {
   store(request: number, operation: StoreRequest): void;
 }
 
+/** Where the socket of a core's stream is: its id at its edge, and the member if that is another. */
+export function socketOf(id: StreamId): { readonly stream: StreamId; readonly member: string | undefined } {
+  const [stream = id, member] = id.split('@');
+  return { stream, member };
+}
+
 export class HostedStreams {
   readonly #context: NodeContext;
   readonly #address: Address;

@@ -1,8 +1,10 @@
 /** One process of a cluster, without I/O: its pre-authentication core, its homes, its edge and its links. To a driver
  *  it is one core; the same inputs at the same times give the same effects and frames. Not here: who is there and has
  *  which shard (cluster.ts), promises and clocks (member.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ReloadableConfig } from '../../core/config.ts';
 import type { Effect } from '../../core/effect.ts';
+import type { LinkStatus } from '../../core/federation/link-status.ts';
 import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Observer, Place } from '../../core/kernel/observer.ts';
 import type { WaitingMessage } from '../../core/kernel/wait.ts';
@@ -10,6 +12,7 @@ import type { Census, Core } from '../../core/server.ts';
 import { PRE_AUTH, shardOf } from '../../core/shards.ts';
 import type { HomeConfig } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
+import type { SessionStatus } from '../../core/watching/sessions.ts';
 import { Edge } from './edge.ts';
 import type { HomeState } from '../../../machines/home.ts';
 import { Link } from './link.ts';
@@ -62,6 +65,8 @@ export class Node implements Core {
   readonly #observers = new Map<Observer, WeakMap<Core, () => void>>();
   /** The last order that named groups, which new homes are given. */
   #groups: AnyOrder | undefined;
+  /** The last order that blocked domains; likewise. */
+  #blocked: AnyOrder | undefined;
   /** The keys that have changed since the start, which new homes are given too. */
   #config: ReloadableConfig | undefined;
 
@@ -152,6 +157,14 @@ export class Node implements Core {
     for (const core of this.#cores) yield* core.waitingMessages?.() ?? [];
   }
 
+  *sessions(account?: BareJid): Generator<SessionStatus> {
+    for (const core of this.#cores) yield* core.sessions?.(account) ?? [];
+  }
+
+  *links(): Generator<LinkStatus> {
+    for (const core of this.#cores) yield* core.links?.() ?? [];
+  }
+
   sight(watcher: string, contact: string): ReturnType<Core['sight']> {
     const homeOf = (address: string): HostedCore | undefined =>
       this.#hosted.get(shardOf(parseJid(address)?.bare ?? '', this.#options.shards));
@@ -219,6 +232,9 @@ export class Node implements Core {
         return this.#edge.evict();
       case 'groups.changed':
         if (told.groups !== undefined) this.#groups = told;
+        return this.#hosted.forEach((hosted) => hosted.feed(told));
+      case 'domains.blocked':
+        this.#blocked = told;
         return this.#hosted.forEach((hosted) => hosted.feed(told));
       case 'config.changed':
         this.#config = { ...this.#config, ...told.config };
@@ -288,6 +304,7 @@ export class Node implements Core {
     if (shard !== PRE_AUTH) this.#dispatcher.sendToAll(['taken', shard, epoch]);
     if (this.#config !== undefined) hosted.feed({ type: 'config.changed', config: this.#config });
     if (this.#groups !== undefined) hosted.feed(this.#groups);
+    if (this.#blocked !== undefined) hosted.feed(this.#blocked);
     hosted.open();
   }
 

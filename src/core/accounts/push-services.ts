@@ -40,6 +40,12 @@ export function without(services: readonly Enabled[], { jid, node }: Named): rea
   return left.length < services.length ? left : services;
 }
 
+/** The change that drops the registrations of one device. */
+export const withoutDevice =
+  (device: string): Change =>
+  (services) =>
+    services.some(({ client }) => client === device) ? services.filter(({ client }) => client !== device) : services;
+
 /** The request that makes a store forget all registrations of an account, for where no core with push is running. */
 export const revocationOf = (account: BareJid): Extract<StoreRequest, { op: 'document.write' }> => ({
   op: 'document.write',

@@ -5,8 +5,10 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import type { Call, CallResult } from '../call.ts';
 import { announce } from '../features/administration/announcements.ts';
+import { dismiss } from '../features/administration/accounts.ts';
 import { online, profileOf } from '../features/administration/overview.ts';
 import { setItem } from '../features/roster.ts';
+import { federationOf } from '../federation/federation.ts';
 import { invariant } from '../invariant.ts';
 import { isOfDomain } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -14,6 +16,7 @@ import { answerTo } from '../kernel/question.ts';
 import { sendSubscription } from '../presence/subscriptions.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { noRooms, surveyOthers } from '../rooms/survey.ts';
+import { revokeDevice } from '../sessions/devices.ts';
 import { FIRST_SHARD, PRE_AUTH } from '../shards.ts';
 import { StanzaError, beyond } from '../stanzas/error.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -77,6 +80,12 @@ function valueOf(kernel: Kernel, call: Call): Task<unknown> {
       return archiveOf(kernel, call);
     case 'announcement.send':
       return sendAnnouncement(kernel, call);
+    case 'session.end':
+      return endSession(kernel, call);
+    case 'device.revoke':
+      return revokeDevice(kernel, call.address, call.device);
+    case 'link.test':
+      return federationOf(kernel).test(addressOf(call));
     case 'rooms.list':
       return listRooms(kernel);
     case 'accounts.online':
@@ -95,6 +104,9 @@ function payloadOf(xml: string): ReturnType<typeof parse> {
   invariant(payload !== undefined, 'the IQ of a call has a payload');
   return payload;
 }
+
+const endSession = (kernel: Kernel, call: CallOf<'session.end'>): Task<boolean> =>
+  kernel.until((done) => done(dismiss(kernel, addressOf(call))));
 
 function* askRoom(kernel: Kernel, call: CallOf<'room.request'>): Task<string | null | StanzaError> {
   const answer = yield* answerTo(kernel, { to: addressOf(call), type: 'set', payload: payloadOf(call.xml) });

@@ -1,16 +1,21 @@
 /** All links to other servers, the streams that they have opened, and the components: who is asked for which domain.
  *  Spec: RFC 6120 §10.4, §10.5. Not here: one link (link.ts), one stream (inbound.ts, component.ts). @module */
-import type { Element } from 'ltx';
+import { Element } from 'ltx';
 import type { FederationConfig } from '../config.ts';
 import type { Channel, PeerKind, StreamId } from '../input.ts';
+import { invariant } from '../invariant.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
-import { mayFederate } from '../kernel/destination.ts';
+import { isBlocked, mayFederate } from '../kernel/destination.ts';
 import { noteRoomMessage } from '../kernel/room-messages.ts';
+import { request } from '../routing/questions.ts';
+import { conditionOf } from '../stanzas/error.ts';
 import type { Task } from '../store/task.ts';
+import { NS } from '../xml/namespaces.ts';
 import { Answers } from './answers.ts';
+import { isOfTheWay } from './beliefs/domain-check.ts';
 import { Goodbyes } from './beliefs/goodbyes.ts';
 import { Outages } from './beliefs/outages.ts';
 import { ComponentService, ComponentStream } from './component.ts';
@@ -19,9 +24,19 @@ import { Duplicates } from './duplicates.ts';
 import { Inbound } from './inbound/inbound.ts';
 import { Lanes } from './lanes.ts';
 import { Link } from './link/link.ts';
+import { LinkFailures, type LinkStatus, type LinkTest } from './link-status.ts';
 import { isDurable, isGoodbye, noteOutbound, refuse } from './outbound-stanza.ts';
 import type { OutboundStanza } from './outbound-stanza.ts';
 import { Resumptions } from './resumptions.ts';
+
+const federations = new WeakMap<Kernel, Federation>();
+
+/** The links of a core. */
+export function federationOf(kernel: Kernel): Federation {
+  const federation = federations.get(kernel);
+  invariant(federation !== undefined, 'every core has a federation');
+  return federation;
+}
 
 /** What is beyond the accounts of this server. */
 export class Federation {
@@ -32,6 +47,7 @@ export class Federation {
   readonly #lanes = new Lanes();
   readonly #answers = new Answers();
   readonly #duplicates = new Duplicates();
+  readonly #failures = new LinkFailures();
   readonly #resumptions: Resumptions;
   readonly #goodbyes: Goodbyes;
   readonly #outages: Outages;
@@ -40,6 +56,7 @@ export class Federation {
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
+    federations.set(kernel, this);
     this.#goodbyes = new Goodbyes(kernel);
     this.#outages = new Outages(kernel);
     this.#resumptions = new Resumptions(kernel, this.#outages, () => [...this.#links.values()]);
@@ -67,6 +84,43 @@ export class Federation {
     for (const stream of this.#streams.values()) yield* stream.waitingMessages();
   }
 
+  /** The links in both directions, and those that have failed of late. */
+  *statuses(): Generator<LinkStatus> {
+    for (const link of this.#links.values()) yield* link.statuses();
+    for (const stream of this.#streams.values()) if (stream instanceof Inbound) yield* stream.statuses();
+    yield* this.#failures.down(({ from, to }) => this.#links.has(`${from} ${to}`));
+  }
+
+  /** Pings another server over the link that stanzas take, so the answer tests the way back too (XEP-0199 §4.3). */
+  *test(to: Jid): Task<LinkTest> {
+    const kernel = this.#kernel;
+    const pair = { from: kernel.config.domain, to: to.domain };
+    const before = this.#failures.of(pair);
+    const ping = { to, type: 'get', payload: new Element('ping', { xmlns: NS.ping }) } as const;
+    const answer = yield* kernel.until<LinkTest>((done) =>
+      request(kernel, ping, (_, error, hasResult) => {
+        if (error !== undefined && isOfTheWay(error)) done({ outcome: 'refused', condition: conditionOf(error) });
+        // A server without pings answers with an error, which shows as much as a result.
+        else done({ outcome: error !== undefined || hasResult === true ? 'answered' : 'unanswered' });
+      }),
+    );
+    if (!mayFederate(kernel, to.domain)) return { outcome: 'denied' };
+    const failure = this.#failures.of(pair);
+    if (answer.outcome === 'answered' || failure === undefined || failure === before) return answer;
+    return { outcome: 'failed', cause: failure.cause };
+  }
+
+  /** Blocks these domains and no others. Their streams end, and users hear that their rooms and contacts are gone. */
+  block(domains: readonly string[]): void {
+    const kernel = this.#kernel;
+    const before = kernel.blockedDomains;
+    kernel.blockedDomains = new Set(domains);
+    for (const link of [...this.#links.values()]) link.endIfBlocked();
+    for (const stream of [...this.#streams.values()]) if (stream instanceof Inbound) stream.endIfBlocked();
+    kernel.reconciler?.noteBlocked();
+    for (const domain of before) if (!isBlocked(kernel, domain)) kernel.reconciler?.noteUnblocked(domain);
+  }
+
   /** Takes in a stream that another server or a component has opened. */
   accept(stream: StreamId, peer: Exclude<PeerKind, 'client'>, opening: { readonly channel: Channel; readonly entropy?: string }): void {
     const { federation, secret } = this.#kernel.config;
@@ -82,7 +136,7 @@ export class Federation {
     const { federation, secret } = kernel.config;
     const { domain } = to;
     const outbound = { stanza, to, at: kernel.at, number: (this.#lastStanza += 1) };
-    if (federation === undefined || secret === undefined || !mayFederate(federation, domain)) {
+    if (federation === undefined || secret === undefined || !mayFederate(kernel, domain)) {
       const code = federation === undefined || secret === undefined ? 'federation-off' : 'server-denied';
       refuse(kernel, outbound, 'remote-server-not-found', { code, domain });
     } else {
@@ -109,6 +163,8 @@ export class Federation {
 
   #linkOf(pair: Pair, federation: FederationConfig, secret: string): Link | undefined {
     const name = `${pair.from} ${pair.to}`;
+    // Kept goodbyes try again by themselves, and must not open a link to a domain that was blocked meanwhile.
+    if (isBlocked(this.#kernel, pair.to)) return undefined;
     const known = this.#links.get(name);
     if (known !== undefined || this.#links.size >= federation.linkLimit) return known;
     const link = new Link(this.#kernel, {
@@ -119,6 +175,7 @@ export class Federation {
       keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
       goodbyes: this.#goodbyes,
+      failures: this.#failures,
       nextStream: () => this.#nextStream(),
       isHosted: (domain) => this.#isHosted(domain),
       rested: (rested) => void this.#links.delete(rested.name),
@@ -152,6 +209,7 @@ export class Federation {
       keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
       isHosted: (domain) => this.#isHosted(domain),
+      mayFederate: (domain) => mayFederate(this.#kernel, domain),
       verify: (verification) => {
         const link = linkOf(verification.pair);
         if (link === undefined) verification.answer('resource-constraint');

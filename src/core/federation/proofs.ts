@@ -4,8 +4,6 @@
 import type { Element } from 'ltx';
 import type { PeerEvent } from '../../../machines/peer.ts';
 import type { SaslFailureCondition, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { FederationConfig } from '../config.ts';
-import { mayFederate } from '../kernel/destination.ts';
 import type { Channel } from '../input.ts';
 import { REDACTED } from '../watching/sealed.ts';
 import { detached } from '../xml/detached.ts';
@@ -13,6 +11,7 @@ import { vouchesFor } from './certificate.ts';
 import { dialbackXml, pairOf, swapped } from './dialback.ts';
 import type { Pair } from './dialback.ts';
 import { decodeDomain } from './external.ts';
+import type { HeaderRules } from './inbound/inbound-header.ts';
 import type { Verdict, Verification } from './verifications.ts';
 
 /** Pairs of domains that one stream may carry, and keys of one stream that may wait for a verdict. */
@@ -21,8 +20,7 @@ const MOST_KEYS = 10;
 
 /** What is proved on one stream, and what is about to be. */
 export class Proofs {
-  readonly #federation: FederationConfig;
-  readonly #isHosted: (domain: string) => boolean;
+  readonly #rules: HeaderRules;
   readonly #pairs = new Set<string>();
   readonly #keys = new Map<string, object>();
   /** The domain that the certificate has proved; it may speak to any domain here. */
@@ -34,9 +32,8 @@ export class Proofs {
   #key = '';
   #verdict: Verdict = 'invalid';
 
-  constructor(federation: FederationConfig, isHosted: (domain: string) => boolean) {
-    this.#federation = federation;
-    this.#isHosted = isHosted;
+  constructor(rules: HeaderRules) {
+    this.#rules = rules;
   }
 
   /** Whether stanzas may come from one domain to another (RFC 6120 §8.1.2.2). */
@@ -128,10 +125,10 @@ export class Proofs {
   #judge(pair: Pair, channel: Channel): 'valid' | StanzaErrorCondition | undefined {
     const { from, to } = pair;
     const isCertified = channel.secure && vouchesFor(channel.certified, from);
-    if (!this.#isHosted(to)) return 'item-not-found';
-    if (from === '' || this.#isHosted(from) || !mayFederate(this.#federation, from)) return 'not-allowed';
-    if (this.#federation.tlsRequired && !channel.secure) return 'policy-violation';
-    if (!this.#federation.dialback && !isCertified) return 'not-authorized';
+    if (!this.#rules.isHosted(to)) return 'item-not-found';
+    if (from === '' || this.#rules.isHosted(from) || !this.#rules.mayFederate(from)) return 'not-allowed';
+    if (this.#rules.federation.tlsRequired && !channel.secure) return 'policy-violation';
+    if (!this.#rules.federation.dialback && !isCertified) return 'not-authorized';
     if (isCertified || this.#pairs.has(nameOf(pair))) return 'valid';
     if (this.#keys.has(nameOf(pair))) return 'unexpected-request';
     return this.#keys.size >= MOST_KEYS || this.#pairs.size >= MOST_PAIRS ? 'resource-constraint' : undefined;

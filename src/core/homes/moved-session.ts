@@ -48,7 +48,7 @@ interface MovedOutbox {
 export interface MovedSession extends Plain {
   readonly resourcepart: string;
   readonly client: string | undefined;
-  readonly stream: Pick<Stream, 'origin' | 'lang' | 'repeatsUntil'>;
+  readonly stream: Pick<Stream, 'origin' | 'lang' | 'repeatsUntil' | 'clientName'>;
   readonly session: MovedState;
   readonly presence: MovedState;
   readonly roster: MovedState;
@@ -115,7 +115,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     directed,
     parted,
     neighbours,
-    stream: { origin, lang, repeatsUntil, tasks },
+    stream: { origin, lang, repeatsUntil, clientName, tasks },
   } = resource;
   invariant(
     outbox?.resumption !== undefined && resource.session.value === 'detached' && tasks === 0,
@@ -128,7 +128,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     ...plainOf(resource),
     resourcepart,
     client,
-    stream: { origin, lang, repeatsUntil },
+    stream: { origin, lang, repeatsUntil, clientName },
     session: packState(resource.session),
     presence: packState(resource.presence),
     roster: packState(resource.roster),
@@ -236,7 +236,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
 function lostStream(
   id: string,
   { jid }: Account,
-  { client, stream: { origin, lang, repeatsUntil } }: MovedSession,
+  { client, stream: { origin, lang, repeatsUntil, clientName } }: MovedSession,
 ): Stream {
   const stream = new Stream(
     id,
@@ -248,6 +248,7 @@ function lostStream(
     isEnded: true,
     account: jid,
     client,
+    clientName,
     lang,
     repeatsUntil,
   } satisfies Partial<Stream>);

@@ -3,7 +3,6 @@
  *  accounts (routing/arrive.ts), links to other servers (federation/). @module */
 import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { FederationConfig } from '../config.ts';
 import type { Home } from './home.ts';
 import { domainOf, parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -23,14 +22,25 @@ export const isLocal = (kernel: Kernel, jid: Jid): boolean => isOfDomain(kernel,
 
 /** Whether there is anybody to ask for an address: this server, or another that it may speak with (DESIGN D3). */
 export function canReach(kernel: Kernel, to: Jid): boolean {
-  return isOfDomain(kernel, to) || kernel.services.has(to.domain) || mayFederate(kernel.config.federation, to.domain);
+  return isOfDomain(kernel, to) || kernel.services.has(to.domain) || mayFederate(kernel, to.domain);
 }
 
 /** Whether this server speaks with the server of a domain. */
-export function mayFederate(federation: FederationConfig | undefined, domain: string): boolean {
-  if (federation === undefined) return false;
+export function mayFederate(kernel: Kernel, domain: string): boolean {
+  const { federation } = kernel.config;
+  if (federation === undefined || isBlocked(kernel, domain)) return false;
   const isAmong = (domains: readonly string[]): boolean => domains.some((each) => domain === each || domain.endsWith(`.${each}`));
   return !isAmong(federation.deny) && (federation.allow === undefined || isAmong(federation.allow));
+}
+
+/** Whether the operator has blocked a domain, or one above it. The time doesn't grow with the number of blocks. */
+export function isBlocked({ blockedDomains }: Kernel, domain: string): boolean {
+  if (blockedDomains.size === 0) return false;
+  for (let start = 0; !blockedDomains.has(domain.slice(start)); ) {
+    start = domain.indexOf('.', start) + 1;
+    if (start === 0) return false;
+  }
+  return true;
 }
 
 /** Sends a stanza on its way; a task when that takes the store, which whoever keeps an order waits for.
@@ -55,9 +65,8 @@ export const isRemote = (kernel: Kernel, to: Jid): boolean => !isOfDomain(kernel
 
 /** Whether an address is served by another process than this server's: by another server, or by a component. */
 export function isForeign(kernel: Kernel, to: Jid): boolean {
-  const { federation, components } = kernel.config;
-  if (isRemote(kernel, to)) return mayFederate(federation, to.domain);
-  return components?.some(({ domain }) => domain === to.domain) === true;
+  if (isRemote(kernel, to)) return mayFederate(kernel, to.domain);
+  return kernel.config.components?.some(({ domain }) => domain === to.domain) === true;
 }
 
 /** Whether stanzas for an address may follow each other while the first is not yet durable: a room keeps their order,

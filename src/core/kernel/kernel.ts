@@ -85,6 +85,8 @@ export class Kernel extends TaskRunner implements Host {
   readonly resumptionLimits: ResumptionLimits;
   /** Streams of other servers and of components. */
   readonly peers = new Map<StreamId, PeerStream>();
+  /** The domains that the operator has blocked while the server runs, beside `federation.deny`. */
+  blockedDomains: ReadonlySet<string> = new Set();
   /** Who answers for the domains of this server that have no accounts, by domain. */
   readonly services = new Map<string, Service>();
   /** Of accounts that are away and were written to of late: to make them costs four times as much as an identifier. */

@@ -89,6 +89,8 @@ export interface Push {
   repeated(message: Element, notice: Notice | undefined): void;
   /** Messages for a client that doesn't acknowledge turn out not to have left the process. */
   returned(resource: Resource, messages: readonly OwedMessage[]): void;
+  /** Forgets the registrations of one device of an account. */
+  forgetDevice(account: BareJid, device: string): Task;
   /** Forgets the registrations of an account, but for those that one session has made. */
   revoke(account: BareJid, spared: Resource | undefined): void;
 }
@@ -111,6 +113,10 @@ export interface Reconciliation {
   noteBack(domain: string): void;
   /** Stanzas can go to a domain. */
   noteConnected(domain: string): void;
+  /** The operator has blocked domains: what users believe about them ends at once. */
+  noteBlocked(): void;
+  /** The operator has unblocked a domain. */
+  noteUnblocked(domain: string): void;
   /** Sessions and rooms have come from a former core. */
   noteRestored(): void;
 }

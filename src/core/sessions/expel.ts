@@ -24,14 +24,18 @@ const disabled: StreamErrorContent = { condition: 'policy-violation', text: 'The
 /** Ends every session of an account, and what is about to become one.
  *  @param spared the stream of a session that goes on */
 export function endSessions(kernel: Kernel, account: BareJid, error: StreamErrorContent, spared?: Stream): void {
-  if (kernel.home !== undefined && kernel.home.config.shard !== PRE_AUTH) kernel.home.tell({ op: 'home.bar', account });
+  barLogins(kernel, account);
   endDetached(kernel, account, error);
-  for (const stream of [...kernel.streams.values()]) {
+  for (const stream of [...kernel.streams.values()])
     if (stream.account === account && stream !== spared)
       kernel.wiring.stream(stream, { type: 'stream.failed', ...error });
-    // A SASL exchange in progress may have read the old credentials.
-    else if (stream.state.matches({ negotiating: 'authenticating' })) (stream.barred ??= new Set()).add(account);
-  }
+}
+
+/** Fails the logins to an account that are in progress, on every node: they may have read the old credentials. */
+export function barLogins(kernel: Kernel, account: BareJid): void {
+  if (kernel.home !== undefined && kernel.home.config.shard !== PRE_AUTH) kernel.home.tell({ op: 'home.bar', account });
+  for (const stream of kernel.streams.values())
+    if (stream.state.matches({ negotiating: 'authenticating' })) (stream.barred ??= new Set()).add(account);
 }
 
 /** The password has been changed: whoever got in with the former one is out, and gets no more push notifications. A

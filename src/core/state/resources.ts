@@ -60,6 +60,8 @@ export class Stream {
   login: Login | undefined;
   /** The installation of the client, as `authenticate` has called it; absent when it has not said. */
   client: string | undefined;
+  /** What the client calls its software and device, for administrators (XEP-0388 §2.3). */
+  clientName: string | undefined;
   /** The last request to bind, to be answered. */
   bindRequest: Element | undefined;
   /** The language of the peer's header (RFC 6120 §4.7.4). */

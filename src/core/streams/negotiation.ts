@@ -27,7 +27,7 @@ import { streamErrorXml } from './error.ts';
 import { featuresXml } from './features.ts';
 import { extendLogin } from './login-time.ts';
 import { beginSasl, challengeXml, failureXml, isSasl, saslEvent, successXml } from './sasl.ts';
-import { answer, complete, sendOutcome } from './sasl2.ts';
+import { answer, clientNameOf, complete, sendOutcome } from './sasl2.ts';
 import { answerTo, isServed, OUR_VERSION } from './version.ts';
 import { serialize } from '../xml/writer.ts';
 import type { Stream } from '../state/resources.ts';
@@ -84,6 +84,7 @@ export function receiveSuccess(kernel: Kernel, stream: Stream, { account, data, 
   if (refusal === undefined) stream.account = account;
   if (refusal === undefined && login !== undefined && stream.state.matches({ negotiating: 'authenticating' })) {
     stream.client = client;
+    stream.clientName = clientNameOf(login);
     Object.assign(login, { data, token });
     return complete(kernel, stream, login);
   }

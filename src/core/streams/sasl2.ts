@@ -15,7 +15,8 @@ import { inlineBindOf } from '../sessions/bind2.ts';
 import { beginCounting } from '../sessions/resumption.ts';
 import { isTrue } from '../stanzas/acknowledgements.ts';
 import { upgradesXml } from '../stanzas/sasl-tasks.ts';
-import { childIn, ownChildren } from '../stanzas/stanza.ts';
+import { childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
+import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
@@ -51,18 +52,35 @@ export const mechanismsXml = (names: readonly string[]): string =>
 
 const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
+/** The characters that are kept of a client's software, and of its device. */
+const MOST_NAME = 48;
+
+/** What the client calls itself, such as "Conversations (Pixel 7)" (§2.3). */
+export function clientNameOf({ request }: Login): string | undefined {
+  const [agent] = ownChildren(request, 'user-agent');
+  if (agent === undefined) return undefined;
+  const [software, device] = ['software', 'device'].map((part) =>
+    ownText(agent, part).trim().slice(0, MOST_NAME).toWellFormed().replace(/[\s\p{C}]+/gu, ' '),
+  );
+  const name = software && device ? `${software} (${device})` : software || device;
+  return name ? detached(name) : undefined;
+}
+
 /** What the client says of itself and of tokens; undefined when it does not name itself, null when it does so in a way
  *  that is not allowed (§2.3). */
-export function userAgentOf({ config: { secret = '' } }: Kernel, { request }: Login): UserAgent | null | undefined {
+export function userAgentOf({ config: { secret = '' } }: Kernel, login: Login): UserAgent | null | undefined {
+  const { request } = login;
   const id = ownChildren(request, 'user-agent')[0]?.attrs.id;
   if (id === undefined) return undefined;
   if (!uuid.test(id)) return null;
   const fast = childIn(request, 'fast', NS.fast);
   const tokenFor = childIn(request, 'request-token', NS.fast)?.attrs.mechanism;
+  const name = clientNameOf(login);
   return {
     digest: bytesToHex(hmac(sha256, utf8ToBytes(secret), utf8ToBytes(`client ${id.toLowerCase()}`))).slice(0, 32),
     ...(fast !== undefined && { fast: { invalidate: isTrue(fast.attrs.invalidate) } }),
     ...(tokenFor !== undefined && { tokenFor }),
+    ...(tokenFor !== undefined && name !== undefined && { name }),
   };
 }
 

@@ -72,6 +72,8 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     places: () => core.places(),
     waiting: () => core.waiting(),
     waitingMessages: () => core.waitingMessages?.() ?? [],
+    sessions: (account) => core.sessions?.(account) ?? [],
+    links: () => core.links?.() ?? [],
     sight: (watcher, contact) => core.sight(watcher, contact),
     census: () => core.census(),
   };
@@ -149,6 +151,7 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'errand.arrived': ({ errand }) => `an errand arrives: ${errand.type}`,
   'groups.changed': ({ groups }) => (groups === undefined ? 'accounts are looked up for the groups' : `the groups are ${Object.keys(groups).join(', ') || 'none'}`),
   'call.made': ({ call }) => `the program calls ${call.type} for ${call.address}`,
+  'domains.blocked': ({ domains }) => `the operator has blocked ${domains.length} domains`,
   'config.changed': () => 'the operator reloads the configuration',
   'password.changed': ({ account, isDisabled }) =>
     (isDisabled === true ? `the operator disables ${account}` : `the operator gives ${account} another password`),

@@ -93,7 +93,7 @@ function partyOf(kernel: Kernel, jid: Jid, other: Jid): Party {
 function homeOf(kernel: Kernel, jid: Jid): Party['home'] {
   if (isLocal(kernel, jid)) return jid.local === undefined ? 'service' : 'here';
   if (kernel.services.has(jid.domain)) return 'service';
-  return mayFederate(kernel.config.federation, jid.domain) ? 'elsewhere' : 'nowhere';
+  return mayFederate(kernel, jid.domain) ? 'elsewhere' : 'nowhere';
 }
 
 function subscriptionIn(account: Account | undefined, { bare }: Jid): SubscriptionState | undefined {

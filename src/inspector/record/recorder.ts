@@ -121,6 +121,8 @@ export class Recorder {
       places: () => core.places(),
       waiting: () => core.waiting(),
       waitingMessages: () => core.waitingMessages?.() ?? [],
+      sessions: (account) => core.sessions?.(account) ?? [],
+      links: () => core.links?.() ?? [],
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
     };

@@ -9,6 +9,7 @@ import type { Security } from '../channel.ts';
 import { Connection } from '../connection/connection.ts';
 import { boshFraming } from '../connection/framing.ts';
 import type { Surroundings } from '../connection/surroundings.ts';
+import type { Carrier } from '../driver/transport.ts';
 import { lingerOf } from '../limits.ts';
 import { terminalOf } from './body.ts';
 import type { Head } from './body.ts';
@@ -56,6 +57,10 @@ export class BoshConnection extends Connection {
   #isClosed = false;
   #end: 'closing tag' | 'hang-up' | undefined;
   #streamError: string | undefined;
+
+  get carrier(): Carrier {
+    return { transport: 'bosh' };
+  }
 
   private constructor(surroundings: Surroundings, head: Head, { sid, security, address, onForgotten }: SessionOrigin) {
     super(surroundings, boshFraming, security);

@@ -6,6 +6,8 @@ import { StreamReader } from '../../core/xml/reader.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Security } from '../channel.ts';
 import { plainAddress } from '../address.ts';
+import type { Carrier } from '../driver/transport.ts';
+import { tlsVersionOf } from '../tls/version.ts';
 import { Connection } from './connection.ts';
 import type { Surroundings } from './surroundings.ts';
 import { tcpFraming } from './framing.ts';
@@ -142,6 +144,10 @@ export class TcpConnection extends Connection {
     // Amid a handshake there is no way to say anything (RFC 6120 §5.4.3.1 rule 1).
     if (this.#securing) return this.destroy();
     this.#socket.write(frames.join(''), written);
+  }
+
+  get carrier(): Carrier {
+    return { transport: 'tcp', tls: tlsVersionOf(this.#socket) };
   }
 
   override get address(): string {

@@ -10,6 +10,8 @@ import { SECOND_HEADER, StreamReader, TOO_LARGE } from '../../core/xml/reader.ts
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Security } from '../channel.ts';
 import { plainAddress } from '../address.ts';
+import type { Carrier } from '../driver/transport.ts';
+import { tlsVersionOf } from '../tls/version.ts';
 import { Connection } from './connection.ts';
 import type { Surroundings } from './surroundings.ts';
 import { webSocketFraming } from './framing.ts';
@@ -136,6 +138,10 @@ export class WebSocketConnection extends Connection {
     this.#socket.cork();
     frames.forEach((frame, at) => this.#webSocket.send(frame, at === frames.length - 1 ? written : undefined));
     this.#socket.uncork();
+  }
+
+  get carrier(): Carrier {
+    return { transport: 'websocket', tls: tlsVersionOf(this.#socket) };
   }
 
   override get address(): string {

@@ -25,7 +25,7 @@ import { Performer } from './performer.ts';
 import type { Connect } from './performer.ts';
 import { Timers } from './timers.ts';
 import type { NamedTimers } from './timers.ts';
-import type { Transport } from './transport.ts';
+import type { ConnectionStatus, Transport } from './transport.ts';
 import { Turn } from './turn.ts';
 
 /** Told of every input once its effects are under way. The effects may hold a new
@@ -92,6 +92,8 @@ export interface Driver {
 export interface StartableDriver extends Driver {
   /** With `recovers`, lets the core take up what the former one has left. Attach no connection before it settles. */
   start(): Promise<void>;
+  /** Describes the connection of a stream; undefined once it has ended. */
+  connectionOf(stream: StreamId): ConnectionStatus | undefined;
 }
 
 /** Makes the one caller of `core.step`.
@@ -145,6 +147,10 @@ class CoreDriver implements StartableDriver {
 
   get streams(): number {
     return this.#performer.streams;
+  }
+
+  connectionOf(stream: StreamId): ConnectionStatus | undefined {
+    return this.#performer.connectionOf(stream);
   }
 
   attach(transport: Transport, named: (stream: StreamId) => void, asked?: StreamId): void {

@@ -15,7 +15,7 @@ import type { Log } from '../log.ts';
 import type { LoginGuard } from '../logins/guard.ts';
 import { withUpgrades } from '../sasl/upgrade.ts';
 import type { NamedTimers } from './timers.ts';
-import type { Transport } from './transport.ts';
+import type { ConnectionStatus, Transport } from './transport.ts';
 
 /** Makes a connection to the server of a domain, and attaches it at the driver under the name that was asked for.
  *  @param signal ends the attempt
@@ -101,6 +101,11 @@ export class Performer {
 
   get isLingering(): boolean {
     return this.#lingering.size > 0;
+  }
+
+  connectionOf(stream: StreamId): ConnectionStatus | undefined {
+    const transport = this.#attached.get(stream)?.transport;
+    return transport && { ...transport.carrier, address: transport.address, isSecure: transport.channel.secure };
   }
 
   /** From now on effects of this stream go to this transport. */

@@ -4,6 +4,19 @@ import type { ServerHeader } from '../../core/effect.ts';
 import type { Channel, PeerKind } from '../../core/input.ts';
 import type { SaslChannel } from '../authenticator.ts';
 
+/** What carries a client's stream, for an administrator's list. */
+export interface Carrier {
+  readonly transport: 'tcp' | 'websocket' | 'bosh';
+  /** The version of TLS, such as `TLSv1.3`, if one socket of this process has it. */
+  readonly tls?: string | undefined;
+}
+
+/** What the process with the socket knows of a client's connection. */
+export interface ConnectionStatus extends Partial<Carrier> {
+  readonly address: string | undefined;
+  readonly isSecure: boolean;
+}
+
 /** One connection as the driver sees it. No method throws, or feeds an input before it returns
  *  without the driver noticing: the driver queues what comes while it carries out a batch. */
 export interface Transport {
@@ -15,6 +28,7 @@ export interface Transport {
   readonly origin: string;
   /** The peer's IP address; behind a trusted proxy, that of the proxy's client. */
   readonly address?: string;
+  readonly carrier?: Carrier;
   /** What a SASL exchange may know of the connection at this moment. */
   readonly saslChannel: SaslChannel;
   open(header: ServerHeader): void;

@@ -10,15 +10,24 @@ export interface ThrottleOptions {
   readonly maxDelayMs: number;
 }
 
-/** Counts a login attempt against its keys.
+/** Counts a login attempt against its keys, of which the first is its network, or ends with a space and that.
  *  @returns how many milliseconds the answer must wait, or `refused` if the queue is full */
 export type CountAttempt = (
   keys: readonly string[],
   isFailure: boolean,
 ) => number | 'refused' | Promise<number | 'refused'>;
 
+/** The counter of failed logins. */
+export type LoginThrottle = CountAttempt & {
+  /** Forgets the failures of a network, and those of the accounts whose last failure came from there.
+   *  @returns false if there were none */
+  readonly clear: (network: string) => boolean;
+};
+
 interface Failures {
   readonly count: number;
+  /** The network of the last failure. */
+  readonly network: string;
   /** The earliest time for the next answer. */
   readonly nextAt: number;
 }
@@ -32,9 +41,9 @@ const mostKeys = 100_000;
  *  before. The delay of an attempt doesn't depend on its own outcome, so it tells nothing, and attempts that run in
  *  parallel queue up like those that follow each other.
  *  @param now milliseconds of a clock that never goes back */
-export function loginThrottle({ freeFailures, maxDelayMs }: ThrottleOptions, now: () => number): CountAttempt {
+export function loginThrottle({ freeFailures, maxDelayMs }: ThrottleOptions, now: () => number): LoginThrottle {
   const failures = new Recent<Failures>(mostKeys);
-  return (keys, isFailure) => {
+  const countAttempt: CountAttempt = (keys, isFailure) => {
     const at = now();
     const current = keys.map((key) => {
       const { count, nextAt } = failures.get(key) ?? { count: 0, nextAt: at };
@@ -47,8 +56,16 @@ export function loginThrottle({ freeFailures, maxDelayMs }: ThrottleOptions, now
     for (const { key, count, nextAt } of isFailure ? current : []) {
       const excess = count + 1 - freeFailures;
       const gapMs = excess < 0 ? 0 : Math.min(maxDelayMs, firstDelayMs * 2 ** excess);
-      failures.set(key, { count: count + 1, nextAt: nextAt + gapMs });
+      failures.set(key, { count: count + 1, nextAt: nextAt + gapMs, network: networkIn(keys) });
     }
     return Math.min(delayMs, maxDelayMs);
   };
+  const clear = (network: string): boolean => {
+    const before = failures.size;
+    failures.forget((_, last) => last.network === network);
+    return failures.size < before;
+  };
+  return Object.assign(countAttempt, { clear });
 }
+
+const networkIn = ([first = '']: readonly string[]): string => first.slice(first.lastIndexOf(' ') + 1);

@@ -43,6 +43,17 @@ interface Kept {
   readonly password: string;
   /** The client has shown it, so that it has got it. */
   readonly isUsed: boolean;
+  /** What the client has called its software and device. */
+  readonly name?: string | undefined;
+}
+
+/** A client's installation that can log in with a token. */
+export interface Device {
+  /** The digest of the installation. */
+  readonly id: string;
+  readonly name: string | undefined;
+  /** When its newest token was made, in milliseconds since the epoch. */
+  readonly at: number;
 }
 
 /** After this time a client that shows its token gets another (XEP-0484 §3.5). */
@@ -51,6 +62,38 @@ const space = 'urn:xmpp:fast:0';
 
 /** Tells one password from another, by the stored key of either mechanism. */
 const fingerprintOf = (storedKey: string): string => encodeBase64(H('sha256', Buffer.from(storedKey)).subarray(0, 12));
+
+const queues = new WeakMap<Store, AccountQueue>();
+
+/** The one queue for the tokens of a store: a renewal must not write back a token that was revoked meanwhile. */
+function queueOf(store: Store): AccountQueue {
+  const queue = queues.get(store) ?? new AccountQueue(store);
+  queues.set(store, queue);
+  return queue;
+}
+
+/** The devices of an account whose tokens are of its present password, expired ones included. */
+export async function devicesOf(store: Store, account: BareJid): Promise<readonly Device[]> {
+  const [xml, credentials] = await Promise.all([
+    store.perform({ op: 'document.read', account, space, key: '' }),
+    store.perform({ op: 'credentials.read', account }),
+  ]);
+  const valid = keptIn(xml).filter((kept) => isOf(credentials, kept));
+  // The tokens are kept oldest first, so the newest of each device remains.
+  return [...new Map(valid.map(({ client, name, at }) => [client, { id: client, name, at }])).values()];
+}
+
+/** Ends all tokens of a device.
+ *  @returns false if it has none */
+export function revokeTokens(store: Store, account: BareJid, device: string): Promise<boolean> {
+  return queueOf(store).run(account, async () => {
+    const all = keptIn(await store.perform({ op: 'document.read', account, space, key: '' }));
+    const others = all.filter(({ client }) => client !== device);
+    if (others.length === all.length) return false;
+    await store.perform({ op: 'document.write', account, space, key: '', xml: xmlOf(others) });
+    return true;
+  });
+}
 
 /** The tokens of all accounts. */
 export class Tokens {
@@ -61,7 +104,7 @@ export class Tokens {
 
   constructor(options: TokenOptions) {
     this.#options = options;
-    this.#changes = new AccountQueue(options.store);
+    this.#changes = queueOf(options.store);
     this.#key = createSecretKey(Buffer.from(options.secret));
   }
 
@@ -70,12 +113,12 @@ export class Tokens {
    *  gets the token */
   after(
     exchange: SaslExchange,
-    { digest }: UserAgent,
+    { digest, name }: UserAgent,
     mechanism: string,
     storedKey: () => string | undefined,
   ): SaslExchange {
     const issue = async (account: BareJid, checked: string): Promise<LoginToken> => {
-      const made = this.#make(digest, mechanism, fingerprintOf(checked));
+      const made = this.#make(digest, mechanism, fingerprintOf(checked), name);
       return this.#shown((await this.#change(account, digest, ({ isUsed }) => isUsed, made)) ?? made);
     };
     return {
@@ -91,7 +134,7 @@ export class Tokens {
 
   /** Takes a token in place of the password (§3.4).
    *  @param tokenFor the mechanism for which the client wants another */
-  redeemer(mechanism: string, { digest, fast }: UserAgent, tokenFor: string | undefined): Redeem {
+  redeemer(mechanism: string, { digest, fast, name }: UserAgent, tokenFor: string | undefined): Redeem {
     const isLast = fast?.invalidate === true;
     return async (account, isShown) => {
       const { store } = this.#options;
@@ -110,13 +153,13 @@ export class Tokens {
       const token = this.#tokenOf(found);
       if (wanted === undefined && !isLast && found.isUsed) return { token };
       // What this client had before ends now; what it gets ends nothing before it comes back with it (§3.5).
-      const next = wanted === undefined ? undefined : this.#make(digest, wanted, found.password);
+      const next = wanted === undefined ? undefined : this.#make(digest, wanted, found.password, name ?? found.name);
       const made = await this.#change(account, digest, ({ salt }) => !isLast && salt === found.salt, next, found);
       return { token, ...(made && { next: this.#shown(made) }) };
     };
   }
 
-  #make(client: string, mechanism: string, password: string): Kept {
+  #make(client: string, mechanism: string, password: string, name?: string): Kept {
     return {
       client,
       mechanism,
@@ -124,6 +167,7 @@ export class Tokens {
       salt: encodeBase64(this.#options.entropy(18)),
       at: this.#options.clock(),
       isUsed: false,
+      name,
     };
   }
 
@@ -194,18 +238,20 @@ function keptIn(xml: string | null): readonly Kept[] {
     ? []
     : parse(xml)
         .getChildren('token')
-        .map(({ attrs: { client = '', mechanism = '', salt = '', at, password = '', used } }) => ({
+        .map(({ attrs: { client = '', mechanism = '', salt = '', at, password = '', used, name } }) => ({
           client,
           mechanism,
           salt,
           at: Number(at),
           password,
           isUsed: used === 'true',
+          name,
         }));
 }
 
 function xmlOf(all: readonly Kept[]): string {
   const tokens = new Element('tokens', { xmlns: space });
-  for (const { isUsed, at, ...rest } of all) tokens.c('token', { ...rest, at: String(at), used: String(isUsed) });
+  for (const { isUsed, at, name, ...rest } of all)
+    tokens.c('token', { ...rest, at: String(at), used: String(isUsed), ...(name !== undefined && { name }) });
   return tokens.toString();
 }

@@ -1,9 +1,11 @@
 /** What an operation is: one thing that an administrator can ask of a server, defined once for the backend API, the
  *  command line, ad-hoc commands and HTTP. Not here: which there are (all.ts), how one is called (perform.ts).
  *  @module */
+import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { Config } from '../../config/config.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { LastLogins } from '../control/last-logins.ts';
+import type { NodeQueries } from '../monitoring/queries.ts';
 import type { ServerParts } from '../program-parts.ts';
 import type { Calls } from './calls.ts';
 import type { Schema } from './schema.ts';
@@ -13,6 +15,8 @@ export interface OperatedServer extends ServerParts {
   /** The configuration in use, which a reload changes. */
   config(): Config;
   readonly calls: Calls;
+  /** Asks every worker or node about its memory; a server of one process asks itself. */
+  readonly askNodes: AskAll<NodeQueries>;
   readonly lastLogins: LastLogins;
   readonly log: Log;
 }

@@ -1,3 +1,150 @@
-/** Operations on server. @module */
+/** Operations on the server as a whole: its health, its recent warnings, and the delays of logins. Not here:
+ *  announcements and reports (notices.ts). @module */
+import { isIP } from 'node:net';
+import type { Config } from '../../config/config.ts';
+import { networkOf } from '../../runtime/address.ts';
+import { filesBytes, storeBytes } from '../monitoring/storage.ts';
+import { BackendError } from './backend-error.ts';
+import { gatheredPageOf, silentNodes, timeText, within } from './nodes.ts';
+import { operation } from './operation.ts';
+import { cutPage, paging } from './page.ts';
+import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } from './schema.ts';
 
-export const serverOperations = {};
+const dayMs = 86_400_000;
+/** Let's Encrypt's clients renew 30 days ahead, so a certificate with less than this is overdue. */
+const expiryWarningMs = 7 * dayMs;
+/** How long health waits for a size; a slow disk or an absent database is when it is needed most. */
+const measuringMs = 3_000;
+
+const counts = {
+  sessions: integer('How many sessions there are, sleeping ones included.'),
+  connections: integer('How many connections of clients, servers and components there are.'),
+};
+
+const storage = object(
+  {},
+  {
+    storeBytes: integer('The size of the store. Absent in memory, or if it could not be measured in time.'),
+    filesBytes: integer('The size of the uploaded files in the data directory; likewise.'),
+  },
+);
+
+const health = object(
+  {
+    domain: text('The domain of the server.'),
+    state: oneOf('degraded: there are problems.', ['healthy', 'degraded']),
+    problems: listOf('What needs attention.', text('One problem, in a sentence.')),
+    ...counts,
+    nodes: listOf(
+      'The processes that serve clients: one, or each worker or node.',
+      object({
+        name: text('Its name.'),
+        release: text('Its version of Waystate.'),
+        state: oneOf('Only one that is serving takes clients.', ['starting', 'serving', 'without lease', 'stopping']),
+        ...counts,
+      }),
+    ),
+    silent: silentNodes,
+    storage,
+  },
+  {
+    certificateExpires: time('When the certificate expires; with nodes, the first of them.'),
+    lastBackup: object({
+      time: time('When the last waystate store backup began that succeeded.'),
+      directory: text('Where it was written.'),
+    }),
+  },
+);
+
+async function storageOf(config: Config): Promise<ValueOf<typeof storage>> {
+  if (config.memory) return {};
+  const [store, files] = await Promise.all(
+    [storeBytes(config), filesBytes(config)].map((size) => within(measuringMs, size, '').catch(() => undefined)),
+  );
+  return { ...(store !== undefined && { storeBytes: store }), ...(files !== undefined && { filesBytes: files }) };
+}
+
+function certificateProblems(expires: number | undefined): readonly string[] {
+  if (expires === undefined || expires - Date.now() > expiryWarningMs) return [];
+  return [`The certificate ${expires < Date.now() ? 'expired' : 'expires'} on ${timeText(expires).slice(0, 10)}.`];
+}
+
+const warningItem = object({
+  time: time('When it was last logged.'),
+  level: oneOf('Its level in the log.', ['warn', 'error']),
+  message: text('The sentence of the log.'),
+  details: text('The facts of its last occurrence, such as address=192.0.2.7. The log has more.'),
+  count: integer('How often it was logged.'),
+  node: text('The worker or node that keeps it.'),
+});
+
+export const serverOperations = {
+  health: operation({
+    title: "Show the server's health",
+    description: "Shows problems, nodes, sessions, the certificate's expiry, the storage used and the last backup.",
+    input: object({}),
+    output: health,
+    async run(context) {
+      const [status, { answers }, used] = await Promise.all([
+        context.engine.status(),
+        context.askNodes('server.health', null),
+        storageOf(context.config()),
+      ]);
+      const all = [...answers.values()];
+      const [expires] = all.flatMap(({ certificateExpires }) => certificateExpires ?? []).sort((a, b) => a - b);
+      const [lastBackup] = all.flatMap((node) => node.lastBackup ?? []).sort((a, b) => b.time.localeCompare(a.time));
+      const problems = [...status.problems, ...certificateProblems(expires)];
+      const nodes = status.nodes.map(({ name, release, state, sessions, connections }) => {
+        return { name, release, state, sessions, connections };
+      });
+      return {
+        domain: status.domain,
+        state: problems.length === 0 ? ('healthy' as const) : ('degraded' as const),
+        problems,
+        sessions: nodes.reduce((sum, { sessions }) => sum + sessions, 0),
+        connections: nodes.reduce((sum, { connections }) => sum + connections, 0),
+        nodes,
+        silent: status.silent,
+        storage: used,
+        ...(expires !== undefined && { certificateExpires: timeText(expires) }),
+        ...(lastBackup && { lastBackup }),
+      };
+    },
+  }),
+
+  warnings: operation({
+    title: 'Show recent warnings',
+    description: "Lists the latest warnings and errors of the log since the server's start, the newest first.",
+    input: object({}, paging),
+    output: gatheredPageOf(warningItem),
+    async run(context, page) {
+      const { answers, silent } = await context.askNodes('server.warnings', null);
+      const all = [...answers].flatMap(([node, warnings]) =>
+        warnings.map((warning, index) => ({
+          ...warning,
+          node,
+          // Keys are in ascending order, so they count down.
+          key: `${Number.MAX_SAFE_INTEGER - warning.at} ${9_999 - index} ${node}`,
+        })),
+      );
+      const { items, ...rest } = cutPage(all, ({ key }) => key, page);
+      return { items: items.map(({ at, key: _, ...item }) => ({ time: timeText(at), ...item })), ...rest, silent };
+    },
+  }),
+
+  clearLoginDelay: operation({
+    title: "Clear an address's login delay",
+    description:
+      'Forgets the failed logins from an IP address, and the delays that they have caused for accounts. An IPv6 '
+      + 'address stands for its /64.',
+    input: object({ ip: text('The IP address, as the log has it.') }),
+    output: object({ hadFailures: boolean('Whether failed logins from there were known.'), silent: silentNodes }),
+    audit: { action: 'clear-login-delay', targets: ({ ip }) => [ip] },
+    async run(context, { ip }) {
+      const address = ip.trim().replace(/::\/64$/, '::');
+      if (isIP(address) === 0) throw new BackendError('bad-request', `'${ip}' is not an IP address.`);
+      const { answers, silent } = await context.askNodes('server.clearLoginDelay', networkOf(address));
+      return { hadFailures: [...answers.values()].includes(true), silent };
+    },
+  }),
+};

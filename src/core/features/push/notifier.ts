@@ -26,7 +26,7 @@ import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { Publisher } from './publisher.ts';
-import { PushServices } from '../../accounts/push-services.ts';
+import { PushServices, withoutDevice } from '../../accounts/push-services.ts';
 import type { Change, Enabled } from '../../accounts/push-services.ts';
 import { deviceOf, PushSession } from './push-session.ts';
 import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
@@ -170,6 +170,10 @@ export class Notifier implements Push {
   revoke(account: BareJid, spared: Resource | undefined): void {
     this.#revocations.set(account, { kept: spared && this.#enabledBy.get(spared) });
     this.#revoke(account);
+  }
+
+  forgetDevice(account: BareJid, device: string): Task {
+    return this.change(account, withoutDevice(device));
   }
 
   #revoke(account: BareJid): void {

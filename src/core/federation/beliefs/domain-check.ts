@@ -174,5 +174,5 @@ export class DomainCheck {
 }
 
 /** Whether an error comes from the way to a domain, and so doesn't show that it is there (RFC 6120 §8.3.3). */
-const isOfTheWay = (error: Element): boolean =>
+export const isOfTheWay = (error: Element): boolean =>
   /^(remote-server-|resource-constraint|internal-server-error)/.test(conditionOf(error));

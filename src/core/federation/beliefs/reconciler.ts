@@ -3,7 +3,7 @@
  *  domains have missed (goodbyes.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { isForeign } from '../../kernel/destination.ts';
+import { isBlocked, isForeign, isRemote } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Reconciliation } from '../../kernel/wiring.ts';
 import { roomsOf } from '../../rooms/service.ts';
@@ -34,7 +34,10 @@ export class Reconciler implements Reconciliation {
 
   watch(owner: BareJid, other: Jid): void {
     const { domain } = other;
-    if (this.#domainsOf.get(owner)?.has(domain) === true || !isForeign(this.#kernel, other)) return;
+    if (this.#domainsOf.get(owner)?.has(domain) !== true && isForeign(this.#kernel, other)) this.#watch(owner, domain);
+  }
+
+  #watch(owner: BareJid, domain: string): void {
     const watched = this.#watched.get(domain) ?? this.#begin(domain);
     if (watched === undefined) return;
     watched.owners.add(owner);
@@ -59,7 +62,8 @@ export class Reconciler implements Reconciliation {
 
   hear(presence: Element, from: Jid, to: Jid): void {
     const account = to.resource === undefined ? this.#kernel.accounts.get(to.bare) : undefined;
-    if (account === undefined || !isForeign(this.#kernel, from)) return;
+    // The presence in which `noteBlocked` ends a belief comes from a domain that is no longer foreign.
+    if (account === undefined || !(isForeign(this.#kernel, from) || account.believed?.has(from.bare) === true)) return;
     noteBelief(account, from, presence);
     if (account.believed?.has(from.bare) === true) this.watch(account.jid, from);
   }
@@ -80,11 +84,32 @@ export class Reconciler implements Reconciliation {
     this.#watched.get(domain)?.check.noteConnected();
   }
 
+  noteBlocked(): void {
+    for (const [domain, { owners }] of [...this.#watched]) {
+      const jid = isBlocked(this.#kernel, domain) ? parseJid(domain) : undefined;
+      if (jid === undefined || !isRemote(this.#kernel, jid)) continue;
+      const checks = [...owners].flatMap((owner) => [...this.#checksOf(owner, domain, 'all')]);
+      for (const owner of owners) this.#domainsOf.get(owner)?.delete(domain);
+      this.#end(domain);
+      for (const check of checks) check.giveUp?.();
+    }
+  }
+
+  /** Presence is exchanged again, as after an outage. */
+  noteUnblocked(domain: string): void {
+    for (const account of this.#kernel.accounts.values()) if (account.resources.size > 0) this.watchContacts(account);
+    this.noteBack(domain);
+  }
+
   /** Has all that a former core has handed over checked: nobody listened in between. */
   noteRestored(): void {
     const kernel = this.#kernel;
     const watchAll = (owner: BareJid, addresses: Iterable<string>): void => {
-      for (const other of [...addresses].flatMap((address) => parseJid(address) ?? [])) this.watch(owner, other);
+      for (const other of [...addresses].flatMap((address) => parseJid(address) ?? [])) {
+        // The former core may have missed the block. The checks fail, and so end what was believed.
+        if (isRemote(kernel, other) && isBlocked(kernel, other.domain)) this.#watch(owner, other.domain);
+        else this.watch(owner, other);
+      }
     };
     for (const account of kernel.accounts.values()) {
       if (account.resources.size > 0) this.watchContacts(account);

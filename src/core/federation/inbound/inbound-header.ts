@@ -2,7 +2,6 @@
  *  Spec: RFC 6120 §4.7, §4.8, §4.9.3. Not here: whether it is who it says (proofs.ts), which features follow (features.ts). @module */
 import type { PeerEvent } from '../../../../machines/peer.ts';
 import type { CoreConfig, FederationConfig } from '../../config.ts';
-import { mayFederate } from '../../kernel/destination.ts';
 import type { ServerHeader } from '../../effect.ts';
 import type { StreamHeader, StreamId } from '../../input.ts';
 import { parseJid } from '../../stanzas/jid.ts';
@@ -16,6 +15,8 @@ export interface HeaderRules {
   readonly federation: FederationConfig;
   /** Whether a domain is served here. */
   isHosted(domain: string): boolean;
+  /** Whether this server speaks with the server of a domain at this moment. */
+  mayFederate(domain: string): boolean;
 }
 
 /** What the last header says; as long as there is none, nothing. */
@@ -63,7 +64,7 @@ export class InboundHeader {
     if (local === undefined || local.local !== undefined || !this.#rules.isHosted(local.domain)) return { type: 'stream.failed', condition: 'host-unknown' }; // §4.9.3.6
     if (!isServed(version)) return { type: 'stream.failed', condition: 'unsupported-version' }; // §4.7.5
     if ((from !== undefined && this.peer === undefined) || (certified !== undefined && this.peer !== certified)) return { type: 'stream.failed', condition: 'invalid-from' }; // §4.9.3.9
-    if (this.peer !== undefined && !mayFederate(this.#rules.federation, this.peer)) return { type: 'stream.failed', condition: 'policy-violation', text: 'This server does not speak with yours.' };
+    if (this.peer !== undefined && !this.#rules.mayFederate(this.peer)) return { type: 'stream.failed', condition: 'policy-violation', text: 'This server does not speak with yours.' };
     return { type: 'header.received' };
   }
 

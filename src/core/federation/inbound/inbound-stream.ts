@@ -47,7 +47,7 @@ export class InboundStream {
     this.#channel = channel;
     this.id = stream;
     this.header = new InboundHeader(host, stream, entropy);
-    this.proofs = new Proofs(host.federation, (domain) => host.isHosted(domain));
+    this.proofs = new Proofs(host);
   }
 
   say(xml: string): void {

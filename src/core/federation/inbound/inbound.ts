@@ -9,6 +9,7 @@ import type { StreamErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { Input, StreamId } from '../../input.ts';
 import { addressesOf, admit } from '../../routing/intercept.ts';
 import { domainOf } from '../../stanzas/jid.ts';
+import { isBlocked } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { PeerStream } from '../../kernel/wiring.ts';
 import { markLanguage } from '../../stanzas/language.ts';
@@ -30,6 +31,7 @@ import { InboundStream } from './inbound-stream.ts';
 import type { InboundStreamHost, Opening } from './inbound-stream.ts';
 import { Inbox, keepsItsOrder } from '../inbox.ts';
 import type { Lanes } from '../lanes.ts';
+import type { LinkStatus } from '../link-status.ts';
 import type { PeerIdentity, Resumable } from '../resumptions.ts';
 import type { Verification } from '../verifications.ts';
 
@@ -80,6 +82,20 @@ export class Inbound implements PeerStream, Resumable {
     const { id: of, header: { peer, local } } = this.#stream;
     const named = peer !== undefined && { name: `${peer} → ${local}` };
     return { machine: 'peer', of, state: this.#state.value, waiting: this.#inbox.waiting, ...named };
+  }
+
+  /** One entry for each domain that the peer has proved; what it only claims could be anything. */
+  *statuses(): Generator<LinkStatus> {
+    const { header: { local = '' }, proofs } = this.#stream;
+    const state = this.#isOver ? 'closing' : 'up';
+    for (const domain of proofs.domains)
+      yield { domain, local, direction: 'incoming', state, waiting: this.#inbox.waiting };
+  }
+
+  /** Ends the stream if it is of a blocked domain. Stanzas of its other domains that are on their way are taken. */
+  endIfBlocked(): void {
+    const { header: { peer = '' }, proofs } = this.#stream;
+    if ([peer, ...proofs.domains].some((domain) => isBlocked(this.#kernel, domain))) this.dismiss('policy-violation');
   }
 
   get isEstablished(): boolean {
@@ -245,7 +261,7 @@ export class Inbound implements PeerStream, Resumable {
     else if (from === undefined || to === undefined) this.#fail('improper-addressing'); // §4.9.3.7
     else if (!this.#stream.proofs.maySpeak({ from: from.domain, to: to.domain })) this.#advance({ type: 'stanza.refused' });
     else if (!this.#host.isHosted(to.domain)) this.#fail('host-unknown'); // §4.9.3.6
-    else {
+    else if (!isBlocked(this.#kernel, from.domain)) {
       const { counts, isBidirectional } = this.#management;
       const sign = isBidirectional && counts === undefined && this.isEstablished ? signOfLifeFor(stanza) : undefined;
       if (sign !== undefined) return void this.#stream.say(sign);

@@ -5,6 +5,7 @@ import type { StreamErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { WaitingMessage } from '../../kernel/wait.ts';
 import { rejectUnprocessed } from '../../messages/fate.ts';
 import type { StreamId } from '../../input.ts';
+import { isBlocked } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { addressesOf, admit } from '../../routing/intercept.ts';
 import { domainOf } from '../../stanzas/jid.ts';
@@ -81,6 +82,7 @@ export class LinkInbox {
       stanza,
       isForStore: () => keepsItsOrder(this.#kernel, stanza),
       begin: () => {
+        if (isBlocked(this.#kernel, this.#peer)) return;
         const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
         const stream = counts?.name ?? this.#stream;
         if (addresses === undefined || this.#host.duplicates.isDuplicate(stanza, stream, this.#kernel.at)) return;

@@ -9,16 +9,19 @@ import { hasClosedLinks } from '../../../../machines/shutdown.ts';
 import type { EffectOf, TimerEvent } from '../../../../machines/step.ts';
 import type { Input, StreamId } from '../../input.ts';
 import { invariant } from '../../invariant.ts';
+import { isBlocked } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { PeerStream } from '../../kernel/wiring.ts';
 import type { Place } from '../../kernel/observer.ts';
 import type { WaitingMessage } from '../../kernel/wait.ts';
+import { streamErrorXml } from '../../streams/error.ts';
 import { serialize } from '../../xml/writer.ts';
 import type { Acknowledgements } from '../acknowledgements.ts';
 import type { Goodbyes } from '../beliefs/goodbyes.ts';
 import type { Outages } from '../beliefs/outages.ts';
 import { isVerdict } from '../dialback.ts';
 import type { Pair } from '../dialback.ts';
+import type { LinkFailures, LinkStatus } from '../link-status.ts';
 import { LinkPings } from './link-pings.ts';
 import { LinkQueue } from './link-queue.ts';
 import { LinkStream } from './link-stream.ts';
@@ -33,6 +36,7 @@ import type { Verification } from '../verifications.ts';
 export interface LinkHost extends LinkStreamHost {
   readonly goodbyes: Goodbyes;
   readonly outages: Outages;
+  readonly failures: LinkFailures;
   /** A name for a new stream. */
   nextStream(): StreamId;
   /** The link has nothing to do and nothing to wait for any more. */
@@ -51,6 +55,11 @@ interface Cause {
 
 const pathOf = (state: Cause['before']): string =>
   typeof state === 'string' ? state : Object.entries(state).flat().join('.');
+
+/** The states of the machine, as an administrator's list calls them; all others are steps of connecting. */
+const statusOf: Readonly<Record<string, LinkStatus['state']>> = {
+  up: 'up', suspended: 'suspended', closing: 'closing', leaving: 'closing',
+};
 
 /** From one domain of this server to one of another. */
 export class Link implements PeerStream, LinkStreamOwner, SendingLink {
@@ -88,6 +97,13 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   get place(): Place {
     return { machine: 'link', of: this.name, state: this.#state.value, waiting: this.#queue.length };
+  }
+
+  /** The link, and its other direction if its own stream carries both (XEP-0288). */
+  *statuses(): Generator<LinkStatus> {
+    const both = { domain: this.to, local: this.from, state: statusOf[pathOf(this.#state.value)] ?? 'connecting' };
+    yield { ...both, direction: 'outgoing', waiting: this.#queue.length, lastFailure: this.#host.failures.of(this) };
+    if (this.isUp && this.#stream?.isBidirectional === true) yield { ...both, direction: 'incoming', waiting: 0 };
   }
 
   /** The messages that the other server has not acknowledged, that wait for the link, or that came over it. */
@@ -194,6 +210,22 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     else stream?.drain(() => this.#stream === stream && this.close());
   }
 
+  /** Ends the link if its domain is blocked. What waits goes back at once, and what is on its way when the stream has
+   *  ended. An adopted stream is ended by its owner. */
+  endIfBlocked(): void {
+    if (!isBlocked(this.#kernel, this.to)) return;
+    this.#refuseBlocked();
+    if (this.#isAdopted) return;
+    if (this.isUp) this.#stream?.fail(streamErrorXml('policy-violation'));
+    else if (this.#state.matches('opening')) this.failed();
+  }
+
+  #refuseBlocked(): void {
+    this.#queue.restore();
+    this.#queue.refuse('remote-server-not-found', { code: 'server-denied', domain: this.to });
+    this.#verifications.fail('remote-server-not-found');
+  }
+
   take(input: Extract<Input, { stream: StreamId }>): void {
     if (input.type === 'stream.element' && isVerdict(input.element)) this.receiveVerdict(input.element);
     else {
@@ -226,6 +258,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
       this.#isAdvancing = false;
     }
     const isBroken = cause.before === 'up' && (event.type === 'stream.failed' || event.type === 'stream.lost');
+    if (isBroken && !isBlocked(this.#kernel, this.to))
+      this.#host.failures.note(this, { at: this.#kernel.at, cause: 'lost' });
     if (state.value === 'idle') this.#rest(isBroken);
     else if (this.isUp) this.#flush();
     else if (isBroken) this.#host.outages.noteLost(this.to);
@@ -262,10 +296,12 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   /** Answers all that waits with an error, and tells observers why. */
   #giveUp(condition: LinkFailure, { before, event }: Cause): void {
+    this.#stream?.management.abandon();
+    if (isBlocked(this.#kernel, this.to)) return this.#refuseBlocked();
     const isStopping = hasClosedLinks(this.#kernel.shutdown);
     const cause = (isStopping ? undefined : this.#stream?.diagnosis.causeAt(event)) ?? { code: 'stopping' };
     if (!isStopping) this.#kernel.onLinkFailure?.({ from: this.from, to: this.to, condition, cause });
-    this.#stream?.management.abandon();
+    if (!isStopping) this.#host.failures.note(this, { at: this.#kernel.at, cause });
     this.#host.outages.noteLost(this.to);
     this.#queue.restore();
     this.#queue.refuse(condition, { code: 'link-failed', domain: this.to, state: pathOf(before), event, cause });
@@ -340,6 +376,11 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#isAdopted = false;
     this.#verifications.repeat();
     this.#queue.restore();
+    if (isBlocked(this.#kernel, this.to)) {
+      this.#lost?.release();
+      this.#lost = undefined;
+      this.#refuseBlocked();
+    }
     if (this.#queue.length > 0 || this.#lost !== undefined) this.#advance({ type: 'stanza.queued' });
     else if (this.#verifications.isWaiting) this.#advance({ type: 'verification.queued' });
     else this.#host.rested(this);
