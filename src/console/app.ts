@@ -5,9 +5,9 @@ import { safeHeaders, type Gate } from '../inspector/http/gate.ts';
 import { TrustedProxies } from '../runtime/listeners/proxies.ts';
 import { Callers } from './callers.ts';
 import type { ConsoleHost, Exposure } from './host.ts';
-import { Refusal, refusalReply, send, type Reply } from './http.ts';
+import { maxBodyBytes, readJson, Refusal, refusalReply, send, type Reply } from './http.ts';
 import { checkOrigin } from './origin.ts';
-import { routesOf, type Route } from './routes.ts';
+import { routesOf, type Route, type Visit } from './routes.ts';
 
 /** There is no Strict-Transport-Security: it would apply to every other port of the host too. */
 const headers = new Map(Object.entries({ ...safeHeaders, 'X-Frame-Options': 'DENY' }));
@@ -38,10 +38,16 @@ export class ConsoleApp {
     checkOrigin(request, this.#exposure, this.#proxies);
     const [, path = '', query] = /^([^?]*)(.*)$/.exec(request.url ?? '') ?? [];
     const route = this.#routeOf(request.method === 'HEAD' ? 'GET' : request.method, path);
-    const visit = { request, query: new URLSearchParams(query), address: this.#proxies.clientOf(request) };
-    return route.isPublic
-      ? route.answer(visit)
-      : route.answer(visit, await this.callers.identify(request, visit.address));
+    const address = this.#proxies.clientOf(request);
+    const visitWithin = async (maxBytes: number): Promise<Visit> => {
+      const body = route.method === 'POST' ? await readJson(request, maxBytes) : undefined;
+      return { request, address, body, query: new URLSearchParams(query) };
+    };
+    if (route.isPublic) return route.answer(await visitWithin(maxBodyBytes.public));
+    const by = await this.callers.identify(request, address);
+    const visit = await visitWithin(maxBodyBytes.administrator);
+    // A client that holds its body back must not act after its session has ended.
+    return route.answer(visit, route.method === 'GET' ? by : await this.callers.identify(request, address));
   }
 
   #routeOf(method: string | undefined, path: string): Route {

@@ -3,7 +3,8 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { StanzaErrorCondition } from '../../machines/vocabulary.ts';
 
-export const maxBodyBytes = 256 * 1024;
+/** Anybody can send the body of a public route, so that limit is lower. */
+export const maxBodyBytes = { public: 16 * 1024, administrator: 256 * 1024 } as const;
 
 /** A response that has yet to be sent. */
 export interface Reply {
@@ -70,10 +71,10 @@ export function send(response: ServerResponse, { status, headers, content }: Rep
 /** Reads the JSON in a request; an empty body is an empty object. A form can't send this media type, and a script of
  *  another origin only after a preflight, which the console never grants.
  *  @throws (rejects) Refusal */
-export async function readJson(request: IncomingMessage): Promise<unknown> {
+export async function readJson(request: IncomingMessage, maxBytes: number): Promise<unknown> {
   if (!/^application\/json\s*(;|$)/i.test(request.headers['content-type'] ?? ''))
     throw new Refusal('bad-request', 'The Content-Type must be application/json.', { status: 415 });
-  const bytes = await readBody(request);
+  const bytes = await readBody(request, maxBytes);
   try {
     return bytes.length === 0 ? {} : JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   } catch {
@@ -82,7 +83,7 @@ export async function readJson(request: IncomingMessage): Promise<unknown> {
   }
 }
 
-function readBody(request: IncomingMessage): Promise<Buffer> {
+function readBody(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const cutOff = (): void => reject(new Refusal('bad-request', 'The body is incomplete.'));
     if (request.destroyed) return cutOff();
@@ -90,9 +91,9 @@ function readBody(request: IncomingMessage): Promise<Buffer> {
     let length = 0;
     const take = (chunk: Buffer): void => {
       length += chunk.length;
-      if (length <= maxBodyBytes) return void chunks.push(chunk);
+      if (length <= maxBytes) return void chunks.push(chunk);
       request.off('data', take);
-      reject(new Refusal('policy-violation', `The body has more than ${maxBodyBytes} bytes.`, { status: 413 }));
+      reject(new Refusal('policy-violation', `The body has more than ${maxBytes} bytes.`, { status: 413 }));
     };
     request.on('data', take);
     request.once('end', () => resolve(Buffer.concat(chunks)));

@@ -53,6 +53,8 @@ export async function openConsole({ exposure, certificate, log, loadHost }: List
       ? undefined
       : createSecureServer({ ...serverOptions, ...tlsOptions(certificate), handshakeTimeout: 10_000 });
   const server = (secure ?? createServer(serverOptions)).setTimeout(silenceMs);
+  // Node handles pipelined requests all at once.
+  server.maxRequestsPerSocket = 200;
   const sockets = new Set<Socket>();
   const admission = new Admission({ ...defaultLimits, ...connectionLimits });
   server.on('connection', (socket: Socket) => {

@@ -5,7 +5,7 @@ import type { Gate } from '../inspector/http/gate.ts';
 import { nameOf, type Callers } from './callers.ts';
 import { consoleFiles } from './files.ts';
 import type { ConsoleHost } from './host.ts';
-import { jsonReply, readJson, Refusal, type Reply } from './http.ts';
+import { jsonReply, Refusal, type Reply } from './http.ts';
 import { apiRoot, openApiOf, pathOf } from './openapi.ts';
 import { PasswordLogin } from './password-login.ts';
 
@@ -15,6 +15,8 @@ export interface Visit {
   readonly query: URLSearchParams;
   /** The client's IP address. */
   readonly address: string;
+  /** The JSON of a POST. */
+  readonly body: unknown;
 }
 
 /** A route is for administrators, unless it says that it is public. */
@@ -51,8 +53,8 @@ function pageRoutes({ log }: ConsoleHost, callers: Callers, link: Gate | undefin
 function sessionRoutes(host: ConsoleHost, callers: Callers): readonly Route[] {
   const { domain } = host;
   const passwords = new PasswordLogin(host);
-  const logIn = async ({ request, address }: Visit): Promise<Reply> => {
-    const { account, password } = ((await readJson(request)) ?? {}) as Readonly<Record<string, unknown>>;
+  const logIn = async ({ request, address, body }: Visit): Promise<Reply> => {
+    const { account, password } = (body ?? {}) as Readonly<Record<string, unknown>>;
     if (typeof account !== 'string' || typeof password !== 'string' || account.trim() === '' || password === '')
       throw new Refusal('bad-request', 'Give an account and a password.');
     const isWanted = (): boolean => !request.socket.destroyed;
@@ -72,8 +74,8 @@ function apiRoutes(host: ConsoleHost): readonly Route[] {
   const operationRoute = (name: string): Route => ({
     method: 'POST',
     path: `${apiRoot}${pathOf(name)}`,
-    async answer({ request }: Visit, by: string) {
-      const result = await host.perform(by, name, await readJson(request));
+    async answer({ body }: Visit, by: string) {
+      const result = await host.perform(by, name, body);
       if ('output' in result) return jsonReply(result.output);
       // The caller is logged in, and the page takes 401 for the end of its session.
       throw new Refusal(result.condition, result.message, result.condition === 'not-authorized' ? { status: 403 } : {});

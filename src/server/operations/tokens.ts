@@ -31,7 +31,7 @@ export const tokenOperations = {
     audit: { action: 'create-token', targets: (input) => [input.name] },
     async run(context, input) {
       const { by, store } = context;
-      // Otherwise a stolen token could outlive its revocation.
+      // The new token would outlive the revocation of its maker, and the removal of that token's administrator.
       if (by.startsWith('token ')) throw new BackendError('forbidden', "A token can't create another token.");
       if (!/^[\p{L}\p{M}\p{N}\p{P} ]{1,64}$/u.test(input.name) || input.name.trim() === '')
         throw new BackendError('bad-request', 'A name has up to 64 letters, digits, spaces and punctuation marks.');
