@@ -17,9 +17,14 @@ export function writeLockout(account: BareJid, at: number): Extract<StoreRequest
   return { op: 'document.write', account, ...document, xml: `<lockout xmlns="${document.space}" at="${at}"/>` };
 }
 
+/** The store request that reads the note. Its text changes with each lockout. */
+export function readLockout(account: BareJid): Extract<StoreRequest, { op: 'document.read' }> {
+  return { op: 'document.read', account, ...document };
+}
+
 /** Whether sessions that were saved at a time must end, and why. */
 export function* lockoutSince(account: BareJid, savedAt: number): Task<Lockout | undefined> {
   if (isDisabledMark(yield* ask(readDisabled(account)))) return 'disabled';
-  const xml = yield* ask({ op: 'document.read', account, ...document });
+  const xml = yield* ask(readLockout(account));
   return xml !== null && Number(parse(xml).attrs['at']) >= savedAt ? 'outdated' : undefined;
 }

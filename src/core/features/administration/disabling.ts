@@ -1,6 +1,7 @@
 /** Administrators disable accounts and enable them again. Spec: XEP-0133 §4.3, §4.4. Not here: the mark in the store
  *  (accounts/disabled.ts). @module */
 import { writeDisabled } from '../../accounts/disabled.ts';
+import { writeLockout } from '../../accounts/lockout.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
 import { lockOut } from '../../sessions/expel.ts';
 import { StanzaError } from '../../stanzas/error.ts';
@@ -30,6 +31,8 @@ function* setDisabled(host: Host, call: CommandCall, isDisabled: boolean): Task<
   for (const account of accounts) {
     yield* ask(writeDisabled(account, isDisabled));
     if (!isDisabled) continue;
+    // The console's sessions must not work again when the account is enabled.
+    yield* ask(writeLockout(account, host.at));
     if (kernel.home?.owns(account) !== false) lockOut(kernel, account, undefined, isDisabled);
     else yield* kernel.home.askAt(account, { type: 'account.bar', account, isDisabled });
   }
