@@ -28,7 +28,7 @@ import { notify } from './notice.js';
  *  @property {string} [text] what will happen
  *  @property {boolean} [isDestructive] it can't be undone, or it cuts somebody off
  *  @property {{ [K in keyof Input<N>]?: FieldOptions }} [fields]
- *  @property {readonly (keyof Input<N>)[]} [only] the members to ask for; all that are not given, unless it is given
+ *  @property {readonly string[]} [only] the members to ask for; by default, all that are not given
  *  @property {Readonly<Record<string, unknown>>} [current] the values that the dialog edits; only changes are sent */
 
 /** @typedef {{ title: string, content: readonly Child[] }} Result */
@@ -97,7 +97,7 @@ function fieldsOf({ properties = {}, required = [] }, { fields: options, only, c
   /** @type {Readonly<Record<string, FieldOptions | undefined>>} */
   const optionsOf = options ?? {};
   const fields = Object.entries(properties)
-    .filter(([name]) => !(name in given) && (only?.some((each) => each === name) ?? true))
+    .filter(([name]) => !(name in given) && (only?.includes(name) ?? true))
     .map(([name, schema]) =>
       schemaField(name, schema, required.includes(name), { value: current?.[name], ...optionsOf[name] }),
     );
