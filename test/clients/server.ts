@@ -108,7 +108,7 @@ async function run(data: string, { domain, host, port, settings = {} }: Place, l
 }
 
 /** As `account add` does it, without a process for each. */
-async function createAccounts(directory: string, accounts: readonly string[]): Promise<void> {
+export async function createAccounts(directory: string, accounts: readonly string[]): Promise<void> {
   const credentials = await deriveCredentials(password, 4096);
   const store = await sqliteStore({ directory, synchronous: 'normal' });
   for (const jid of accounts) {
