@@ -52,11 +52,10 @@ export class ApiTokens {
     const owner = this.#owner;
     const token = `waystate_${randomBytes(32).toString('base64url')}`;
     const { id, digest } = hashesOf(token);
-    const ofGrant = grant && { account: grant.account, password: grant.password };
-    const xml = serialize(new Element('token', { xmlns: node, digest, name, by, ...ofGrant }));
+    const xml = serialize(new Element('token', { xmlns: node, digest, name, by, ...grant }));
     const record = { options: { access_model: ['whitelist'] } };
     await this.#store.perform({ op: 'node.write', owner, node, record, most });
-    const item = { id, at: grant?.at ?? Date.now(), publisher: owner, xml };
+    const item = { id, at: Date.now(), publisher: owner, xml };
     await this.#store.perform({ op: 'item.write', owner, node, item, most });
     return { id, token };
   }
@@ -83,7 +82,7 @@ export class ApiTokens {
 }
 
 function tokenIn({ id, at, xml }: ItemRecord): ApiToken {
-  const { digest = '', name = '', by = '', account, password = '' } = parse(xml).attrs;
-  const grant = account === undefined ? undefined : { account: account as BareJid, at, password };
+  const { digest = '', name = '', by = '', account, password = '', lockout = '' } = parse(xml).attrs;
+  const grant = account === undefined ? undefined : { account: account as BareJid, password, lockout };
   return { id, digest, name, by, at, grant };
 }

@@ -3,42 +3,52 @@
  *  changed. @module */
 import { hash } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { lockoutSince } from '../core/accounts/lockout.ts';
+import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
+import { readLockout } from '../core/accounts/lockout.ts';
 import { keysIn } from '../core/store/keys.ts';
-import type { Store, StoreRequest } from '../core/store/store.ts';
+import type { Store } from '../core/store/store.ts';
 
-/** The right to act as an administrator, bound to the password that her account had. */
+/** The right to act as an administrator, bound to the state that her account had. */
 export interface Grant {
   readonly account: BareJid;
-  /** When it was given, in milliseconds since the epoch. */
-  readonly at: number;
   /** A fingerprint of the password. It is empty for a user of a program's authenticator whom the store doesn't know. */
   readonly password: string;
+  /** A fingerprint of the account's last lockout. Unlike a time, it needs no clocks that agree between nodes. */
+  readonly lockout: string;
 }
 
 /** A grant for the account as it is now. */
 export async function grantFor(store: Store, account: BareJid): Promise<Grant> {
-  const at = Date.now();
-  const [password = ''] = await fingerprintsOf(store, account);
-  return { account, at, password };
+  const { passwords, lockout } = await stateOf(store, account);
+  return { account, password: passwords[0] ?? '', lockout };
 }
 
 /** Whether the account is still in `admins`, has the same password, and has not been disabled or removed since. */
 export async function isInForce(grant: Grant, store: Store, admins: readonly string[]): Promise<boolean> {
   if (!admins.includes(grant.account)) return false;
-  const [fingerprints, isLocked] = await Promise.all([fingerprintsOf(store, grant.account), isLockedOut(store, grant)]);
-  return !isLocked && (fingerprints.length === 0 ? grant.password === '' : fingerprints.includes(grant.password));
+  const { passwords, lockout, isDisabled } = await stateOf(store, grant.account);
+  const hasSamePassword = passwords.length === 0 ? grant.password === '' : passwords.includes(grant.password);
+  return hasSamePassword && lockout === grant.lockout && !isDisabled;
 }
 
-/** One for each hash function: a login may add keys for the same password. */
-async function fingerprintsOf(store: Store, account: BareJid): Promise<readonly string[]> {
-  const keys = keysIn(await store.perform({ op: 'credentials.read', account }));
-  return Object.values(keys).map(({ storedKey }) => hash('sha256', storedKey, 'base64url').slice(0, 16));
+interface AccountState {
+  /** One fingerprint for each hash function, since a login may add keys for the same password. */
+  readonly passwords: readonly string[];
+  readonly lockout: string;
+  readonly isDisabled: boolean;
 }
 
-async function isLockedOut(store: Store, { account, at }: Grant): Promise<boolean> {
-  const task = lockoutSince(account, at);
-  let next = task.next();
-  while (next.done !== true) next = task.next(await store.perform(next.value as StoreRequest));
-  return next.value !== undefined;
+const fingerprintOf = (text: string): string => hash('sha256', text, 'base64url').slice(0, 16);
+
+async function stateOf(store: Store, account: BareJid): Promise<AccountState> {
+  const [credentials, lockout, mark] = await Promise.all([
+    store.perform({ op: 'credentials.read', account }),
+    store.perform(readLockout(account)),
+    store.perform(readDisabled(account)),
+  ]);
+  return {
+    passwords: Object.values(keysIn(credentials)).map(({ storedKey }) => fingerprintOf(storedKey)),
+    lockout: fingerprintOf(lockout ?? ''),
+    isDisabled: isDisabledMark(mark),
+  };
 }

@@ -6,7 +6,6 @@ import type { Socket } from 'node:net';
 import { Gate } from '../inspector/http/gate.ts';
 import { closeServer, listenOn } from '../inspector/http/port.ts';
 import { createServer } from '../node-http.ts';
-import { isLoopback } from '../runtime/address.ts';
 import { defaultLimits } from '../runtime/limits.ts';
 import { Admission } from '../runtime/listeners/admission.ts';
 import type { Log } from '../runtime/log.ts';
@@ -59,7 +58,8 @@ export async function openConsole({ exposure, certificate, log, loadHost }: List
   const admission = new Admission({ ...defaultLimits, ...connectionLimits });
   server.on('connection', (socket: Socket) => {
     const peer = socket.remoteAddress ?? '';
-    if (admission.enter(peer, behindProxy || isLoopback(peer)) !== undefined) return void socket.destroy();
+    // On loopback and behind a proxy, all clients have the same address.
+    if (admission.enter(peer, behindProxy || url === undefined) !== undefined) return void socket.destroy();
     sockets.add(socket);
     socket.once('close', () => {
       sockets.delete(socket);

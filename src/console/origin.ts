@@ -20,8 +20,8 @@ export function checkOrigin(request: IncomingMessage, { url, behindProxy }: Expo
 function checkProxy({ socket, headers }: IncomingMessage, proxies: TrustedProxies): void {
   if (!proxies.has(plainAddress(socket.remoteAddress ?? '')))
     throw new Refusal('forbidden', 'The console answers only the proxies in webSocket.trustedProxies.');
-  // Each proxy of a chain may append its own scheme.
-  if (!/^https(\s*,\s*https?)*$/i.test(String(headers['x-forwarded-proto'])))
+  // A proxy may append to what the client has sent, so every entry counts.
+  if (!/^https(\s*,\s*https)*$/i.test(String(headers['x-forwarded-proto'])))
     throw new Refusal('forbidden', 'The console needs HTTPS. The proxy must send "X-Forwarded-Proto: https".');
 }
 

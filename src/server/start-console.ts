@@ -9,8 +9,8 @@ import { BackendError } from './operations/backend-error.ts';
 import type { OperatedServer } from './operations/operation.ts';
 
 /** What the console shares with the server's other ports. */
-export type SharedWithConsole = Pick<ConsoleHost, 'authenticator' | 'loginProtection'> &
-  Pick<ServerOptions, 'addressMapping'> & { readonly tls: KeyAndCertificate };
+export type SharedWithConsole = Pick<ConsoleHost, 'authenticator' | 'loginProtection'>
+  & Pick<ServerOptions, 'addressMapping'> & { readonly tls: KeyAndCertificate };
 
 export interface RunningConsole extends Pick<ConsoleListener, 'address' | 'renew' | 'stop'> {
   /** Ends the sessions and tokens of the accounts that a reload has removed from `admins`. */
