@@ -68,7 +68,7 @@ export const invitationOperations = {
   /** Lists the open invitations, oldest first, without their links. */
   list: operation({
     title: 'List invitations',
-    description: "Lists the open invitations, oldest first. Their links can't be shown again: only a hash is stored.",
+    description: "Lists the unused invitations, oldest first. Their links can't be shown again: only a hash is stored.",
     input: object({}, paging),
     output: pageOf(
       object(

@@ -17,7 +17,7 @@ const platforms: readonly Platform[] = [
     app: 'Conversations',
     sources: {
       'Google Play': 'https://play.google.com/store/apps/details?id=eu.siacs.conversations',
-      'F-Droid': 'https://f-droid.org/packages/eu.siacs.conversations/',
+      'F-Droid (free)': 'https://f-droid.org/packages/eu.siacs.conversations/',
     },
   },
   {
