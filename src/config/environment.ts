@@ -19,7 +19,11 @@ export const fileVariable = `${prefix}CONFIG`;
 
 /** The variable that sets a key. */
 export const variableOf = (key: string): string =>
-  prefix + key.replaceAll('.', '__').replace(/(?<=[a-z\d])[A-Z]/g, '_$&').toUpperCase();
+  prefix
+  + key
+    .replaceAll('.', '__')
+    .replace(/(?<=[a-z\d])[A-Z]/g, '_$&')
+    .toUpperCase();
 
 /** The settings of an environment; no source if it has none. An empty variable counts as unset.
  *  @throws ConfigError `config-unknown-key` */

@@ -25,7 +25,10 @@ test.each([
   [{ WAYSTATE__PROXY_PROTOCOL__TRUSTED_PROXIES: '10.0.0.0/8' }, { proxyProtocol: { trustedProxies: ['10.0.0.0/8'] } }],
   [{ WAYSTATE__CALLS__HOST: 'turn.localhost', WAYSTATE__CALLS__SECRET: '1234' }, { calls: { secret: '1234' } }],
   [{ WAYSTATE__STORE__URL: 'postgres://u:p@localhost/w' }, { store: { url: 'postgres://u:p@localhost/w' } }],
-  [{ WAYSTATE__DATA: 'off', WAYSTATE__DOMAIN: '' }, { data: resolve('off'), domain: 'localhost' }],
+  [
+    { WAYSTATE__DATA: 'off', WAYSTATE__DOMAIN: '' },
+    { data: resolve('off'), domain: 'localhost' },
+  ],
 ])('%j is read', (env, config) => {
   expect(loadConfig({ env })).toMatchObject(config);
 });

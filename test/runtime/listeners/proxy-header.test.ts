@@ -62,7 +62,10 @@ test.each([
 const bytesOf = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
 
 test('both versions give an IPv6 client the same address', () => {
-  const sparse = fc.array(fc.oneof(fc.constant(0), fc.constant(0xffff), fc.nat(0xffff)), { minLength: 8, maxLength: 8 });
+  const sparse = fc.array(fc.oneof(fc.constant(0), fc.constant(0xffff), fc.nat(0xffff)), {
+    minLength: 8,
+    maxLength: 8,
+  });
   const property = fc.property(sparse, (numbers) => {
     const groups = numbers.map((number) => number.toString(16).padStart(4, '0'));
     const reported = new SocketAddress({ address: groups.join(':'), family: 'ipv6' }).address;

@@ -2,7 +2,9 @@
 
 /** Version 1. */
 export const line = (source: string): Buffer =>
-  Buffer.from(source.includes(':') ? `PROXY TCP6 ${source} ::1 4711 5222\r\n` : `PROXY TCP4 ${source} 10.0.0.1 4711 5222\r\n`);
+  Buffer.from(
+    source.includes(':') ? `PROXY TCP6 ${source} ::1 4711 5222\r\n` : `PROXY TCP4 ${source} 10.0.0.1 4711 5222\r\n`,
+  );
 
 /** Version 2.
  *  @param command the 13th byte, with the version

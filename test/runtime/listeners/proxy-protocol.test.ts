@@ -52,21 +52,25 @@ function withHeader(socket: Socket, bytes: Buffer): Duplex {
 
 const kinds = ['c2s', 'c2sTls', 'http', 'https', 's2s', 's2sTls'] as const;
 
-test.each(kinds)('%s takes the address from a header that comes with the first bytes, or byte by byte', async (kind) => {
-  const { dial, origins, warnings } = await behindProxy(kind, { webSocket: { behindProxy: true } });
-  const [first, answer] = kind.startsWith('http') ? [upgrade, ' 101 '] : [header, '<stream:stream'];
-  const greet = (socket: Duplex) =>
-    new Peer(/Tls|https/.test(kind) ? connectTls({ socket, rejectUnauthorized: false }) : (socket as Socket))
-      .send(kind.startsWith('s2s') ? first.replace('jabber:client', 'jabber:server') : first)
-      .hears(answer);
-  await greet(withHeader(await dial(), line('192.0.2.1')));
-  await greet(withHeader(await dial(), binaryFrom([192, 0, 2, 2], [4, 0, 1, 0])));
-  const slow = await dial();
-  for (const byte of line('2001:db8::1')) await new Promise((done) => slow.write(Buffer.of(byte), done)).then(() => nextTurn());
-  await greet(slow);
-  await greet(await dial('127.0.0.2'));
-  expect([origins(), warnings()]).toEqual([['192.0.2.1', '192.0.2.2', '2001:db8:0:0', '127.0.0.2'], []]);
-});
+test.each(kinds)(
+  '%s takes the address from a header that comes with the first bytes, or byte by byte',
+  async (kind) => {
+    const { dial, origins, warnings } = await behindProxy(kind, { webSocket: { behindProxy: true } });
+    const [first, answer] = kind.startsWith('http') ? [upgrade, ' 101 '] : [header, '<stream:stream'];
+    const greet = (socket: Duplex) =>
+      new Peer(/Tls|https/.test(kind) ? connectTls({ socket, rejectUnauthorized: false }) : (socket as Socket))
+        .send(kind.startsWith('s2s') ? first.replace('jabber:client', 'jabber:server') : first)
+        .hears(answer);
+    await greet(withHeader(await dial(), line('192.0.2.1')));
+    await greet(withHeader(await dial(), binaryFrom([192, 0, 2, 2], [4, 0, 1, 0])));
+    const slow = await dial();
+    for (const byte of line('2001:db8::1'))
+      await new Promise((done) => slow.write(Buffer.of(byte), done)).then(() => nextTurn());
+    await greet(slow);
+    await greet(await dial('127.0.0.2'));
+    expect([origins(), warnings()]).toEqual([['192.0.2.1', '192.0.2.2', '2001:db8:0:0', '127.0.0.2'], []]);
+  },
+);
 
 test('the limit for each address counts clients, and forgets those that leave', async () => {
   const { open, core } = await behindProxy('c2s', { limits: { maxConnectionsPerAddress: 1 } });
@@ -102,7 +106,9 @@ test('STARTTLS works after a header', async () => {
 test('only the first header of a trusted proxy on a listed port is believed', async () => {
   const { open, dial, origins } = await behindProxy('c2s');
   await new Peer(await dial('127.0.0.2')).send(`${String(line('192.0.2.1'))}${header}`).ended;
-  await (await open(line('192.0.2.2'), line('192.0.2.1'), header)).ended;
+  await (
+    await open(line('192.0.2.2'), line('192.0.2.1'), header)
+  ).ended;
   expect(origins()).toEqual(['127.0.0.2', '192.0.2.2']);
   const unlisted = await behindProxy('c2s', { proxyProtocol: { trustedProxies, ports: ['https'] } });
   const component = await behindProxy('component');
@@ -143,7 +149,9 @@ test.each(kinds)('health checks of %s are closed, and cause no warning', async (
 
 test('a header that stays incomplete is closed', async () => {
   const { open, warnings } = await behindProxy('c2s', { limits: { tlsHandshakeTimeoutMs: 20 } });
-  await (await open('PROXY TCP4 192.')).ended;
+  await (
+    await open('PROXY TCP4 192.')
+  ).ended;
   expect(warnings()).toMatchObject([{ reason: 'the header took too long' }]);
 });
 
@@ -151,13 +159,16 @@ test('incomplete headers are limited in number, and a stop does not wait for the
   const limits = { maxConnections: 1, tlsHandshakeTimeoutMs: 3_600_000 };
   const { open, server, warnings } = await behindProxy('c2s', { limits });
   const waiting = await open('PROXY');
-  await (await open('PROXY')).ended;
+  await (
+    await open('PROXY')
+  ).ended;
   expect([waiting.hasEnded, warnings()]).toMatchObject([false, [{ reason: 'too many headers are awaited' }]]);
   await Promise.all([server.stop(), waiting.ended]);
 });
 
 test('a server behind a balancer has none of the conveniences of loopback', () => {
-  const configOf = (more: object) => parseConfig(JSON.stringify({ proxyProtocol: { trustedProxies }, ...more }), 'c.json');
+  const configOf = (more: object) =>
+    parseConfig(JSON.stringify({ proxyProtocol: { trustedProxies }, ...more }), 'c.json');
   expect(configOf({}).inspector.port).toBe(false);
   expect(() => configOf({ insecurePlain: true })).toThrow('insecurePlain contradicts proxyProtocol');
   expect(configOf({ proxyProtocol: {} })).toEqual(parseConfig('{}', 'c.json'));
