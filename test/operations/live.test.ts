@@ -1,0 +1,156 @@
+/** Sessions, devices, links and health of a server that is one process. @module */
+import { Resolver } from 'node:dns/promises';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer as listen, type AddressInfo, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { backUp } from '../../src/cli/commands/backup.ts';
+import { parseConfig } from '../../src/config/config.ts';
+import { NS } from '../../src/core/xml/namespaces.ts';
+import { createServer, type EmbeddedServer } from '../../src/index.ts';
+import { embedded, temporaryFolder, until } from '../embedded/embedded.ts';
+import { KeptLog } from '../runtime/running.ts';
+import { performOn, startOtherServer, type LiveServer } from './live-server.ts';
+import { scenarios } from './live-suite.ts';
+
+const data = mkdtempSync(join(tmpdir(), 'waystate-live-'));
+const s2sPorts = { c2s: 0, c2sTls: false, http: false, https: false, s2s: 0, s2sTls: false } as const;
+let own: EmbeddedServer;
+let live: LiveServer;
+
+beforeAll(async () => {
+  const unknown = Object.assign(new Error('no such name'), { code: 'ENOTFOUND' });
+  for (const query of ['resolveSrv', 'resolve4', 'resolve6'] as const)
+    vi.spyOn(Resolver.prototype, query).mockRejectedValue(unknown);
+  const { other, settings } = await startOtherServer();
+  own = await createServer({ ...settings, data, log: new KeptLog() });
+  const { c2s, c2sTls } = own.addresses;
+  live = { c2s, c2sTls, perform: performOn(own), processes: 1, other };
+});
+
+afterAll(async () => {
+  await Promise.all([own.stop(), live.other.stop()]);
+  rmSync(data, { recursive: true });
+  vi.restoreAllMocks();
+});
+
+test.each(scenarios)('%s', (_, scenario) => scenario(live));
+
+test.each<[string, object, string]>([
+  ['sessions.end', { session: 'juliet' }, 'bad-request'],
+  ['sessions.end', { session: 'romeo@mantua.test/here' }, 'bad-request'],
+  ['sessions.list', { account: 'romeo@mantua.test' }, 'bad-request'],
+  ['devices.list', { account: 'nobody' }, 'item-not-found'],
+  ['links.block', { domain: 'romeo@mantua.test' }, 'bad-request'],
+  ['links.block', { domain: 'https://mantua.test' }, 'bad-request'],
+  ['links.block', { domain: '*.mantua.test' }, 'bad-request'],
+  ['links.block', { domain: 'rooms.localhost' }, 'bad-request'],
+  ['links.test', { domain: 'localhost' }, 'bad-request'],
+  ['links.unblock', { domain: 'padua.test' }, 'item-not-found'],
+  ['links.unblock', { domain: 'rooms.spam.test' }, 'not-allowed'],
+  ['server.clearLoginDelay', { ip: 'juliet' }, 'bad-request'],
+])('%s refuses %j', async (name, input, condition) => {
+  await expect(live.perform(name, input)).rejects.toMatchObject({ condition });
+});
+
+/** A server that answers each read with the next text, and hangs up at the closing tag.
+ *  @returns its address */
+async function scripted(...answers: readonly string[]): Promise<string> {
+  const sockets: Socket[] = [];
+  const peer = listen((socket) => {
+    const left = [...answers];
+    const answer = (read: Buffer) =>
+      read.includes('</stream:stream>') ? socket.end() : socket.write(left.shift() ?? '');
+    sockets.push(socket.on('error', () => {}).on('data', answer));
+  }).listen(0, '127.0.0.1');
+  await once(peer, 'listening');
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy();
+    peer.close();
+  });
+  return `127.0.0.1:${(peer.address() as AddressInfo).port}`;
+}
+
+const features = `<stream:stream xmlns='${NS.server}' xmlns:stream='${NS.streams}' id='s' version='1.0'><stream:features/>`;
+
+test('the test of a domain names the step that failed, and the list keeps the failure', async () => {
+  const refusal = `<result xmlns='${NS.dialback}' from='authentication.test' to='localhost' type='invalid'/>`;
+  const closed = listen().listen(0, '127.0.0.1');
+  await once(closed, 'listening');
+  const targets = {
+    'connection.test': `127.0.0.1:${(closed.address() as AddressInfo).port}`,
+    'stream.test': await scripted('HTTP/1.1 400 Bad Request\r\n\r\n'),
+    'tls.test': await scripted(features),
+    'authentication.test': await scripted(features, refusal),
+    'mantua.test': live.other.addresses.s2s ?? '',
+  };
+  const strict = await embedded({ ports: s2sPorts, s2s: { enabled: true, dialback: false, targets } });
+  const lenient = await embedded({ ports: s2sPorts, s2s: { enabled: true, requireTls: false, targets } });
+  await once(closed.close(), 'close');
+  const steps = { dns: strict, connection: strict, stream: strict, tls: strict, authentication: lenient };
+  for (const [step, { server }] of Object.entries(steps))
+    expect(await server.admin.links.test({ domain: `${step}.test` })).toMatchObject({ isReachable: false, step });
+  const failure = { step: 'certificate', message: 'No link to mantua.test: its certificate is self-signed.' };
+  expect(await strict.server.admin.links.test({ domain: 'mantua.test' })).toEqual({ isReachable: false, ...failure });
+  await expect
+    .poll(async () => (await performOn(strict.server)('links.list')).items)
+    .toContainEqual(
+      expect.objectContaining({
+        domain: 'mantua.test',
+        state: 'down',
+        lastFailure: expect.objectContaining(failure) as unknown,
+      }),
+    );
+});
+
+test('a block bounces what waits for a link at once, and survives a restart', async () => {
+  const s2s = { enabled: true, targets: { 'slow.test': await scripted() } };
+  const options = { data: temporaryFolder(), ports: s2sPorts, s2s };
+  const first = await embedded(options);
+  const juliet = await first.online('juliet');
+  const message = '<message to="paris@slow.test" id="waits" type="chat"><body>Hello</body></message>';
+  juliet.send(message);
+  await expect
+    .poll(async () => (await first.server.admin.links.list()).items)
+    .toMatchObject([{ domain: 'slow.test', state: 'connecting', waiting: 1 }]);
+  await first.server.admin.links.block({ domain: 'slow.test' });
+  expect(String(await until(juliet, 'waits'))).toContain('remote-server-not-found');
+  expect(first.logged('error')).toEqual([]);
+  juliet.drop();
+  await first.server.stop();
+
+  const second = await embedded(options);
+  const again = await second.online('juliet');
+  expect(String(await until(again.send(message), 'waits'))).toContain('remote-server-not-found');
+  expect((await second.server.admin.links.list()).items).toEqual([]);
+});
+
+test('health has the last backup, and the size of the files as it changes', async () => {
+  const directory = join(temporaryFolder(), 'backup');
+  expect(await own.admin.server.health()).not.toHaveProperty('lastBackup');
+  const outcome = await backUp(parseConfig(JSON.stringify({ data }), 'config.json'), directory);
+  expect(outcome).toMatchObject({ exitCode: 0 });
+  mkdirSync(join(data, 'files', '20000'), { recursive: true });
+  for (const [index, name] of ['one', 'two'].entries()) {
+    writeFileSync(join(data, 'files', '20000', name), Buffer.alloc(1_000));
+    const storage = { filesBytes: 1_000 * (index + 1) };
+    expect(await live.perform('server.health')).toMatchObject({ lastBackup: { directory }, storage });
+  }
+});
+
+test("a program's own log is among the warnings, without what an error quotes of a message", async () => {
+  const { server, online, logged } = await embedded({
+    filter: ({ body }) => Promise.reject(new RangeError(`I can't judge ${body}`)),
+  });
+  const juliet = await online('juliet');
+  for (const id of ['one', 'two']) {
+    juliet.send(`<message to="juliet@localhost" id="${id}" type="chat"><body>Wherefore</body></message>`);
+    await until(juliet, id);
+  }
+  const { items } = await performOn(server)('server.warnings');
+  expect(items).toMatchObject([{ level: 'error', message: logged('error')[0], count: 2 }]);
+  expect(items[0]?.['details']).toContain('error=RangeError');
+  expect(JSON.stringify(items)).not.toContain('Wherefore');
+});
