@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { StanzaError, type Message } from '../../src/index.ts';
 import { eventually, secret, withNodes } from '../cluster/network/suite.ts';
 import { nameAt } from '../cluster/workers/serving.ts';
+import { command } from '../operations/administered.ts';
 import { chat, drain, embedded, joining, until } from './embedded.ts';
 
 withNodes('createServer', ({ database, nats }) => {
@@ -14,6 +15,7 @@ withNodes('createServer', ({ database, nats }) => {
       store: database.url(),
       nodes: { nats: nats.url, name, secret, shards: 2, leaseMs: 120_000 },
       metrics: true,
+      admins: [`${nameAt(0, 'juliet')}@localhost`],
       filter,
     });
 
@@ -51,6 +53,17 @@ withNodes('createServer', ({ database, nats }) => {
     romeo.send(chat(names[0], 'spam') + chat(names[0], 'ham'));
     await until(juliet, 'ham');
     expect(await drain(romeo)).toContain('policy-violation');
+    for (const { server } of [a, b]) {
+      await eventually(async () => (await server.admin.accounts.list()).items).toMatchObject(
+        names.map((name) => ({ account: `${name}@localhost`, lastLogin: expect.any(String) })),
+      );
+      await server.admin.server.announce({ text: 'Peace' });
+      for (const client of [juliet, romeo]) await until(client, 'Peace');
+    }
+    const room = nameAt(1, 'hall', 'rooms.localhost');
+    expect((await command(juliet, 'rooms.create', { room })).status).toBe('completed');
+    await a.server.admin.accounts.disable({ account: names[1] });
+    await until(romeo, 'disabled');
     expect([heard, a.logged('error'), b.logged('error')]).toEqual([['ham'], [], []]);
   });
 });

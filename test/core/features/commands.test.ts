@@ -102,6 +102,13 @@ describe('how one runs', () => {
     ).toBe('completed');
   });
 
+  test.each(['action="complete"', 'action="complete" sessionid=""'])('%s begins a command', async (attributes) => {
+    expect((await step(juliet, node, attributes)).status).toBe('executing');
+    expect((await step(juliet, node, attributes, submitted({ dish: 'Soup' }, node))).note).toBe('Soup for juliet');
+    expect((await step(juliet, node, attributes, submitted({}, node))).status).toBe('bad-request bad-payload');
+    expect((await step(juliet, secret.node, attributes)).status).toBe('forbidden');
+  });
+
   test('who has forgotten a field may try again in the same session (§4.4)', async () => {
     const { session } = await step(juliet, node, '');
     const refused = await step(juliet, node, `sessionid="${session}"`, submitted({ wishes: 'Salt' }, node));

@@ -4,6 +4,7 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
 import { storedItems } from '../../accounts/contacts.ts';
+import { lastLoginIn, readLastLogin } from '../../accounts/last-login.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
 import { kernelOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -122,13 +123,18 @@ function texts(name: string, label: string, values: readonly string[]): FormFiel
 
 /** Reports the last logins, in the order of the accounts. */
 function* lastLogins(host: Host, call: CommandCall): Outcome {
-  const known: [BareJid, string][] = [];
-  const others: BareJid[] = [];
-  const error = yield* withAccounts(host, call, { withContacts: false }, (jid, { lastLogin: at }) => {
-    if (at === undefined) others.push(jid);
-    else known.push([jid, stampOf(at)]);
+  const recent = new Map<BareJid, number | undefined>();
+  const error = yield* withAccounts(host, call, { withContacts: false }, (jid, { lastLogin }) => {
+    recent.set(jid, lastLogin);
   });
   if (error !== undefined) return error;
+  const known: [BareJid, string][] = [];
+  const others: BareJid[] = [];
+  for (const [jid, sinceStart] of recent) {
+    const at = sinceStart ?? lastLoginIn(yield* ask(readLastLogin(jid)));
+    if (at === undefined) others.push(jid);
+    else known.push([jid, stampOf(at)]);
+  }
   return {
     fields: [
       { ...accountsField, values: known.map(([jid]) => jid) },
@@ -139,7 +145,7 @@ function* lastLogins(host: Host, call: CommandCall): Outcome {
       ),
     ],
     ...(others.length > 0 && {
-      note: `The server knows no login of ${others.join(', ')}: it remembers logins only until it restarts.`,
+      note: `The server knows no login of ${others.join(', ')}.`,
       isWarning: true,
     }),
   };

@@ -1,0 +1,94 @@
+/** The operations on rooms, announcements and reports, judged by what users read. @module */
+import { expect, test } from 'vitest';
+import { mostReports, readReports, reportKeeper } from '../../src/server/control/reports.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { joining, temporaryFolder, until } from '../embedded/embedded.ts';
+import { KeptLog } from '../runtime/running.ts';
+import { administered, refusalOf } from './administered.ts';
+
+test('a room is created, given members, configured and destroyed', async () => {
+  const { admin, online, audited } = await administered();
+  const { rooms } = admin;
+  const juliet = await online('juliet');
+  const room = 'garden';
+  await rooms.create({ room, name: 'Orchard', membersOnly: true, password: 'pomegranate' });
+  await rooms.create({ room: 'hall' });
+  const described = await rooms.describe({ room });
+  expect([described.hasPassword, JSON.stringify(described).includes('pomegranate')]).toEqual([true, false]);
+  await rooms.configure({ room, password: '' });
+  juliet.send(joining(room, 'j'));
+  await until(juliet, 'registration-required');
+  await rooms.setMember({ room, account: 'juliet', affiliation: 'member' });
+  await rooms.setMember({ room, account: 'paris@verona.test', affiliation: 'outcast' });
+  juliet.send(joining(room, 'j'));
+  await until(juliet, 'code="110"');
+  expect(await rooms.members({ room, after: 'juliet@localhost' })).toEqual({
+    items: [{ account: 'paris@verona.test', affiliation: 'outcast' }],
+    total: 2,
+  });
+  const found = async (search: string) => (await rooms.list({ search })).total;
+  expect(await Promise.all(['', 'orch', 'hall@rooms', 'rooms'].map(found))).toEqual([2, 1, 1, 0]);
+  await rooms.destroy({ room, reason: 'Winter' });
+  await until(juliet, 'Winter');
+  const refused = [
+    rooms.create({ room: 'hall' }),
+    rooms.create({ room: 'hall@verona.test' }),
+    rooms.setMember({ room: 'hall', account: 'a b', affiliation: 'member' }),
+    rooms.members({ room }),
+    rooms.destroy({ room }),
+  ];
+  expect((await Promise.all(refused.map(refusalOf))).map((text) => text.split(':')[0])).toEqual([
+    'conflict',
+    'bad-request',
+    'bad-request',
+    'item-not-found',
+    'item-not-found',
+  ]);
+  expect(
+    audited()
+      .map(({ action }) => action)
+      .join(' '),
+  ).toBe('add-user create-room create-room configure-room set-room-member set-room-member destroy-room');
+});
+
+test('an announcement reaches every session as text', async () => {
+  const { admin, prince, online } = await administered();
+  const juliet = await online('juliet');
+  const text = '<b>Peace</b> &\nquiet';
+  await admin.server.announce({ text });
+  for (const client of [prince, juliet]) expect((await until(client, 'headline')).getChildText('body')).toBe(text);
+  expect(await refusalOf(admin.server.announce({ text: '\u001b' }))).toMatch(/^bad-request/);
+});
+
+test('reports survive a restart, newest first and without text', async () => {
+  const data = temporaryFolder();
+  const before = await administered({ data });
+  const juliet = await before.online('juliet');
+  for (const [reported, reason] of [
+    ['tybalt@verona.test', 'abuse'],
+    ['paris@verona.test', 'spam'],
+  ]) {
+    const report = `<report xmlns="urn:xmpp:reporting:1" reason="urn:xmpp:reporting:${reason}"><text>Fie</text></report>`;
+    const block = `<block xmlns="urn:xmpp:blocking"><item jid="${reported}">${report}</item></block>`;
+    await juliet.ask(`<iq id="block" type="set">${block}</iq>`);
+    await until(before.prince, `has reported ${reported}`);
+  }
+  await before.server.stop();
+  const { reports } = (await administered({ data })).admin.server;
+  const first = await reports({ limit: 1 });
+  const second = await reports({ after: first.next });
+  const common = { at: expect.stringMatching(/Z$/), reporter: 'juliet@localhost' };
+  expect([...first.items, ...second.items]).toEqual([
+    { ...common, reported: 'paris@verona.test', reason: 'spam' },
+    { ...common, reported: 'tybalt@verona.test', reason: 'abuse' },
+  ]);
+});
+
+test('only the latest reports are kept', async () => {
+  const store = memoryStore();
+  const keeper = reportKeeper(store, 'localhost', new KeptLog());
+  for (let number = 0; number <= mostReports; number += 1)
+    keeper.onAudit?.({ by: 'juliet@localhost/a', origin: '', action: 'report-spam', targets: [`${number}@a.test`] });
+  const kept = await readReports(store, 'localhost');
+  expect([kept?.length, kept?.[0]?.reported]).toEqual([mostReports, '1@a.test']);
+});

@@ -1,0 +1,38 @@
+/** Operations on a server with two workers, from the command line and from a client of either worker. @module */
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { performAt } from '../../src/server/control/control.ts';
+import { ownerOf } from '../../src/stores/sqlite/owner.ts';
+import { waystate } from '../cli/command-line.ts';
+import { Served, nameAt, until } from '../cluster/workers/serving.ts';
+import { command } from './administered.ts';
+
+test('operations reach the accounts and rooms of both workers', async () => {
+  const names = [nameAt(0, 'juliet'), nameAt(1, 'romeo')];
+  const served = new Served({ admins: names.map((name) => `${name}@localhost`), data: 'data' });
+  onTestFinished(() => served.remove());
+  await served.addresses;
+  const control = ownerOf(join(served.folder, 'data'))!.control!;
+  for (const account of names) await performAt(control, 'accounts.add', { account, password: 'secret' });
+  const clients = await Promise.all(names.map((name) => served.online(name)));
+  for (const [shard, client] of clients.entries()) {
+    const room = nameAt(1 - shard, 'room', 'rooms.localhost');
+    expect((await command(client, 'rooms.create', { room })).status).toBe('completed');
+    await expect
+      .poll(async () => (await command(client, 'accounts.list', {})).fields['items'])
+      .toEqual(names.map((name) => expect.stringMatching(`^account: ${name}@.*last login`)));
+  }
+  expect((await command(clients[1]!, 'rooms.list', {})).fields['total']).toEqual(['2']);
+  expect(await waystate(['admin', 'server', 'announce', 'Peace', '--config', served.config])).toMatchObject({
+    code: 0,
+  });
+  for (const client of clients) await until(client, 'Peace');
+  await expect
+    .poll(() =>
+      served.log
+        .filter(({ msg }) => msg === 'administrative action')
+        .map(({ action }) => action)
+        .sort(),
+    )
+    .toEqual(['add-user', 'add-user', 'announce', 'create-room', 'create-room']);
+});
