@@ -25,9 +25,8 @@ const changingRoster = (statement: string) => ({
   reply: (version: number | null, { account }: OfAccount): number => version ?? refuse(noAccount(account)),
 });
 
-/** The accounts that `account.page` lists. */
-const matching = `
-  FROM account WHERE strpos(split_part(jid, '@', 1), _search) > 0 AND split_part(jid, '@', 2) = _domain`;
+/** A text as a part of a pattern of LIKE. */
+const literal = (text: string): string => text.replace(/[\\%_]/g, '\\$&');
 
 /** The `KeyShape` of the keys in `value`. */
 const keyShape = `jsonb_build_object('iterations', value->'iterations', 'salt', CASE
@@ -51,12 +50,14 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
         AND (NOT r ? 'contact' OR EXISTS (SELECT FROM roster WHERE roster.account = account.id AND roster.jid = r->>'contact')) ORDER BY jid`),
   },
   'account.page': {
+    send: ({ domain, search }) => ({ pattern: `%${literal(search)}%@${literal(domain)}` }),
     sql: `
-      DECLARE _domain text := r->>'domain'; _search text := r->>'search'; _after text := r->>'after';
+      DECLARE _pattern text := r->>'pattern'; _after text := r->>'after';
       BEGIN
         RETURN jsonb_build_object(
-          'accounts', ARRAY(SELECT jid ${matching} AND jid > _after ORDER BY jid LIMIT (r->'limit')::bigint),
-          'total', (SELECT count(*) ${matching}));
+          'accounts', ARRAY(
+            SELECT jid FROM account WHERE jid LIKE _pattern AND jid > _after ORDER BY jid LIMIT (r->'limit')::bigint),
+          'total', (SELECT count(*) FROM account WHERE jid LIKE _pattern));
       END`,
   },
   'account.create': {
