@@ -197,6 +197,18 @@ describe('tokens', () => {
     expect(JSON.stringify([first.log.lines, log.lines])).not.toContain(secret);
   });
 
+  test('cannot be read or planted through publish-subscribe', async () => {
+    const { stranger, online } = await withConsole();
+    await (await stranger.logIn('juliet')).createToken('billing');
+    const romeo = await online('romeo');
+    const node = 'node="urn:waystate:api-tokens"';
+    const requests = { get: `<items ${node}/>`, set: `<publish ${node}><item><token xmlns="a"/></item></publish>` };
+    for (const [type, request] of Object.entries(requests)) {
+      const payload = `<pubsub xmlns="http://jabber.org/protocol/pubsub">${request}</pubsub>`;
+      expect((await romeo.ask(`<iq id="n" type="${type}" to="localhost">${payload}</iq>`)).attrs['type']).toBe('error');
+    }
+  });
+
   test('need a name that is new and fits into a line of the log', async () => {
     const { stranger } = await withConsole();
     const juliet = await stranger.logIn('juliet');

@@ -21,6 +21,8 @@ function tokensOf({ store, config }: Pick<Context, 'store' | 'config'>): ApiToke
 }
 
 export const tokenOperations = {
+  /** Creates a token for the HTTP API, and returns its secret, only this once. Rejects with `conflict` when the name is
+   *  taken. */
   create: operation({
     title: 'Create an API token',
     description:
@@ -45,7 +47,7 @@ export const tokenOperations = {
       return tokens.create({ name: input.name, by, grant: account && (await grantFor(store, account)) });
     },
   }),
-
+  /** Lists the tokens by name, without their secrets. */
   list: operation({
     title: 'List API tokens',
     description: 'Lists the tokens by name, without their secrets.',
@@ -72,7 +74,7 @@ export const tokenOperations = {
       return { ...page, items: await Promise.all(items) };
     },
   }),
-
+  /** Revokes a token. Rejects with `item-not-found` when there is none with this ID. */
   revoke: operation({
     title: 'Revoke an API token',
     description: 'Revokes a token. It stops working at once, on every node.',
