@@ -24,7 +24,7 @@ export class ConsoleApp {
   constructor(host: ConsoleHost, exposure: Exposure, address: string, link: Gate | undefined) {
     this.#host = host;
     this.#exposure = exposure;
-    this.#proxies = new TrustedProxies(exposure.behindProxy ? exposure.trustedProxies : []);
+    this.#proxies = new TrustedProxies(exposure.trustedProxies);
     this.callers = new Callers(host, new URL(address));
     this.#routes = Map.groupBy(routesOf(host, this.callers, link), ({ path }) => path);
   }

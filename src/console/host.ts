@@ -13,7 +13,8 @@ export interface Exposure {
   /** The HTTPS origin of a public console. Without it the console is for this machine only. */
   readonly url?: string;
   readonly behindProxy: boolean;
-  readonly trustedProxies: readonly string[] | undefined;
+  /** Empty unless `behindProxy` is set. */
+  readonly trustedProxies: readonly string[];
 }
 
 /** An operation, as far as HTTP and OpenAPI need to know it. `input` and `output` are JSON Schemas. */

@@ -6,8 +6,10 @@ import type { Socket } from 'node:net';
 import { Gate } from '../inspector/http/gate.ts';
 import { closeServer, listenOn } from '../inspector/http/port.ts';
 import { createServer } from '../node-http.ts';
+import { plainAddress } from '../runtime/address.ts';
 import { defaultLimits } from '../runtime/limits.ts';
 import { Admission } from '../runtime/listeners/admission.ts';
+import { TrustedProxies } from '../runtime/listeners/proxies.ts';
 import type { Log } from '../runtime/log.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import { tlsOptions } from '../runtime/tls/tls.ts';
@@ -54,12 +56,13 @@ export async function openConsole({ exposure, certificate, log, loadHost }: List
   const server = (secure ?? createServer(serverOptions)).setTimeout(silenceMs);
   // Node handles pipelined requests all at once.
   server.maxRequestsPerSocket = 200;
+  const proxies = new TrustedProxies(exposure.trustedProxies);
   const sockets = new Set<Socket>();
   const admission = new Admission({ ...defaultLimits, ...connectionLimits });
   server.on('connection', (socket: Socket) => {
-    const peer = socket.remoteAddress ?? '';
+    const peer = plainAddress(socket.remoteAddress ?? '');
     // On loopback and behind a proxy, all clients have the same address.
-    if (admission.enter(peer, behindProxy || url === undefined) !== undefined) return void socket.destroy();
+    if (admission.enter(peer, url === undefined || proxies.has(peer)) !== undefined) return void socket.destroy();
     sockets.add(socket);
     socket.once('close', () => {
       sockets.delete(socket);

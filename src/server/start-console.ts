@@ -24,7 +24,8 @@ export async function startConsole(
   shared: SharedWithConsole,
 ): Promise<RunningConsole> {
   const { log } = server;
-  const exposure = { ...settings, trustedProxies: server.config().webSocket.trustedProxies };
+  const { trustedProxies = [] } = server.config().webSocket;
+  const exposure = { ...settings, trustedProxies: settings.behindProxy ? trustedProxies : [] };
   const loadHost = (): Promise<ConsoleHost> => hostOf(server, shared);
   const listener = await openConsole({ exposure, certificate: shared.tls, log, loadHost });
   if (settings.url !== undefined && (server.config().admins ?? []).length === 0)
