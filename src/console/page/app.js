@@ -58,6 +58,7 @@ function showView() {
       h('a', { href: `#/${name}`, 'aria-current': name === subject && 'page' }, label),
     ),
   );
+  main.classList.toggle('item', item !== '');
   const content = item === '' ? view?.(session) : itemView?.(item);
   show(content ?? [h('h1', {}, 'There is no such page'), h('p', {}, h('a', { href: '#/' }, 'Go to the overview'))]);
 }

@@ -113,14 +113,19 @@ function fieldsOf({ properties = {}, required = [] }, { fields: options, only, c
 /** @param {Result} result */
 function openResult({ title, content }) {
   const close = h('button', { type: 'button', click: () => dialog.close() }, 'Close');
-  const dialog = openDialog(title, [...content, h('p.buttons', {}, close)]);
+  const dialog = openDialog(title, [...content, h('footer', {}, h('p.buttons', {}, close))]);
 }
 
 /** The browser keeps the focus in a modal dialog, closes it on Escape, and then returns the focus.
  *  @param {string} title
  *  @param {readonly Child[]} content */
 function openDialog(title, content) {
-  const props = { 'aria-label': title, 'aria-describedby': 'dialog-text', close: () => dialog.remove() };
+  function close() {
+    dialog.remove();
+    // The button that opened the dialog may have gone with its row.
+    if (document.activeElement === document.body) document.querySelector('main')?.focus({ preventScroll: true });
+  }
+  const props = { 'aria-label': title, 'aria-describedby': 'dialog-text', close };
   const dialog = h('dialog', props, h('h2', {}, title), ...content);
   document.body.append(dialog);
   dialog.showModal();

@@ -41,7 +41,7 @@ export function form(fields, buttons, send) {
     await send().catch((error) => (fault.textContent = messageOf(error)));
     element.ariaBusy = 'false';
   }
-  const element = h('form', { submit }, ...fields, fault, h('p.buttons', {}, ...buttons));
+  const element = h('form', { submit }, ...fields, h('footer', {}, fault, h('p.buttons', {}, ...buttons)));
   return element;
 }
 
@@ -54,7 +54,7 @@ export function form(fields, buttons, send) {
  *  @param {boolean} isRequired
  *  @param {FieldOptions} options */
 export function schemaField(name, schema, isRequired, options) {
-  const { label = labelOf(name), hint = schema.description, value = schema.default } = options;
+  const { label = labelOf(name), hint = hintOf(schema), value = schema.default } = options;
   const control = controlOf(schema, isRequired, value, options.isLong === true);
   const isOptional = !isRequired && value === undefined && schema.type !== 'boolean';
   return { name, read: () => valueOf(control, schema), element: field(label, control, { hint, isOptional }) };
@@ -64,6 +64,10 @@ export function schemaField(name, schema, isRequired, options) {
  *  @param {string} name */
 const labelOf = (name) =>
   sentenceCase(name.replace(/^is(?=[A-Z])/, '').replaceAll(/(?<=.)[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`));
+
+/** Beside a checkbox, `Whether it stays.` becomes `It stays.`
+ *  @param {Schema<unknown>} schema */
+const hintOf = ({ description = '' }) => sentenceCase(description.replace(/^Whether /, ''));
 
 /** @param {Schema<unknown>} schema
  *  @param {boolean} required

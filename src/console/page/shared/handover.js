@@ -20,8 +20,17 @@ export function copyField(label, text) {
   }
   const element = field(label, input);
   element.classList.add('is-copied');
-  element.append(h('button', { type: 'button', 'aria-label': `Copy: ${label}`, click: copy }, 'Copy'), status);
+  const copyButton = h('button', { type: 'button', 'aria-label': `Copy: ${label}`, click: copy }, 'Copy');
+  element.append(copyButton, status);
   return element;
+}
+
+/** A button that passes a link to another app, where the browser can, as on phones.
+ *  @param {string} link */
+export function shareButton(link) {
+  // The promise also rejects when the person cancels, and the link can still be copied.
+  const click = () => navigator.share({ text: link }).catch(() => {});
+  return 'share' in navigator && h('p.buttons', {}, h('button.primary', { type: 'button', click }, 'Share the link'));
 }
 
 /** It is black on white in both colour schemes, since many scanners don't read an inverted code.

@@ -1,6 +1,7 @@
 /** Paged lists and their search fields. The search and the page are parameters of the address. @module */
 import { h } from '/inspector/shared/dom.js';
 import { changeParams, currentAddress } from './address.js';
+import { field } from './form.js';
 import { count, noAnswerFrom } from './format.js';
 import { callout } from './layout.js';
 import { loaded, reload } from './loaded.js';
@@ -109,8 +110,6 @@ export function searchField(name, label) {
   let timer;
   const input = h('input', {
     type: 'search',
-    'aria-label': label,
-    placeholder: label,
     value: searched(name),
     autocapitalize: 'off',
     spellcheck: 'false',
@@ -124,5 +123,5 @@ export function searchField(name, label) {
       timer = setTimeout(() => reload(), typingPauseMs);
     },
   });
-  return input;
+  return field(label, input);
 }

@@ -35,9 +35,9 @@ export function loaded(load, render, refreshMs) {
     element.ariaBusy = 'true';
     try {
       const answer = await load();
-      if (mine === turn) replace(JSON.stringify(answer), () => render(answer));
+      if (mine === turn) replace(JSON.stringify([answer, minuteNow()]), () => render(answer));
     } catch (error) {
-      if (mine === turn) replace(messageOf(error), () => [failure(error, update)]);
+      if (mine === turn) replace(messageOf(error), () => [failure(error, () => reload())]);
     }
     if (mine !== turn) return;
     element.ariaBusy = 'false';
@@ -67,6 +67,9 @@ export function loaded(load, render, refreshMs) {
   void update();
   return element;
 }
+
+/** Times such as `5 minutes ago` change although the answer does not. */
+const minuteNow = () => Math.floor(Date.now() / 60_000);
 
 /** @param {Element | null} control */
 const nameOf = (control) => control?.ariaLabel ?? control?.textContent;

@@ -3,7 +3,7 @@ import { h } from '/inspector/shared/dom.js';
 import { actionButton } from '../shared/action.js';
 import { call } from '../shared/api.js';
 import { dateOf, when } from '../shared/format.js';
-import { copyField, qrCode } from '../shared/handover.js';
+import { copyField, qrCode, shareButton } from '../shared/handover.js';
 import { address, heading, linkTo } from '../shared/layout.js';
 import { paged, table } from '../shared/list.js';
 
@@ -51,9 +51,10 @@ export const inviteButton = () =>
       content: [
         h('p', {}, `It works once, until ${dateOf(expires)}. You can’t see it again, so pass it on now.`),
         qrCode(url ?? uri),
+        shareButton(url ?? uri),
         url !== undefined && copyField('Link', url),
         copyField('Link for an installed app', uri),
-        h('p.hint', {}, `The list calls it ${id}.`),
+        h('p.hint', {}, `Its ID in the list of invitations is ${id}.`),
       ],
     }),
   });

@@ -89,7 +89,11 @@ function healthOf({ state, problems, nodes, sessions, connections, certificateEx
       ),
       lastBackup === undefined
         ? fact('Last backup', 'None known', h('code', {}, 'waystate store backup'), 'warn')
-        : fact('Last backup', fromNow(lastBackup.time), lastBackup.directory),
+        : fact(
+            'Last backup',
+            fromNow(lastBackup.time),
+            h('span', { title: lastBackup.directory }, dateOf(lastBackup.time)),
+          ),
     ),
     nodes.length > 1 && table('Nodes', nodeColumns, nodes),
   ];
