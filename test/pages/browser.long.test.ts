@@ -70,7 +70,12 @@ test.runIf(isInstalled)(`a relative signs up on a phone, and her uploads run no 
     const headers = { Authorization: put.getChildText('header')!, 'Content-Type': type };
     expect((await fetch(put.attrs.url!, { method: 'PUT', body, headers })).status).toBe(201);
     // A sandboxed document has the origin "null".
-    fates.push(await page.goto(put.attrs.url!).then(() => page.evaluate('origin'), (error: Error) => error.message));
+    fates.push(
+      await page.goto(put.attrs.url!).then(
+        () => page.evaluate('origin'),
+        (error: Error) => error.message,
+      ),
+    );
   }
   for (const fate of fates) expect(fate).toMatch(/^null$|Download is starting/);
   expect(complaints).not.toContain('ran');

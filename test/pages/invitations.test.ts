@@ -100,7 +100,9 @@ test('invitations are listed in pages, and end when revoked, expired or their in
     admin.invitations.create({ name: 'a b' }),
     admin.invitations.create({ contact: 'nobody' }),
   ].map((call) => call.catch(({ condition }: { condition: string }) => condition));
-  expect((await Promise.all(refusals)).join(' ')).toBe('item-not-found item-not-found conflict bad-request item-not-found');
+  expect((await Promise.all(refusals)).join(' ')).toBe(
+    'item-not-found item-not-found conflict bad-request item-not-found',
+  );
 });
 
 test.each(['item.write', 'account.create', 'item.remove'])(
@@ -175,6 +177,9 @@ test('on two nodes, forms and clients that use one invitation at once create one
   const { uri, urls } = await links({});
   const client = await stranger(west.server.addresses.c2sTls!);
   await client.preauth(uri);
-  const answers = await Promise.all([...[...urls, ...urls].map((url, n) => submit(url, `r${n}`)), client.register('r')]);
+  const answers = await Promise.all([
+    ...[...urls, ...urls].map((url, n) => submit(url, `r${n}`)),
+    client.register('r'),
+  ]);
   expect(answers.filter((answer) => answer === gists.created || answer === 'result')).toHaveLength(1);
 });

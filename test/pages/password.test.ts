@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { operationNodePrefix } from '../../src/core/operation.ts';
 import { gistOf, gists, serve, settings, submit, temporaryFolder } from './visiting.ts';
 
 test('a link sets a password once, ends the old sessions, and is in neither the store nor the log', async () => {
@@ -48,6 +49,22 @@ test('a link ends with the next one, a new password, the account, and its time',
   await expect(passwordLink('nobody')).rejects.toMatchObject({ condition: 'item-not-found' });
 });
 
+test('an administrator gets a link in her client, and a trace does not have it', async () => {
+  const directory = temporaryFolder();
+  const { server, logIn } = await serve({ admins: ['juliet@localhost'], record: { directory, bodies: true } });
+  const juliet = await logIn('juliet');
+  const start = `<command xmlns="http://jabber.org/protocol/commands" node="${operationNodePrefix}accounts.passwordLink"`;
+  const { sessionid } = (await juliet.must('set', `${start}/>`, 'localhost'))!.attrs;
+  const form = '<x xmlns="jabber:x:data" type="submit"><field var="account"><value>juliet</value></field></x>';
+  const result = await juliet.must('set', `${start} sessionid="${sessionid}">${form}</command>`, 'localhost');
+  const url = result!.getChild('x')!.getChildByAttr('var', 'url')!.getChildText('value')!;
+  expect(await gistOf(url)).toBe(gists.choose);
+  await juliet.appear(`<presence/><message to="juliet@localhost"><body>${url}</body></message>`);
+  await server.stop();
+  const trace = readFileSync(join(directory, readdirSync(directory)[0]!), 'utf8');
+  expect([trace.includes(`${url.slice(0, -32)}redacted`), trace.includes(url.slice(-32))]).toEqual([true, false]);
+});
+
 test('a link is for one account, whatever its name', async () => {
   const { server, logIn, passwordLink } = await serve();
   await Promise.all(['..', 'ро%2f?#'].map((name) => server.accounts.create(name, 'secret')));
@@ -72,7 +89,10 @@ test('there is no link without an HTTP port, and with ldap not even an earlier o
   const ldap = { url: `ldaps://127.0.0.1:${(directory.address() as AddressInfo).port}`, base: 'dc=example' };
   const { server, admin, passwordLink } = await serve({ data, ldap });
   for (const call of [passwordLink, () => admin.invitations.create()])
-    await expect(call()).rejects.toMatchObject({ condition: 'not-allowed', message: expect.stringContaining('ldap') as string });
+    await expect(call()).rejects.toMatchObject({
+      condition: 'not-allowed',
+      message: expect.stringContaining('ldap') as string,
+    });
   const pages = await Promise.all(paths.map((path) => gistOf(`http://${server.addresses.http}${path}`)));
   expect(pages).toEqual([gists.noLink, gists.noInvitation]);
 });

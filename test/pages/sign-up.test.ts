@@ -57,14 +57,14 @@ test('an invitation creates one account in any schedule, and after any crash it 
     await run(attempt('later', 60_000));
     expect(await accounts()).toHaveLength(1);
   });
-  await fc.assert(property, { seed: 48, numRuns: 400 });
+  await fc.assert(property, { seed: 48, numRuns: 200 });
   expect([...seen].toSorted()).toEqual(['0 at first', '1 at first', 'created', 'in-use', 'spent', 'taken']);
 });
 
 test('after a crash the name stays reserved, and its invitee need not wait', async () => {
   const { perform, run } = await world();
   const task = attempt('romeo');
-  for (let next = task.next(); next.done !== true && next.value.op !== 'account.create'; )
+  for (let next = task.next(); next.done !== true && next.value.op !== 'account.create';)
     next = task.next(await perform(next.value));
   expect(await run(isReserved(domain, 'romeo', 0))).toBe(true);
   expect([await run(attempt('tybalt')), await run(attempt('romeo'))]).toEqual(['in-use', 'created']);

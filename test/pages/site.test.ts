@@ -48,7 +48,9 @@ test("guesses are refused by the client's address, and hinder neither other clie
   });
   const url = await invite();
   const from = (address: string, link: string) => visit(link, { headers: { 'X-Forwarded-For': address } });
-  const guesses = Array.from({ length: 20 }, (_, n) => from('192.0.2.1', url.slice(0, -32) + String(n).padStart(32, '0')));
+  const guesses = Array.from({ length: 20 }, (_, n) =>
+    from('192.0.2.1', url.slice(0, -32) + String(n).padStart(32, '0')),
+  );
   expect((await from('192.0.2.2', url)).gist).toBe(gists.invited);
   await logIn('juliet');
   expect(new Set((await Promise.all(guesses)).map(({ status }) => status))).toEqual(new Set([404, 429]));
