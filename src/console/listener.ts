@@ -26,7 +26,7 @@ const serverOptions = {
   connectionsCheckingInterval: 5_000,
 } satisfies ServerOptions;
 
-/** Ends a connection whose client doesn't read. It is longer than any operation or delay of a login. */
+/** Ends a connection whose client doesn't read. Operations and the usual delays of logins take less. */
 const silenceMs = 120_000;
 
 export interface ListenerOptions {
