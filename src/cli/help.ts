@@ -59,7 +59,8 @@ Examples:
 
 /** Under the help of `invite`. */
 export const inviteText = `
-The invitee opens the link, or scans the code, with an XMPP client and chooses a password.
+The invitee opens the xmpp: link, or scans the code, with an XMPP client and chooses a password.
+The web link is for a person who has no client yet.
 A new invitation for a name replaces the old one.
 
 Examples:

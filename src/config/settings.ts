@@ -371,8 +371,8 @@ export interface ServerSettings {
         /** What other users may invite people to: nothing, to become their contact, or also to create an
          *  account. Default: `"none"`. */
         readonly users?: 'none' | 'contacts' | 'accounts' | undefined;
-        /** The https URL of a web page for people who have no client yet. The server adds the invitation as the
-         *  fragment. */
+        /** The https URL of a web page to use instead of the server's own landing page. The server adds the
+         *  invitation as the fragment. */
         readonly landingPage?: string | undefined;
       }
     | undefined;

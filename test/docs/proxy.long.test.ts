@@ -131,6 +131,10 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
     const bosh = `https://example.org:${proxy}/http-bind`;
     expect(links).toMatchObject([{ href: `wss://example.org:${proxy}/xmpp-websocket` }, { href: bosh }]);
 
+    const [, landing = ''] = (await command('invite', '--no-qr')).stdout.split('\n');
+    const form = 'username=romeo&password=secret&repeated=secret';
+    expect(await curl('--data', form, landing)).toContain('Your account is ready');
+
     // Strophe.js over BOSH, with requests that are lost, doubled and late.
     const web = startClient(strophe, env);
     onTestFinished(() => web.end());
@@ -178,6 +182,7 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
 
     const log: Record<string, unknown>[] = JSON.parse(server.logged());
     expect(log.filter(({ msg }) => msg === 'administrative action')).toMatchObject([
+      { by: 'command line', action: 'create-account' },
       { address: '127.0.0.2', action: 'delete-motd', by: expect.stringContaining('juliet@example.org/') },
       { by: 'command line', action: 'disable-user', targets: ['juliet@example.org'] },
       { by: 'command line', action: 'reenable-user' },

@@ -44,7 +44,7 @@ describe('http: what is refused', () => {
     ['a header field that is none', 'RFC 9112 §5', 'GET / HTTP/1.1\r\nHost localhost\r\n\r\n', 400],
     ['two lengths', 'RFC 9112 §6.3', request({ 'Upgrade': '', 'Content-Length': '1', 'Transfer-Encoding': 'chunked' }, 'POST / HTTP/1.1'), 400],
     ['a version that is none', 'RFC 9112 §2.3', 'GET / HTTP/9.9\r\nHost: localhost\r\n\r\n', 400],
-    ['a path that is not there', 'RFC 9110 §15.5.5', 'GET / HTTP/1.1\r\nHost: localhost\r\n\r\n', 404],
+    ['a path that is not there', 'RFC 9110 §15.5.5', 'GET /nothing HTTP/1.1\r\nHost: localhost\r\n\r\n', 404],
   ])('http: %s is refused (%s)', async (_attack, _section, data, status) => {
     const client = (await connectTcp(siege.port('http'))).send(data);
     await client.ended;

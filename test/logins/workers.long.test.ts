@@ -5,6 +5,7 @@ import { withAccounts } from '../../src/server/control/account-access.ts';
 import { credentialsFrom } from '../../src/core/store/keys.ts';
 import { waystate } from '../cli/command-line.ts';
 import { patience, Served } from '../cluster/workers/serving.ts';
+import { gists, submit } from '../pages/visiting.ts';
 import { Visitor } from '../released/visitor.ts';
 import { KeptLog } from '../runtime/running.ts';
 import { prosodyKeys } from '../runtime/sasl/imported.ts';
@@ -21,7 +22,7 @@ async function moveInAndInvite(settings: object) {
   const run = async (...args: string[]) => (await waystate([...args, '--config', server.config])).stdout;
 
   expect(await run('status')).toContain('1 account has no keys for SCRAM-SHA-256');
-  const [link, , code] = (await run('invite', '--contact', 'alice')).split('\n');
+  const [link, , , code] = (await run('invite', '--contact', 'alice')).split('\n');
   expect([link, code]).toEqual([expect.stringMatching(/^xmpp:alice@localhost\?roster;.*;ibr=y$/), ' '.repeat(41)]);
   // The workers take connections in turn.
   const rivals = [await stranger(address), await stranger(address)];
@@ -40,6 +41,16 @@ async function moveInAndInvite(settings: object) {
   await alice.leave();
   expect(await tryPlain(address, 'alice', 'rabbit-hole-1')).toBe('success');
   expect(await run('account', 'list', '--missing-keys')).toBe('');
+
+  const [, page = ''] = (await run('invite')).split('\n');
+  const signUps = await Promise.all(['a', 'b', 'c', 'd'].map((name) => submit(page, name)));
+  expect(signUps.filter((gist) => gist === gists.created)).toHaveLength(1);
+  const { url } = JSON.parse(await run('admin', 'accounts', 'password-link', 'alice', '--json')) as { url: string };
+  const phone = await Visitor.logIn(address, 'alice', 'rabbit-hole-1', { hash: 'sha1' });
+  const changes = await Promise.all([submit(url, '', 'looking-glass'), submit(url, '', 'looking-glass')]);
+  expect(changes.toSorted()).toEqual([gists.changed, gists.noLink]);
+  expect(String(await phone.until(({ name }) => name.endsWith('error')))).toContain('<reset');
+  expect(await tryPlain(address, 'alice', 'looking-glass')).toBe('success');
   expect(server.complaints).toEqual([]);
 }
 
