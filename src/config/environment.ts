@@ -1,16 +1,14 @@
 /** Settings from environment variables, as containers get them: `WAYSTATE__PORTS__C2S_TLS` sets `ports.c2sTls`. The
  *  prefix has two underscores because names such as `WAYSTATE_DOMAIN` and `WAYSTATE_PORT` are in use by operators'
  *  scripts and by Kubernetes. @module */
-import { parse, type ParseError } from 'jsonc-parser';
 import { ConfigError, type Place } from './config-error.ts';
-import { configKeys, pathText, type SchemaNode } from './config-schema.ts';
-import type { ConfigSource, JsonObject } from './config-source.ts';
-import { syntaxFaultOf } from './config-syntax.ts';
+import { configKeys, pathText, type KeyPath, type SchemaNode } from './config-schema.ts';
+import { fileSource, type ConfigSource, type JsonObject } from './config-source.ts';
 import { nearestKey } from './nearest-key.ts';
 import { faultsOf } from './schema-check.ts';
 
 /** Environment variables, by name. */
-export type Environment = Readonly<Record<string, string | undefined>>;
+type Environment = Readonly<Record<string, string | undefined>>;
 
 const prefix = 'WAYSTATE__';
 
@@ -64,10 +62,12 @@ function valueOf(text: string, node: SchemaNode): unknown {
 
 /** Quotation marks around a text are part of it, as they are for every other program. */
 function jsonOf(text: string): unknown {
-  if (syntaxFaultOf(text) !== undefined) return undefined;
-  const errors: ParseError[] = [];
-  const value: unknown = parse(text, errors, { allowTrailingComma: true, disallowComments: true });
-  return errors.length > 0 || typeof value === 'string' || value === null ? undefined : value;
+  try {
+    const value: unknown = fileSource(text, '').value;
+    return typeof value === 'string' ? undefined : (value ?? undefined);
+  } catch {
+    return undefined;
+  }
 }
 
 function setAt(object: Record<string, unknown>, [name = '', ...rest]: readonly string[], value: unknown): void {
@@ -78,7 +78,7 @@ function setAt(object: Record<string, unknown>, [name = '', ...rest]: readonly s
 const placeNamed = (subject: string): Place => ({ prefix: '', subject, page: 'docs/reference/config.md' });
 
 /** A place inside a list or table is named as in `WAYSTATE__ADMINS[1]`. */
-function placeOf(path: Parameters<ConfigSource['place']>[0]): Place {
+function placeOf(path: KeyPath): Place {
   const depth = path.findLastIndex((_, index) => configKeys.has(path.slice(0, index + 1).join('.'))) + 1 || path.length;
   return placeNamed(pathText([variableOf(path.slice(0, depth).join('.')), ...path.slice(depth)]));
 }
