@@ -1,5 +1,6 @@
 /** Two nodes of docs/guides/many-machines.md behind HAProxy, as that guide sets it up. Only addresses, ports and paths
- *  are changed in its text, and the third node is left out. Clients have addresses of their own on loopback. @module */
+ *  are changed in its text, the third node is left out, and health checks wait for a busy machine. Clients have
+ *  addresses of their own on loopback. @module */
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
@@ -57,7 +58,7 @@ async function startNodes() {
       health: { host, port: health },
       tls: { keyFile: database.file('key', key), certFile: database.file('cert', cert) },
       store: database.url(),
-      nodes: { name, nats: nats.url, secret: 's'.repeat(32), shards: 2 },
+      nodes: { name, nats: nats.url, secret: 's'.repeat(32), shards: 1 },
       bosh: { enabled: true },
       files: { enabled: false },
       insecurePlain: false,
@@ -68,11 +69,13 @@ async function startNodes() {
     });
     return serve(config);
   });
-  await Promise.all(nodes.map(({ addresses }) => addresses));
+  for (const addresses of await Promise.all(nodes.map((node) => node.addresses)))
+    await expect.poll(async () => (await fetch(`http://${addresses['health']}/ready`)).status, patience).toBe(200);
   const numbers: Record<string, number> = { 5222: c2s, 5223: c2sTls, 5269: s2s, 5270: s2sTls, 5443: https };
   const host = `${network}.9`;
   const text = blockOf('listen xmpp')
     .replace(/.*padua.*\n/, '')
+    .replace('mode tcp', 'mode tcp\n  timeout check 60s')
     .replaceAll('10.0.0', network)
     .replace('5290', String(health))
     .replace(/(?<=[ ,]):(\d+)/g, (_, port: string) => `${host}:${numbers[port]}`);

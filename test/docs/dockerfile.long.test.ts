@@ -6,13 +6,15 @@ import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'no
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { main, readLog } from '../cli/server-process.ts';
+import { dist, isBuilt } from '../../src/server/built.ts';
+import { main as source, readLog } from '../cli/server-process.ts';
 import { site } from '../cli/site.ts';
 import { until } from '../cluster/workers/serving.ts';
 import { freePort } from '../network/free-port.ts';
 import { Connection } from '../world/connection.ts';
 import { root } from './pages.ts';
 
+const main = isBuilt() ? join(dist, 'src/cli/main.js') : source;
 const lastStage =
   readFileSync(join(root, 'Dockerfile'), 'utf8')
     .replaceAll('\\\n', '')
