@@ -6,7 +6,7 @@ export { createServer } from './embedded/create-server.ts';
 export type { EmbeddedServerOptions } from './embedded/options.ts';
 export type { EmbeddedServer } from './embedded/server.ts';
 export type { ServerAccounts } from './embedded/accounts.ts';
-export type { AdminMethod, ServerAdmin } from './embedded/admin.ts';
+export type { ServerAdmin } from './embedded/admin-type.ts';
 export type { HistoryMessage, HistoryOptions, HistoryPage, ServerArchive } from './embedded/archive.ts';
 export { BackendError } from './server/operations/backend-error.ts';
 export type { Contact, ServerContacts } from './embedded/contacts.ts';

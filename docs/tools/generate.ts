@@ -11,6 +11,7 @@ import { mermaid } from '../../src/machine-formats/mermaid.ts';
 import { isPictureStale, writePicture } from './architecture.ts';
 import { EMBEDDING_ONLY, modelOf } from '../../src/machine-formats/model.ts';
 import { staleDrawings, writeDrawings } from './diagrams.ts';
+import { writeOperations } from './operations.ts';
 import { writeSettingsType } from './settings-type.ts';
 import { staleExamples, writeExamples } from './examples.ts';
 
@@ -131,6 +132,7 @@ if (process.argv[1] === import.meta.filename) {
   if (!process.argv.includes('--check')) {
     writePages();
     await writeSettingsType();
+    await writeOperations();
     await writeDrawings();
     await writeExamples();
     writePicture();

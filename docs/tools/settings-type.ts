@@ -20,7 +20,7 @@ function typeOf(written: SchemaNode, depth: number): string {
   return type === 'integer' ? 'number' : (type ?? 'unknown');
 }
 
-function objectOf({ properties, required = [], additionalProperties }: SchemaNode, depth: number): string {
+export function objectOf({ properties, required = [], additionalProperties }: SchemaNode, depth: number): string {
   if (properties === undefined) {
     const entry = typeof additionalProperties === 'object' ? typeOf(additionalProperties, depth) : 'unknown';
     return `Readonly<Record<string, ${entry}>>`;
@@ -35,7 +35,7 @@ function objectOf({ properties, required = [], additionalProperties }: SchemaNod
   return `{\n${members.join('\n')}\n}`;
 }
 
-function commentOf({ description = '', default: usual }: SchemaNode, depth: number): string {
+export function commentOf({ description = '', default: usual }: SchemaNode, depth: number): string {
   const text = [description, usual === undefined ? '' : `Default: \`${JSON.stringify(usual)}\`.`].join(' ').trim();
   // TypeDoc takes a bare @ for a tag, and braces for a link. A union indents its members twice more.
   const escaped = text.replaceAll(/`[^`]*`|[@{}]/g, (found) => (found.length > 1 ? found : `\\${found}`));

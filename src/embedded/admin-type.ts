@@ -2,12 +2,12 @@
  *  node docs/tools/operations.ts
  *  @module */
 
-/** The operations of the console and of `waystate admin`. A change is logged as made by `program`. Times are RFC 3339
- *  texts.
+/** The operations of the console and of `waystate admin`. A change is logged as made by `program`. Times are
+ *  RFC 3339 texts.
  *
- *  Every refusal rejects with a {@link BackendError}: `bad-request` for an invalid input, `item-not-found` when there
- *  is no such account or room, `conflict` when it exists, `not-allowed` when the configuration rules it out, and
- *  `service-unavailable` after `stop`.
+ *  Every refusal rejects with a {@link BackendError}: `bad-request` for an invalid input, `item-not-found` when
+ *  there is no such account or room, `conflict` when it exists, `not-allowed` when the configuration rules it out,
+ *  and `service-unavailable` after `stop`.
  *  @public
  *  @example
  *  const ports = { c2s: false, c2sTls: false, http: false, https: false } as const;

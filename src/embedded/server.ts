@@ -5,7 +5,7 @@ import type { Reloaded } from '../server/reload.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { ListenerKind } from '../runtime/listeners/listener.ts';
 import type { ServerAccounts } from './accounts.ts';
-import type { ServerAdmin } from './admin.ts';
+import type { ServerAdmin } from './admin-type.ts';
 import type { ServerArchive } from './archive.ts';
 import type { ServerContacts } from './contacts.ts';
 import type { ServerEvents } from './events.ts';

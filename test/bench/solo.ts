@@ -7,6 +7,7 @@ import type { Command, Option } from '../../properties/command-line.ts';
 
 /** The arguments of each, by its name. N and S are numbers. */
 const solo: Readonly<Record<string, string>> = {
+  accounts: '[ACCOUNTS]',
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
   files: '',
   growth: '[--curves LIST] [--most SIZE] [--seconds S] [--profile]',

@@ -1,7 +1,7 @@
-/** The reference lists the operations that there are. @module */
+/** The reference and the backend API have the operations that there are. @module */
 import { expect, test } from 'vitest';
-import { isOperationsTableStale } from '../../docs/tools/operations.ts';
+import { areOperationsStale } from '../../docs/tools/operations.ts';
 
-test('the table of operations is up to date', () => {
-  expect(isOperationsTableStale(), 'Run: node docs/tools/operations.ts').toBe(false);
+test('the table of operations and the type of server.admin are up to date', async () => {
+  expect(await areOperationsStale(), 'Run: node docs/tools/operations.ts').toBe(false);
 });

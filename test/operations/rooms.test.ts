@@ -1,5 +1,6 @@
 /** The operations on rooms, announcements and reports, judged by what users read. @module */
 import { expect, test } from 'vitest';
+import { NS } from '../../src/core/xml/namespaces.ts';
 import { mostReports, readReports, reportKeeper } from '../../src/server/control/reports.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { joining, temporaryFolder, until } from '../embedded/embedded.ts';
@@ -68,7 +69,7 @@ test('reports survive a restart, newest first and without text', async () => {
     ['tybalt@verona.test', 'abuse'],
     ['paris@verona.test', 'spam'],
   ]) {
-    const report = `<report xmlns="urn:xmpp:reporting:1" reason="urn:xmpp:reporting:${reason}"><text>Fie</text></report>`;
+    const report = `<report xmlns="${NS.reporting}" reason="urn:xmpp:reporting:${reason}"><text>Fie</text></report>`;
     const block = `<block xmlns="urn:xmpp:blocking"><item jid="${reported}">${report}</item></block>`;
     await juliet.ask(`<iq id="block" type="set">${block}</iq>`);
     await until(before.prince, `has reported ${reported}`);

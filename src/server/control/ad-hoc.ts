@@ -9,9 +9,9 @@ import { networkText } from '../../runtime/address.ts';
 import { operationsByName } from '../operations/all.ts';
 import { BackendError } from '../operations/backend-error.ts';
 import { entriesOf, labelOf, membersOf, textOf, valueOf, type Member } from '../operations/members.ts';
+import { within } from '../operations/nodes.ts';
 import type { OperatedServer } from '../operations/operation.ts';
 import { perform } from '../operations/perform.ts';
-import { within } from './within.ts';
 
 /** The choice that leaves an optional member out. A client submits an untouched checkbox as false, and a list with some
  *  choice, so `rooms.configure` would reset every setting. */

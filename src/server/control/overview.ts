@@ -9,9 +9,9 @@ import type { Driver } from '../../runtime/driver/driver.ts';
 import type { Metric, Metrics } from '../../runtime/driver/metrics.ts';
 import { version } from '../../version.ts';
 import { BackendError } from '../operations/backend-error.ts';
+import { within } from '../operations/nodes.ts';
 import type { Accounts } from './accounts.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
-import { within } from './within.ts';
 
 interface Questions {
   report(given: null): Report;

@@ -37,9 +37,9 @@ export const noRoom = (room: string): BackendError => new BackendError('item-not
 /** The rooms of a server. `ServerRooms` in src/embedded/rooms.ts describes the methods. */
 export class Rooms {
   readonly #config: Config;
-  readonly #calls: Calls;
+  readonly #calls: Pick<Calls, 'make'>;
 
-  constructor(config: Config, calls: Calls) {
+  constructor(config: Config, calls: Pick<Calls, 'make'>) {
     this.#config = config;
     this.#calls = calls;
   }

@@ -33,7 +33,6 @@ const sameAs = (action: string) => ({
 });
 
 export const accountOperations = {
-  /** Lists the accounts by address, with their last logins. */
   list: operation({
     title: 'Search accounts',
     description: 'Lists the accounts by address, with their last logins.',
@@ -47,7 +46,6 @@ export const accountOperations = {
       return { items, total, ...(accounts.length > limit && { next: accounts[limit - 1] }) };
     },
   }),
-  /** Returns the state and the last login of one account. Rejects with `item-not-found` when there is none. */
   describe: operation({
     title: 'Show an account',
     description: 'Shows the state and the last login of one account.',
@@ -59,7 +57,6 @@ export const accountOperations = {
       return describe(context, account);
     },
   }),
-  /** Creates an account. Rejects with `conflict` when it exists. */
   add: operation({
     title: 'Add an account',
     description: 'Creates an account.',
@@ -85,7 +82,6 @@ export const accountOperations = {
       return { account, ...(external === undefined && { warning: 'The account has no password yet.' }) };
     },
   }),
-  /** Removes an account with all its data, ends its sessions, and tells its contacts and rooms. */
   remove: operation({
     title: 'Remove an account',
     description: 'Removes an account with all its data, ends its sessions, and tells its contacts and rooms.',
@@ -98,7 +94,6 @@ export const accountOperations = {
       return found(account, await accountsIn(context).remove(account));
     },
   }),
-  /** Ends the sessions of an account and refuses its logins. Its data stays. */
   disable: operation({
     title: 'Disable an account',
     description: 'Ends the sessions of an account and refuses its logins. Its data stays.',
@@ -110,7 +105,6 @@ export const accountOperations = {
       return found(account, await accountsIn(context).setDisabled(account, true));
     },
   }),
-  /** Allows the logins of a disabled account again. */
   enable: operation({
     title: 'Enable an account',
     description: 'Allows the logins of a disabled account again.',
@@ -122,7 +116,6 @@ export const accountOperations = {
       return found(account, await accountsIn(context).setDisabled(account, false));
     },
   }),
-  /** Sets the password of an account, and ends its sessions. Rejects with `not-allowed` under the key `ldap`. */
   setPassword: operation({
     title: 'Set the password of an account',
     description: 'Sets the password of an account, and ends its sessions.',

@@ -9,7 +9,6 @@ import { cutPage, pageOf, paging } from './page.ts';
 import { object, oneOf, text, time } from './schema.ts';
 
 export const noticeOperations = {
-  /** Sends a headline to every session. Users who are offline don't get it. */
   announce: operation({
     title: 'Send an announcement',
     description: "Sends a headline to every session. Users who are offline don't get it.",
@@ -23,7 +22,6 @@ export const noticeOperations = {
       return {};
     },
   }),
-  /** Lists the latest reports of spam and abuse that users have made, newest first. */
   reports: operation({
     title: 'List reports of spam',
     description: `Lists the last ${mostReports} reports of spam and abuse that users have made, newest first.`,

@@ -4,9 +4,13 @@ import type { RoomSettings } from '../control/room-settings.ts';
 import { Rooms, affiliations, noRoom, type RoomDescription } from '../control/rooms.ts';
 import { addressIn } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
+import { within } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, pageOf, paging } from './page.ts';
 import { boolean, integer, object, oneOf, text, type ValueOf } from './schema.ts';
+
+const timeoutMs = 30_000;
+const late = 'A node does not answer. It carries out a change when it does.';
 
 const roomName = text('The room, as lobby or lobby@rooms.example.org.', { minLength: 1 });
 const address = text('The address of the room.');
@@ -43,7 +47,6 @@ const auditOf = (action: string) => ({
 });
 
 export const roomOperations = {
-  /** Lists the rooms by address, temporary and hidden ones included. */
   list: operation({
     title: 'Search rooms',
     description: 'Lists the rooms by address, temporary and hidden ones included.',
@@ -59,7 +62,6 @@ export const roomOperations = {
       return cutPage(found, ({ room }) => room, page);
     },
   }),
-  /** Creates a persistent room without an owner. Rejects with `conflict` when it exists. */
   create: operation({
     title: 'Create a room',
     description: 'Creates a persistent room. It has no owner until you set one.',
@@ -73,7 +75,6 @@ export const roomOperations = {
       return { room };
     },
   }),
-  /** Returns the settings of a room, without its password. */
   describe: operation({
     title: 'Show the settings of a room',
     description: 'Shows the settings of a room, without its password.',
@@ -85,7 +86,6 @@ export const roomOperations = {
       return { room: jid, ...shown, hasPassword: secret !== '' };
     },
   }),
-  /** Changes the given settings of a room, and tells its occupants. */
   configure: operation({
     title: 'Configure a room',
     description: 'Changes the given settings of a room, and tells its occupants. The others stay as they are.',
@@ -98,7 +98,6 @@ export const roomOperations = {
       return { room };
     },
   }),
-  /** Lists the owners, admins, members and banned users of a room. */
   members: operation({
     title: 'List the members of a room',
     description: 'Lists the owners, admins, members and banned users (outcasts) of a room.',
@@ -110,7 +109,6 @@ export const roomOperations = {
       return cutPage(all, ({ account }) => account, page);
     },
   }),
-  /** Sets the affiliation of a user. Whoever may no longer be in the room is removed from it. */
   setMember: operation({
     title: 'Set a member of a room',
     description: 'Sets the affiliation of a user. Whoever may no longer be in the room is removed from it.',
@@ -128,7 +126,6 @@ export const roomOperations = {
       return { room, account };
     },
   }),
-  /** Removes the occupants of a room, and deletes it with its archive. */
   destroy: operation({
     title: 'Destroy a room',
     description: 'Removes the occupants of a room, and deletes it with its archive.',
@@ -145,7 +142,8 @@ export const roomOperations = {
   }),
 };
 
-const roomsOf = (context: Context): Rooms => new Rooms(context.config(), context.calls);
+const roomsOf = ({ config, calls }: Context): Rooms =>
+  new Rooms(config(), { make: (call) => within(timeoutMs, calls.make(call), late) });
 
 const roomIn = (context: Context, name: string): string => addressIn(() => roomsOf(context).jidOf(name));
 

@@ -3,6 +3,7 @@
 import { nodeOf } from '../../cluster/node/admin-queries.ts';
 import { socketOf } from '../../cluster/node/hosted-streams.ts';
 import type { SessionStatus } from '../../core/watching/sessions.ts';
+import { NS } from '../../core/xml/namespaces.ts';
 import { networkText } from '../../runtime/address.ts';
 import type { ConnectionStatus } from '../../runtime/driver/transport.ts';
 import { addressOf } from '../control/addresses.ts';
@@ -100,6 +101,7 @@ export const sessionOperations = {
       + 'account. The client can log in again.',
     input: object({ session: text('The full address of the session, such as juliet@example.org/phone.') }),
     output: object({}),
+    node: `${NS.admin}#end-user-session`,
     audit: { action: 'end-session', targets: ({ session }) => [session] },
     async run(context, { session }) {
       const { domain } = context.config();
