@@ -2,6 +2,7 @@
  *  @module */
 import { relative } from 'node:path';
 import { isLoopback } from '../runtime/address.ts';
+import { readsProxyHeader } from '../runtime/listeners/proxies.ts';
 import { httpHostOf } from '../config/addresses.ts';
 import type { Config, ConfigArguments } from '../config/config.ts';
 import type { Addresses, Links } from './running-server.ts';
@@ -19,7 +20,9 @@ export interface Invocation {
  *  @param addresses where it really listens, in `host:port` form, and the links to its pages. */
 export function banner(config: Config, addresses: Addresses & Links, version: string, invocation: Invocation): string {
   // Off loopback a WebSocket without TLS is refused, unless a proxy is in front (RFC 7395 §6).
-  const plainWebSocket = config.webSocket.behindProxy || httpHostOf(config).every(isLoopback);
+  const plainWebSocket =
+    config.webSocket.behindProxy
+    || (httpHostOf(config).every(isLoopback) && !readsProxyHeader(config.proxyProtocol, 'http'));
   const rows: Row[] = [
     ['Clients', addresses.c2s && `${addresses.c2s} (STARTTLS)`],
     ['Clients', addresses.c2sTls && `${addresses.c2sTls} (TLS from the start)`],
