@@ -90,6 +90,12 @@ withPostgres('postgres, as it is set up', (cluster, open) => {
     expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/second server can take its lock.*= session/)));
   });
 
+  test.runIf(runsPgBouncer)('a user with a + logs in through PgBouncer', async () => {
+    await cluster.sql('CREATE USER "pooled+one"');
+    const users = cluster.file('pooled', `"pooled+one" "${password}"\n`);
+    expect(await risksOf({ url: `${await pgBouncer(cluster, `auth_file = ${users}`)}?user=pooled+one` })).toEqual([]);
+  });
+
   test('of several hosts, those that are away or read-only are skipped, also after a failover', async () => {
     const other = new Cluster();
     onTestFinished(() => other.dispose());
