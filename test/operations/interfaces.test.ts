@@ -66,8 +66,7 @@ test('a form changes only what was chosen, is logged once, and can be corrected'
   const { admin, prince, audited } = await administered();
   await admin.rooms.create({ room: 'hall', name: 'Hall', membersOnly: true, whois: 'anyone' });
   // A client submits every field, with the values that the form has.
-  const { fields } = await command(prince, 'rooms.configure');
-  const { FORM_TYPE: _type, ...untouched } = fields;
+  const { fields: untouched } = await command(prince, 'rooms.configure');
   const configure = (values: object) => command(prince, 'rooms.configure', { ...untouched, room: 'hall', ...values });
   expect(await configure({ maxUsers: 'many' })).toMatchObject({
     status: 'bad-request',

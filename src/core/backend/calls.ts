@@ -79,7 +79,7 @@ function valueOf(kernel: Kernel, call: Call): Task<unknown> {
     case 'archive.read':
       return archiveOf(kernel, call);
     case 'announcement.send':
-      return sendAnnouncement(kernel, call);
+      return announce(kernel, parse(call.xml).getText());
     case 'session.end':
       return endSession(kernel, call);
     case 'device.revoke':
@@ -111,11 +111,6 @@ const endSession = (kernel: Kernel, call: CallOf<'session.end'>): Task<boolean> 
 function* askRoom(kernel: Kernel, call: CallOf<'room.request'>): Task<string | null | StanzaError> {
   const answer = yield* answerTo(kernel, { to: addressOf(call), type: 'set', payload: payloadOf(call.xml) });
   return answer === null || answer instanceof StanzaError ? answer : serialize(answer);
-}
-
-function* sendAnnouncement(kernel: Kernel, { xml }: CallOf<'announcement.send'>): Task<null> {
-  announce(kernel, parse(xml).getText());
-  return null;
 }
 
 function* archiveOf(kernel: Kernel, call: CallOf<'archive.read'>): Task<unknown> {

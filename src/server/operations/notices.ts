@@ -4,9 +4,13 @@ import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { mostReports, readReports } from '../control/reports.ts';
 import { BackendError } from './backend-error.ts';
+import { within } from './nodes.ts';
 import { operation } from './operation.ts';
 import { cutPage, pageOf, paging } from './page.ts';
 import { object, oneOf, text, time } from './schema.ts';
+
+const timeoutMs = 10_000;
+const late = "A node does not answer. Its users get the announcement when it does, so don't send it again.";
 
 export const noticeOperations = {
   announce: operation({
@@ -18,7 +22,7 @@ export const noticeOperations = {
     node: `${NS.admin}#announce`,
     async run({ calls, config }, input) {
       const xml = serialize(new Element('body').t(input.text));
-      await calls.make({ type: 'announcement.send', address: config().domain, xml });
+      await within(timeoutMs, calls.make({ type: 'announcement.send', address: config().domain, xml }), late);
       return {};
     },
   }),

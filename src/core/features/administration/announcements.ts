@@ -6,6 +6,7 @@ import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Account } from '../../state/resources.ts';
 import type { FormField } from '../../stanzas/forms.ts';
+import type { Task } from '../../store/task.ts';
 import { adminCommand, formOf } from './fields.ts';
 import { MessageOfTheDay } from './message-of-the-day.ts';
 
@@ -35,9 +36,10 @@ export function tellAll(kernel: Kernel, text: string): void {
 }
 
 /** Sends a headline to all users of all cores. */
-export function announce(kernel: Kernel, text: string): void {
+export function* announce(kernel: Kernel, text: string): Task<null> {
   tellAll(kernel, text);
-  kernel.home?.sendToOthers({ type: 'admin.announce', text });
+  if (kernel.home !== undefined) yield* kernel.home.askOthers({ type: 'admin.announce', text });
+  return null;
 }
 
 const messages = new WeakMap<Host, MessageOfTheDay>();
@@ -66,7 +68,7 @@ export function announcements(): Pick<Feature, 'passed'> & { readonly commands: 
         form: formOf(announcement),
         run: (host, call) => ({
           note: 'Sent the announcement.',
-          afterwards: () => announce(kernelOf(host), textIn(call, announcement)),
+          afterwards: () => kernelOf(host).run(announce(kernelOf(host), textIn(call, announcement))),
         }),
       }),
       adminCommand('set-motd', 'Set the message of the day', {
