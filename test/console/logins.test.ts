@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { sessionLimits, Sessions } from '../../src/console/sessions.ts';
+import { operationNodePrefix } from '../../src/core/operation.ts';
 import { credentialsFrom } from '../../src/core/store/keys.ts';
+import { NS } from '../../src/core/xml/namespaces.ts';
 import { passwordAuthenticator } from '../../src/runtime/sasl/password-authenticator.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
@@ -89,13 +91,15 @@ describe('logging in', () => {
 
 type Started = Awaited<ReturnType<typeof withConsole>>;
 
-/** Runs a command of XEP-0133 on Juliet's account. */
-async function command(client: Connection, name: string): Promise<void> {
-  const open = `<iq id="c" type="set" to="localhost"><command xmlns="http://jabber.org/protocol/commands"`;
-  const node = `node="http://jabber.org/protocol/admin#${name}"`;
-  const id = (await client.ask(`${open} ${node}/></iq>`)).getChild('command')?.attrs['sessionid'];
-  const form = `<x xmlns="jabber:x:data" type="submit"><field var="accountjids"><value>${admins[0]}</value></field></x>`;
-  expect(String(await client.ask(`${open} ${node} sessionid="${id}">${form}</command></iq>`))).toContain('completed');
+/** Runs an ad-hoc command whose form needs one field.
+ *  @returns the answer, as text */
+async function command(client: Connection, node: string, field: string, value: string): Promise<string> {
+  const open = `<iq id="c" type="set" to="localhost"><command xmlns="${NS.commands}" node="${node}"`;
+  const id = (await client.ask(`${open}/></iq>`)).getChild('command')?.attrs['sessionid'];
+  const form = `<x xmlns="jabber:x:data" type="submit"><field var="${field}"><value>${value}</value></field></x>`;
+  const answer = String(await client.ask(`${open} sessionid="${id}">${form}</command></iq>`));
+  expect(answer).toContain('completed');
+  return answer;
 }
 
 /** Each leaves Juliet an administrator with the password that she had. */
@@ -114,8 +118,8 @@ const changes: Record<string, (started: Started) => Promise<unknown>> = {
   },
   'ad-hoc commands disable and enable her': async ({ online }) => {
     const nurse = await online('nurse');
-    await command(nurse, 'disable-user');
-    await command(nurse, 'reenable-user');
+    for (const name of ['disable-user', 'reenable-user'])
+      await command(nurse, `${NS.admin}#${name}`, 'accountjids', 'juliet@localhost');
   },
   'her password is set, and her clients stay': ({ server }) =>
     server.accounts.setPassword('juliet', 'secret', { keepSessions: true }),
@@ -195,6 +199,22 @@ describe('tokens', () => {
       { by, action: 'revoke-token' },
     ]);
     expect(JSON.stringify([first.log.lines, log.lines])).not.toContain(secret);
+  });
+
+  test('from an ad-hoc command belong to its administrator, and stay out of recorded traces', async () => {
+    const directory = temporaryFolder();
+    const { server, stranger, online } = await withConsole({ record: { directory, bodies: true } });
+    const answer = await command(await online('juliet'), `${operationNodePrefix}tokens.create`, 'name', 'billing');
+    const [secret = 'missing'] = /waystate_[\w-]{43}/.exec(answer) ?? [];
+    const program = stranger.with({ authorization: `Bearer ${secret}` });
+    expect(await program.who()).toBe('token billing');
+    await server.accounts.disable('juliet');
+    expect(await program.who()).toBe(401);
+    await server.stop();
+    const traces = readdirSync(directory)
+      .map((name) => readFileSync(join(directory, name), 'utf8'))
+      .join('');
+    expect([traces.includes('tokens.create'), traces.includes(secret)]).toEqual([true, false]);
   });
 
   test('cannot be read or planted through publish-subscribe', async () => {
