@@ -32,6 +32,7 @@ const others: Readonly<Record<string, string>> = {
   cp: 'copies files to and from a backup',
   mv: 'moves old data aside',
   mktemp: 'makes a folder for old data',
+  curl: 'calls the HTTP API',
   grep: 'checks the output of a command',
   '[': 'tests whether a file exists',
 };
