@@ -64,7 +64,8 @@ test.runIf(isInstalled)(`a relative signs up on a phone, and her uploads run no 
   const body = '<svg xmlns="http://www.w3.org/2000/svg"><script>console.log("ran")</script></svg>';
   const fates = [];
   for (const type of ['text/html', 'image/svg+xml', 'text/plain']) {
-    const request = `<request xmlns="urn:xmpp:http:upload:0" filename="a.html" size="${body.length}" content-type="${type}"/>`;
+    const file = `filename="a.html" size="${body.length}" content-type="${type}"`;
+    const request = `<request xmlns="urn:xmpp:http:upload:0" ${file}/>`;
     const put = (await user.must('get', request, 'upload.localhost'))!.getChild('put')!;
     expect(new URL(put.attrs.url!).origin).toBe(new URL(url).origin);
     const headers = { Authorization: put.getChildText('header')!, 'Content-Type': type };

@@ -8,7 +8,7 @@ import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { configWith, stranger } from '../logins/served.ts';
 import { juliet as eastern, pair, romeo as western } from '../operators/pair.ts';
 import { Visitor } from '../released/visitor.ts';
-import { gistOf, gists, rosterOf, serve, settings, submit, temporaryFolder, visit } from './visiting.ts';
+import { fieldIn, gistOf, gists, rosterOf, serve, settings, submit, temporaryFolder, visit } from './visiting.ts';
 
 const commandOptions = { qr: false, colours: false, hasDomain: true };
 
@@ -147,7 +147,7 @@ test("the command and a client's commands name the page, and a trace has no toke
 
   const command = '<command xmlns="http://jabber.org/protocol/commands" node="urn:xmpp:invite#invite"/>';
   const result = await (await logIn('juliet')).must('set', command, 'localhost');
-  const landing = result!.getChild('x')!.getChildByAttr('var', 'landing-url')!.getChildText('value')!;
+  const landing = fieldIn(result!, 'landing-url');
   const { source } = await visit(behind(landing));
   expect([source.includes('invites you to become a contact'), source.includes('<form')]).toEqual([true, false]);
   expect(await submit(behind(landing), 'romeo')).toMatch(/^403/);

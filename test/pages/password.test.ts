@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { operationNodePrefix } from '../../src/core/operation.ts';
-import { gistOf, gists, serve, settings, submit, temporaryFolder } from './visiting.ts';
+import { fieldIn, gistOf, gists, serve, settings, submit, temporaryFolder } from './visiting.ts';
 
 test('a link sets a password once, ends the old sessions, and is in neither the store nor the log', async () => {
   const data = temporaryFolder();
@@ -53,11 +53,12 @@ test('an administrator gets a link in her client, and a trace does not have it',
   const directory = temporaryFolder();
   const { server, logIn } = await serve({ admins: ['juliet@localhost'], record: { directory, bodies: true } });
   const juliet = await logIn('juliet');
-  const start = `<command xmlns="http://jabber.org/protocol/commands" node="${operationNodePrefix}accounts.passwordLink"`;
+  const node = `${operationNodePrefix}accounts.passwordLink`;
+  const start = `<command xmlns="http://jabber.org/protocol/commands" node="${node}"`;
   const { sessionid } = (await juliet.must('set', `${start}/>`, 'localhost'))!.attrs;
   const form = '<x xmlns="jabber:x:data" type="submit"><field var="account"><value>juliet</value></field></x>';
   const result = await juliet.must('set', `${start} sessionid="${sessionid}">${form}</command>`, 'localhost');
-  const url = result!.getChild('x')!.getChildByAttr('var', 'url')!.getChildText('value')!;
+  const url = fieldIn(result!, 'url');
   expect(await gistOf(url)).toBe(gists.choose);
   await juliet.appear(`<presence/><message to="juliet@localhost"><body>${url}</body></message>`);
   await server.stop();

@@ -5,6 +5,7 @@ import { request as secureRequest } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import type { Element } from 'ltx';
 import { onTestFinished } from 'vitest';
 import { createServer } from '../../src/server.ts';
 import { Visitor } from '../released/visitor.ts';
@@ -75,6 +76,14 @@ export const rosterOf = async (user: Visitor) =>
     .getChildElements()
     .map(({ attrs }) => `${attrs.jid} ${attrs.subscription}`)
     .toSorted();
+
+/** The value of a field in the result of an ad-hoc command. */
+export const fieldIn = (command: Element, name: string): string =>
+  command
+    .getChild('x')!
+    .getChildren('field')
+    .find(({ attrs }) => attrs.var === name)!
+    .getChildText('value')!;
 
 export const gists = {
   invited: '200 You are invited to chat',

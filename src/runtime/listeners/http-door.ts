@@ -1,5 +1,6 @@
-/** What is answered over HTTP, by whosever server it came in: where a WebSocket begins, BOSH, the documents that say where they are, files
- *  and public pages. Spec: RFC 7395 §3.1, §4, XEP-0156, RFC 6415. Not here: a listener of its own (http.ts), the stream over a WebSocket
+/** What is answered over HTTP, by whosever server it came in: where a WebSocket begins, BOSH, the documents that say
+ *  where they are, files and public pages.
+ *  Spec: RFC 7395 §3.1, §4, XEP-0156, RFC 6415. Not here: a listener of its own (http.ts), the stream over a WebSocket
  *  (websocket.ts) or BOSH (../bosh), what is done with files (files/handler.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';

@@ -1,5 +1,6 @@
 /** Answers the requests for the public pages: reads forms, and throttles guesses of links. A token is the only
- *  authority here, and there are no cookies, so a request from another site gains nothing. No path is logged. @module */
+ *  authority here, and there are no cookies, so a request from another site gains nothing. No path is logged.
+ *  @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { landingPath } from '../../core/features/invitations/link.ts';
