@@ -1,4 +1,4 @@
-/** Every source has its types: the project's, and those of the inspector's page. It is a test, so that the compiler works while others
+/** Every source has its types: the project's, and those of the pages. It is a test, so that the compiler works while others
  *  do. It is the native compiler, which takes a sixth of the time; the build and TypeDoc need the other one's API.
  *  @module */
 import { execFile } from 'node:child_process';
@@ -18,4 +18,10 @@ const complaintsIn = (project: string): Promise<string> => new Promise((resolve,
 
 test.each(['.', 'src/inspector/page'])('types: tsc -p %s has nothing to say', { timeout: 360_000 }, async (project) => {
   expect(await complaintsIn(project)).toBe('');
+});
+
+test("types: the console's page agrees with the operations that it calls", { timeout: 360_000 }, async () => {
+  // The operations bring in the server's sources, which are checked above, and not meant for the types of the DOM.
+  const ofServer = /^\S+\.ts\(\d+,\d+\): .*\n(?: .*\n)*/gm;
+  expect((await complaintsIn('src/console/page')).replaceAll(ofServer, '')).toBe('');
 });
