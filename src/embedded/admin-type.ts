@@ -499,6 +499,8 @@ export interface ServerAdmin {
       /** The domain of the other server, such as example.org. */
       readonly domain: string;
     }) => Promise<{
+      /** The domain of the other server, such as example.org. */
+      readonly domain: string;
       /** The workers or nodes that have not answered, and whose part is missing. */
       readonly silent: readonly string[];
     }>;
@@ -507,6 +509,8 @@ export interface ServerAdmin {
       /** The domain of the other server, such as example.org. */
       readonly domain: string;
     }) => Promise<{
+      /** The domain of the other server, such as example.org. */
+      readonly domain: string;
       /** The workers or nodes that have not answered, and whose part is missing. */
       readonly silent: readonly string[];
     }>;

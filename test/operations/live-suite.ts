@@ -6,6 +6,7 @@ import { addAccount, connect, logInDevice, password, show, type LiveServer } fro
 
 const aTime: unknown = expect.stringMatching(/^\d{4}-.*Z$/);
 const entering = (occupant: string): string => `<presence to="${occupant}"><x xmlns="${NS.muc}"/></presence>`;
+const goodbyeOf = (from: string): RegExp => new RegExp(`<presence(?=[^>]*"unavailable")[^>]*from="${from}"`);
 
 async function listingSessions(server: LiveServer): Promise<void> {
   const { perform, c2s } = server;
@@ -57,7 +58,6 @@ async function endingSession(server: LiveServer): Promise<void> {
   await perform('sessions.end', { session: jid });
   await client.hears('administrator');
   client.drop();
-  const goodbyeOf = (from: string) => new RegExp(`<presence(?=[^>]*"unavailable")[^>]*from="${from}"`);
   for (const from of [jid, 'hall@rooms.localhost/cat']) await expect.poll(() => friend.heard).toMatch(goodbyeOf(from));
   const next = await connect(c2s, 'plain');
   await next.logIn(cat, password);
@@ -102,11 +102,17 @@ async function blocking(server: LiveServer): Promise<void> {
   await until(fay, `from="romeo@${domain}/here"`);
   fay.send(entering(`crypt@rooms.${domain}/fay`));
   await until(fay, '<subject');
+  await perform('rooms.create', { room: 'garden' });
+  fay.send(entering('garden@rooms.localhost/host'));
+  await until(fay, '<subject');
+  romeo.send(entering('garden@rooms.localhost/guest'));
+  await until(fay, '/guest');
 
   fay.heard = '';
-  expect(await perform('links.block', { domain: 'Mantua.TEST' })).toEqual({ silent: [] });
-  await expect.poll(() => fay.heard).toMatch(/<presence(?=[^>]*"unavailable")[^>]*from="romeo@mantua.test\/here"/);
-  await expect.poll(() => fay.heard).toMatch(/<presence(?=[^>]*"unavailable")[^>]*\/fay".*code="110"/);
+  expect(await perform('links.block', { domain: 'Mantua.TEST' })).toEqual({ domain, silent: [] });
+  for (const from of [`romeo@${domain}/here`, `crypt@rooms.${domain}/fay`, 'garden@rooms.localhost/guest'])
+    await expect.poll(() => fay.heard).toMatch(goodbyeOf(from));
+  expect(fay.heard).toContain('code="110"');
   await expect.poll(async () => (await perform('links.list')).items).toEqual([]);
   fay.send(`<message to="romeo@${domain}" id="out" type="chat"><body>Out</body></message>`);
   expect(String(await until(fay, 'id="out"'))).toContain('remote-server-not-found');

@@ -8,7 +8,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
-import { isBlocked, mayFederate } from '../kernel/destination.ts';
+import { isBlocked, isPermitted, mayFederate } from '../kernel/destination.ts';
 import { noteRoomMessage } from '../kernel/room-messages.ts';
 import { request } from '../routing/questions.ts';
 import { conditionOf } from '../stanzas/error.ts';
@@ -136,7 +136,9 @@ export class Federation {
     const { federation, secret } = kernel.config;
     const { domain } = to;
     const outbound = { stanza, to, at: kernel.at, number: (this.#lastStanza += 1) };
-    if (federation === undefined || secret === undefined || !mayFederate(kernel, domain)) {
+    // Like an outage, a block may end: the other server then has to hear who has gone meanwhile.
+    const isKept = isBlocked(kernel, domain) && isGoodbye(stanza) && isPermitted(federation, domain);
+    if (federation === undefined || secret === undefined || !(isKept || mayFederate(kernel, domain))) {
       const code = federation === undefined || secret === undefined ? 'federation-off' : 'server-denied';
       refuse(kernel, outbound, 'remote-server-not-found', { code, domain });
     } else {
@@ -148,7 +150,8 @@ export class Federation {
       noteOutbound(kernel, stanza, from);
       this.#duplicates.noteOutbound(stanza);
       if (stanza.attrs.type === 'groupchat' && isDurable(kernel, stanza, from)) noteRoomMessage(kernel, stanza);
-      if (link === undefined) refuse(kernel, carried, 'resource-constraint', reason);
+      if (isKept) refuse(kernel, carried, 'remote-server-not-found', { code: 'server-denied', domain });
+      else if (link === undefined) refuse(kernel, carried, 'resource-constraint', reason);
       else link.carry(carried);
     }
     return isDurable(kernel, stanza, from) ? kernel.untilStored() : undefined;

@@ -35,10 +35,16 @@ export type LinkTest =
 
 /** The last failure of each link, also after the link has gone. */
 export class LinkFailures {
-  readonly #failures = new Recent<LastFailure & Pair>(MOST_FAILURES);
+  readonly #failures = new Recent<LastFailure & Pair & { isOver?: true }>(MOST_FAILURES);
 
   note({ from, to }: Pair, failure: LastFailure): void {
     this.#failures.set(`${from} ${to}`, { from, to, ...failure });
+  }
+
+  /** The link is up again, so it is not down when it ends for want of use. */
+  noteUp({ from, to }: Pair): void {
+    const failure = this.#failures.get(`${from} ${to}`);
+    if (failure !== undefined) failure.isOver = true;
   }
 
   /** Each failure is a new object, so two of one millisecond can be told apart. */
@@ -46,10 +52,10 @@ export class LinkFailures {
     return this.#failures.get(`${from} ${to}`);
   }
 
-  /** The links that have failed, and are no longer there. */
+  /** The links whose last attempt has failed, and that are no longer there. */
   *down(isThere: (pair: Pair) => boolean): Generator<LinkStatus> {
     for (const [, failure] of this.#failures.entries()) {
-      if (isThere(failure)) continue;
+      if (failure.isOver === true || isThere(failure)) continue;
       const { from: local, to: domain } = failure;
       yield { domain, local, direction: 'outgoing', state: 'down', waiting: 0, lastFailure: failure };
     }

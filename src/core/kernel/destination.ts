@@ -3,6 +3,7 @@
  *  accounts (routing/arrive.ts), links to other servers (federation/). @module */
 import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
+import type { FederationConfig } from '../config.ts';
 import type { Home } from './home.ts';
 import { domainOf, parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -27,8 +28,12 @@ export function canReach(kernel: Kernel, to: Jid): boolean {
 
 /** Whether this server speaks with the server of a domain. */
 export function mayFederate(kernel: Kernel, domain: string): boolean {
-  const { federation } = kernel.config;
-  if (federation === undefined || isBlocked(kernel, domain)) return false;
+  return isPermitted(kernel.config.federation, domain) && !isBlocked(kernel, domain);
+}
+
+/** The same by the configuration alone. */
+export function isPermitted(federation: FederationConfig | undefined, domain: string): boolean {
+  if (federation === undefined) return false;
   const isAmong = (domains: readonly string[]): boolean => domains.some((each) => domain === each || domain.endsWith(`.${each}`));
   return !isAmong(federation.deny) && (federation.allow === undefined || isAmong(federation.allow));
 }

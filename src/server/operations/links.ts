@@ -95,11 +95,11 @@ function resultOf(domain: string, test: LinkTest): ValueOf<typeof testResult> {
   }
 }
 
-const changeResult = object({ silent: silentNodes });
+const changeResult = object({ domain: domainName, silent: silentNodes });
 
 /** Has every process read the list. One that is silent now reads it within a minute. */
-async function enforce(server: OperatedServer): Promise<ValueOf<typeof changeResult>> {
-  return { silent: (await server.askNodes('links.readBlocked', null)).silent };
+async function enforce(server: OperatedServer, domain: string): Promise<ValueOf<typeof changeResult>> {
+  return { domain, silent: (await server.askNodes('links.readBlocked', null)).silent };
 }
 
 export const linkOperations = {
@@ -141,7 +141,7 @@ export const linkOperations = {
       + 'its rooms are told that they have left.',
     input: object({ domain: domainName }),
     output: changeResult,
-    audit: { action: 'block-domain', targets: ({ domain }) => [domain] },
+    audit: { action: 'block-domain', targets: (_, { domain }) => [domain] },
     async run(context, input) {
       const domain = domainIn(context, input.domain);
       const list = blockListOf(context);
@@ -151,7 +151,7 @@ export const linkOperations = {
           throw new BackendError('resource-constraint', `${mostBlockedDomains} domains are blocked already.`);
         await list.add({ domain, at: Date.now() });
       }
-      return enforce(context);
+      return enforce(context, domain);
     },
   }),
 
@@ -160,11 +160,11 @@ export const linkOperations = {
     description: 'Removes a block that links.block has made. The keys s2s.deny and s2s.allow still apply.',
     input: object({ domain: domainName }),
     output: changeResult,
-    audit: { action: 'unblock-domain', targets: ({ domain }) => [domain] },
+    audit: { action: 'unblock-domain', targets: (_, { domain }) => [domain] },
     async run(context, input) {
       const domain = domainIn(context, input.domain);
       const list = blockListOf(context);
-      if (await list.remove(domain)) return enforce(context);
+      if (await list.remove(domain)) return enforce(context, domain);
       const parent = (await list.read()).find((block) => isWithin(domain, block.domain));
       if (parent !== undefined)
         throw new BackendError('not-allowed', `${domain} is blocked as a subdomain of ${parent.domain}.`);

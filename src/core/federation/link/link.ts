@@ -334,6 +334,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   #flush(): void {
     this.#queue.merge(this.#host.goodbyes.take(this.name));
     this.#queue.empty((outbound) => this.#send(outbound));
+    this.#host.failures.noteUp(this);
     this.#host.outages.noteConnected(this.to, 'link');
   }
 
