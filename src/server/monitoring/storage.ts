@@ -29,7 +29,7 @@ async function sizeOf(files: readonly string[]): Promise<number> {
 }
 
 /** The SQLite file with its write-ahead log, or the tables in PostgreSQL with their indexes.
- *  @returns undefined where the store is a program's own
+ *  @returns undefined where there is no such file, as with a program's own store
  *  @throws (rejects) when the database can't be asked */
 export async function storeBytes({ data, store }: Config): Promise<number | undefined> {
   if (store.url === undefined) return (await sizeOf([databaseFile(data), `${databaseFile(data)}-wal`])) || undefined;

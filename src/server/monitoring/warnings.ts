@@ -1,6 +1,5 @@
 /** The latest warnings and errors of a log, kept in memory for administrators. Not here: the log itself (../log.ts).
  *  @module */
-import { Recent } from '../../core/recent.ts';
 import type { Log, LogLine } from '../../runtime/log.ts';
 import { isConfidential } from '../log-keys.ts';
 
@@ -20,16 +19,20 @@ const mostCharacters = 500;
 
 /** Equal sentences are one entry, so that a stranger who causes thousands of one kind displaces no other. */
 export class RecentWarnings {
-  readonly #warnings = new Recent<Warning>(mostWarnings);
+  readonly #warnings = new Map<string, Warning>();
 
   add(warning: Warning): void {
     const key = `${warning.level} ${warning.message}`;
-    this.#warnings.set(key, { ...warning, count: warning.count + (this.#warnings.get(key)?.count ?? 0) });
+    const count = warning.count + (this.#warnings.get(key)?.count ?? 0);
+    this.#warnings.delete(key);
+    this.#warnings.set(key, { ...warning, count });
+    const [oldest = key] = this.#warnings.keys();
+    if (this.#warnings.size > mostWarnings) this.#warnings.delete(oldest);
   }
 
   /** The oldest first. */
   list(): readonly Warning[] {
-    return this.#warnings.entries().map(([, warning]) => warning);
+    return [...this.#warnings.values()];
   }
 }
 

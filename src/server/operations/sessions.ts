@@ -76,7 +76,8 @@ function itemOf(found: Found, connection: ConnectionStatus | null | undefined): 
 export const sessionOperations = {
   list: operation({
     title: 'List sessions',
-    description: 'Lists the sessions of all accounts or of one, also those that sleep, in the order of their addresses.',
+    description:
+      'Lists the sessions of all accounts or of one, also those that sleep, in the order of their addresses.',
     input: object({}, { account: accountName, ...paging }),
     output: gatheredPageOf(sessionItem),
     async run(context, { account, after, limit }) {
