@@ -10,13 +10,24 @@ import { backUp } from '../../src/cli/commands/backup.ts';
 import { parseConfig } from '../../src/config/config.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { createServer, type EmbeddedServer } from '../../src/index.ts';
-import { embedded, temporaryFolder, until } from '../embedded/embedded.ts';
+import { drain, embedded, ports, temporaryFolder, until } from '../embedded/embedded.ts';
+import { connectWebSocket } from '../hostile/raw-client.ts';
+import { RawClient as BoshClient } from '../runtime/bosh/client.ts';
 import { KeptLog } from '../runtime/running.ts';
-import { performOn, startOtherServer, type LiveServer } from './live-server.ts';
+import {
+  addAccount,
+  connect,
+  logInDevice,
+  password,
+  show,
+  performOn,
+  startOtherServer,
+  type LiveServer,
+} from './live-server.ts';
 import { scenarios } from './live-suite.ts';
 
 const data = mkdtempSync(join(tmpdir(), 'waystate-live-'));
-const s2sPorts = { c2s: 0, c2sTls: false, http: false, https: false, s2s: 0, s2sTls: false } as const;
+const s2sPorts = { ...ports, s2s: 0, s2sTls: false } as const;
 let own: EmbeddedServer;
 let live: LiveServer;
 
@@ -125,6 +136,50 @@ test('a block bounces what waits for a link at once, and survives a restart', as
   const again = await second.online('juliet');
   expect(String(await until(again.send(message), 'waits'))).toContain('remote-server-not-found');
   expect((await second.server.admin.links.list()).items).toEqual([]);
+});
+
+test('sessions over WebSocket and BOSH are listed with their transports', async () => {
+  const { server } = await embedded({ ports: { ...ports, http: 0 }, bosh: { enabled: true } });
+  await server.accounts.create('juliet', password);
+  const page = await connectWebSocket(`ws://${server.addresses.http}/xmpp-websocket`);
+  const poller = new BoshClient(`http://${server.addresses.http}/http-bind`);
+  const open = `<open xmlns="${NS.framing}" to="localhost" version="1.0"/>`;
+  const auth = `<auth xmlns="${NS.sasl}" mechanism="PLAIN">${btoa(`\0juliet\0${password}`)}</auth>`;
+  const bind = `<iq xmlns="${NS.client}" id="b" type="set"><bind xmlns="${NS.bind}"><resource>a</resource></bind></iq>`;
+  await page.send(open).hears('mechanisms');
+  await page.send(auth).hears('success');
+  await page.send(open).hears('bind');
+  await page.send(bind).hears('<jid>');
+  await poller.logIn('juliet');
+  expect((await performOn(server)('sessions.list')).items).toMatchObject([
+    { transport: 'websocket', ip: '127.0.0.1' },
+    { transport: 'bosh', ip: '127.0.0.1' },
+  ]);
+  page.destroy();
+  await poller.send('', "type='terminate'");
+});
+
+test('a revoked device gets no more push notifications, and another device does', async () => {
+  const [account, name] = [await addAccount(live, 0, 'ida'), await addAccount(live, 0, 'push')];
+  const service = await show(await connect(live.c2s, 'plain'), name);
+  const sleeping: string[] = [];
+  for (const device of [1, 2] as const) {
+    const { client, jid } = await logInDevice(live, account, device);
+    const enable = `<enable xmlns="${NS.push}" jid="${name}@localhost/here" node="phone${device}"/>`;
+    await until(client.send(`<iq id="push" type="set">${enable}</iq>`), 'result');
+    client.drop();
+    sleeping.push(jid);
+  }
+  const states = async () => (await live.perform('sessions.list', { account })).items.map(({ state }) => state);
+  await expect.poll(states).toEqual(['sleeping', 'sleeping']);
+  const { items } = await live.perform('devices.list', { account });
+  const device = items.find(({ session }) => session === sleeping[0])?.['device'];
+  await live.perform('devices.revoke', { account, device });
+  expect(await states()).toEqual(['sleeping']);
+  service.send(`<message to="${account}@localhost" type="chat"><body>Wake up</body></message>`);
+  await until(service, 'phone2');
+  await drain(service);
+  expect(service.heard).not.toContain('phone1');
 });
 
 test('health has the last backup, and the size of the files as it changes', async () => {
