@@ -14,8 +14,8 @@ import { serialize } from '../../xml/writer.ts';
 import { resourceOf } from '../kernel-of.ts';
 import { isAdmin } from './commands.ts';
 
-export const operationCommands = ({ operations = [] }: CoreConfig): readonly Command[] =>
-  operations.map((operation) => {
+export const operationCommands = ({ operations = [], admins = [] }: CoreConfig): readonly Command[] =>
+  (admins.length === 0 ? [] : operations).map((operation) => {
     const { name, title, description, fields } = operation;
     return {
       node: operationNodePrefix + name,
