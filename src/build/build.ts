@@ -23,6 +23,9 @@ const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
 /** Large data of the inspector's page. src/inspector/http/files.ts and src/server/counterexamples.ts unpack it. */
 const isCompressed = (file: string): boolean =>
   /\/page\/(.*\/)?(requirements|theorems|mutants|sections\/.+)\.json$|\/page\/machines\/.+\.(svg|json)$/.test(file);
+/** The scripts and styles of both pages, which src/inspector/http/files.ts unpacks too. The server imports one. */
+const isCodeOfPage = (file: string): boolean =>
+  /\/src\/(inspector|console)\/page\/.+\.(js|css)$/.test(file) && !file.endsWith('/shared/citation.js');
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
 const isRoot = (file: string): boolean =>
   file.endsWith('.ts') && (!file.startsWith('properties/') || file === 'properties/index.ts');
@@ -45,7 +48,7 @@ export function build(out = dist): void {
   for (const file of built.filter((name) => name.endsWith('.js') && !name.includes('/page/'))) change(file, codeWithTabs);
   const needed = publicDeclarations(out);
   for (const file of declarations) if (!needed.has(file)) rmSync(file);
-  for (const file of built.filter(isCompressed)) {
+  for (const file of built.filter((name) => isCompressed(name) || isCodeOfPage(name))) {
     writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
     rmSync(file);
   }
