@@ -25,7 +25,9 @@ export function loginView(reason, loggedIn) {
         {},
         'The console admits the accounts in ',
         h('code', {}, 'admins'),
-        '. On the server’s own machine, you can also open the link that the server printed at its start.',
+        '.',
+        // Only a console on loopback has plain HTTP, and a link.
+        location.protocol === 'http:' && ' You can also open the link that the server printed at its start.',
       ),
     ),
   ];

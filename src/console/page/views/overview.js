@@ -85,7 +85,7 @@ function healthOf({ state, problems, nodes, sessions, connections, certificateEx
       fact(
         'Storage used',
         storeBytes === undefined ? 'Not measured' : size(storeBytes + (filesBytes ?? 0)),
-        storeBytes !== undefined && filesBytes !== undefined && `${size(filesBytes)} of it uploads`,
+        storeBytes !== undefined && filesBytes !== undefined && `Uploads: ${size(filesBytes)}`,
       ),
       lastBackup === undefined
         ? fact('Last backup', 'None known', h('code', {}, 'waystate store backup'), 'warn')
