@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Config } from '../config/config.ts';
 import { accountsOf, audited } from '../server/control/accounts.ts';
-import type { ServerParts } from '../server/program-parts.ts';
+import type { ServerParts } from '../server/server-parts.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';
 import type { Log } from '../runtime/log.ts';

@@ -1,7 +1,7 @@
 /** Turns the calls of backend code into orders for the core, and their results into promises. Not here: what the core
  *  does with them (src/core/backend). @module */
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { ServerParts } from '../program-parts.ts';
+import type { ServerParts } from '../server-parts.ts';
 import type { Call, CallResult } from '../../core/call.ts';
 import { BackendError } from './backend-error.ts';
 

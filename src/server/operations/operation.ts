@@ -6,7 +6,7 @@ import type { Config } from '../../config/config.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { LastLogins } from '../control/last-logins.ts';
 import type { NodeQueries } from '../monitoring/queries.ts';
-import type { ServerParts } from '../program-parts.ts';
+import type { ServerParts } from '../server-parts.ts';
 import type { Calls } from './calls.ts';
 import type { Schema } from './schema.ts';
 

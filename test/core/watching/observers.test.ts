@@ -47,9 +47,9 @@ test('observers: while nobody watches nothing is set that the core would have to
   };
   const observe = observing(watched);
   const leave = observe({ onTransition: () => {} });
-  expect(Object.values(watched).map((told) => typeof told)).toEqual(['function', ...Array(9).fill('undefined')]);
+  expect(Object.values(watched).map((told) => typeof told)).toEqual(['function', ...Array(10).fill('undefined')]);
   leave();
-  expect(Object.values(watched)).toEqual(Array(10).fill(undefined));
+  expect(Object.values(watched)).toEqual(Array(11).fill(undefined));
 });
 
 test('a decision names every route and what was known of it, who is eligible, and who of them was chosen (DESIGN D2)', async () => {
