@@ -3,6 +3,9 @@ import { h } from '/inspector/shared/dom.js';
 
 /** @import { Child } from '/inspector/shared/dom.js' */
 
+/** A forgotten tab must not keep its session from expiring. */
+export const refreshMinutes = 15;
+
 /** @param {unknown} error */
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
 
@@ -20,14 +23,20 @@ export const failure = (error, retry) =>
  *  @template T
  *  @param {() => Promise<T>} load
  *  @param {(answer: T) => readonly Child[]} render
- *  @param {number} [refreshMs] also loads this often, while the element is in a visible page */
+ *  @param {number} [refreshMs] also loads this often, for {@link refreshMinutes} after each of those */
 export function loaded(load, render, refreshMs) {
-  const element = h('div.loaded', { tabindex: -1, reload: update }, h('p.empty', {}, 'Loading…'));
+  const element = h('div.loaded', { tabindex: -1, reload: restart }, h('p.empty', {}, 'Loading…'));
   /** Counts the requests, so that a late answer does not replace a newer one. */
   let turn = 0;
   let shown = '';
+  let refreshUntil = 0;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
+
+  function restart() {
+    refreshUntil = Date.now() + refreshMinutes * 60_000;
+    void update();
+  }
 
   async function update() {
     const mine = (turn += 1);
@@ -45,10 +54,7 @@ export function loaded(load, render, refreshMs) {
   }
 
   function refresh() {
-    if (!element.isConnected) return;
-    // A dialog returns the focus to its button, which must still be there.
-    if (document.hidden || document.querySelector('dialog')) timer = setTimeout(refresh, refreshMs);
-    else void update();
+    if (element.isConnected && Date.now() < refreshUntil) void update();
   }
 
   /** Keeps the focus on the control of the same name, or else in this part.
@@ -64,7 +70,7 @@ export function loaded(load, render, refreshMs) {
     (controls.find((control) => nameOf(control) === focused) ?? element).focus({ preventScroll: true });
   }
 
-  void update();
+  restart();
   return element;
 }
 

@@ -5,11 +5,12 @@ import { reasonList } from '/inspector/shared/reasons.js';
 import { call } from '../shared/api.js';
 import { address, heading } from '../shared/layout.js';
 import { paged, searched, searchField, searchInput } from '../shared/list.js';
+import { refreshMinutes, reloadButton } from '../shared/loaded.js';
 
 /** @import { Output } from '../shared/api.js' */
 /** @typedef {Output<'messages.explain'>} Explained */
 
-/** The server records deliveries for 10 seconds after each request, so they are known while this view is open. */
+/** The server records deliveries for 10 seconds after each request, so they are known while the list updates. */
 const refreshMs = 2_000;
 
 export function messagesView() {
@@ -19,6 +20,7 @@ export function messagesView() {
     heading(
       'Why didn’t this message arrive?',
       'Messages that have failed, are stored or still wait. A search also finds deliveries. Their text is never shown.',
+      reloadButton(),
     ),
     h('div.tools', { role: 'search' }, searchField('from', 'Sender'), searchField('to', 'Recipient')),
     paged({
@@ -77,6 +79,7 @@ function limitsOf({ failuresSince, storedSince, deliveriesSince, hasMore }) {
     'p.hint',
     {},
     `Failures are known since ${failures}, stored messages since ${stored}, deliveries since ${deliveries}.`,
+    ` The list updates itself for ${refreshMinutes} minutes.`,
     hasMore && ' More messages match than are listed: narrow the search.',
   );
 }
