@@ -8,6 +8,7 @@ import { finderOf } from '../../src/inspector/views/find.ts';
 import { queryOf } from '../../src/inspector/views/view.ts';
 import type { messageOperations } from '../../src/server/operations/messages.ts';
 import type { RunningServer } from '../../src/server/running-server.ts';
+import { embedded } from '../embedded/embedded.ts';
 import { cookieOf, lookedAt, person } from '../inspector/looking.ts';
 import type { Peer } from '../runtime/peer.ts';
 import { worldConfig } from '../world/in-process.ts';
@@ -97,6 +98,11 @@ test('the pages have the newest 200 messages once each, and say that there are m
   expect([one.total, one.hasMore, two.next]).toEqual([200, true, undefined]);
   const ids = [...one.items, ...two.items].map(({ id }) => Number(id));
   expect(ids).toEqual(Array.from({ length: 200 }, (_, index) => 205 - index));
+});
+
+test('a server that records nothing says what to turn on', async () => {
+  const { server } = await embedded({ inspector: { enabled: false } });
+  await expect(server.admin.messages.explain({})).rejects.toThrow('only with the console or the inspector on');
 });
 
 test('the recorder looks until both the inspector and the console have stopped asking', async () => {

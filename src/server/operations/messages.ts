@@ -5,6 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { MessageRow } from '../../inspector/views/message.ts';
 import { BackendError } from './backend-error.ts';
+import { silentNodes, timeText } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, paging } from './page.ts';
 import { boolean, integer, listOf, object, text, time, type ValueOf } from './schema.ts';
@@ -59,7 +60,7 @@ const explain = operation({
       failuresSince: time('Since when all failures are known.'),
       storedSince: time('Since when all stored messages are known.'),
       deliveriesSince: time('Since when deliveries are known.'),
-      silent: listOf('The nodes that have not answered, and whose messages are missing.', text('The name of a node.')),
+      silent: silentNodes,
     },
     { next: text('The value of "after" for the next page. The last page has none.') },
   ),
@@ -81,17 +82,15 @@ const explain = operation({
       ...page,
       items: (await withDisabledAccounts(context, page.items)).map(messageOf),
       hasMore: list.matched > list.messages.length || list.hasMoreWaiting,
-      failuresSince: timeOf(list.knownSince.failures),
-      storedSince: timeOf(list.knownSince.stored),
-      deliveriesSince: timeOf(list.knownSince.others),
+      failuresSince: timeText(list.knownSince.failures),
+      storedSince: timeText(list.knownSince.stored),
+      deliveriesSince: timeText(list.knownSince.others),
       silent,
     };
   },
 });
 
 export const messageOperations = { explain };
-
-const timeOf = (at: number): string => new Date(at).toISOString();
 
 /** A key that sorts later messages before earlier ones. */
 const newestFirst = ({ at, n }: MessageRow): string =>
@@ -117,8 +116,8 @@ function messageOf({ at, from, to, fate, summary, type, why, id, condition, plac
     step: reason.step,
     text: reason.text,
     ...(reason.spec !== '' && { spec: reason.spec }),
-    ...(reason.time && { time: timeOf(reason.time.at), timeLabel: reason.time.label }),
+    ...(reason.time && { time: timeText(reason.time.at), timeLabel: reason.time.label }),
   }));
   const known = { ...(id !== '' && { id }), ...(condition && { condition }), ...(place && { place }) };
-  return { at: timeOf(at), from, to, fate, summary, type, why: steps, ...known };
+  return { at: timeText(at), from, to, fate, summary, type, why: steps, ...known };
 }
