@@ -65,7 +65,13 @@ function freshType(): Promise<string> {
     const methods = Object.entries<Operation>(verbs).map(methodOf);
     return `/** The operations on the ${subject}. */\nreadonly ${subject}: {\n${methods.join('\n')}\n};`;
   });
-  const source = `${introduction}\nexport interface ServerAdmin {\n${subjects.join('\n')}\n}`;
+  const names = Object.entries(operations).map(([subject, verbs]) => [subject, Object.keys(verbs)] as const);
+  const source = `${introduction}
+export interface ServerAdmin {\n${subjects.join('\n')}\n}
+
+/** The verbs of each subject, so that a server starts without loading the operations.
+ *  @internal */
+export const verbsBySubject = ${JSON.stringify(Object.fromEntries(names))};`;
   return format(source, { ...(packageFile.prettier as object), parser: 'typescript' });
 }
 

@@ -761,3 +761,17 @@ export interface ServerAdmin {
     }) => Promise<Readonly<Record<string, never>>>;
   };
 }
+
+/** The verbs of each subject, so that a server starts without loading the operations.
+ *  @internal */
+export const verbsBySubject = {
+  accounts: ['list', 'describe', 'add', 'remove', 'disable', 'enable', 'setPassword', 'passwordLink'],
+  sessions: ['list', 'end'],
+  devices: ['list', 'revoke'],
+  invitations: ['create', 'list', 'revoke'],
+  rooms: ['list', 'create', 'describe', 'configure', 'members', 'setMember', 'destroy'],
+  links: ['list', 'test', 'block', 'unblock', 'blocked'],
+  messages: ['explain'],
+  server: ['health', 'warnings', 'clearLoginDelay', 'announce', 'reports'],
+  tokens: ['create', 'list', 'revoke'],
+};
