@@ -1,9 +1,8 @@
-/** Operations on a server with two workers, from the command line and from a client of either worker. @module */
+/** Operations on a server with two workers, over the control socket and from a client of either worker. @module */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { performAt } from '../../src/server/control/control.ts';
 import { ownerOf } from '../../src/stores/sqlite/owner.ts';
-import { waystate } from '../cli/command-line.ts';
 import { Served, nameAt, until } from '../cluster/workers/serving.ts';
 import { command } from './administered.ts';
 
@@ -23,9 +22,7 @@ test('operations reach the accounts and rooms of both workers', async () => {
       .toEqual(names.map((name) => expect.stringMatching(`^account: ${name}@.*last login`)));
   }
   expect((await command(clients[1]!, 'rooms.list', {})).fields['total']).toEqual(['2']);
-  expect(await waystate(['admin', 'server', 'announce', 'Peace', '--config', served.config])).toMatchObject({
-    code: 0,
-  });
+  await performAt(control, 'server.announce', { text: 'Peace' });
   for (const client of clients) await until(client, 'Peace');
   await expect
     .poll(() =>
