@@ -595,7 +595,7 @@ export interface ServerAdmin {
       readonly storedSince: string;
       /** Since when deliveries are known. */
       readonly deliveriesSince: string;
-      /** The nodes that have not answered, and whose messages are missing. */
+      /** The workers or nodes that have not answered, and whose part is missing. */
       readonly silent: readonly string[];
       /** The value of "after" for the next page. The last page has none. */
       readonly next?: string | undefined;
