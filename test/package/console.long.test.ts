@@ -8,7 +8,7 @@ import { startClient } from '../clients/client.ts';
 import { password } from '../clients/server.ts';
 import { until } from '../embedded/embedded.ts';
 import { isInstalled } from '../inspector/browser/browsing.ts';
-import { act, button, follow, installedConsole, logIn, rowsOf, sees } from './console.ts';
+import { act, button, follow, installedConsole, logIn, rowsOf, sees, settled, unfold } from './console.ts';
 
 const hostile = '<img src=x onerror=alert(1)>';
 
@@ -46,7 +46,7 @@ describe.runIf(isInstalled)('the console in Chromium', () => {
     await maria.message('rosaline@localhost', 'Where are you?');
     await follow(page, 'Messages');
     await page.getByLabel('Sender').fill('maria');
-    await page.locator('summary', { hasText: '→ rosaline@localhost' }).click();
+    await unfold(page, '→ rosaline@localhost');
     await sees(page, 'There is no account rosaline@localhost');
     expect(await page.content()).not.toContain('Where are you?');
 
@@ -68,8 +68,10 @@ describe.runIf(isInstalled)('the console in Chromium', () => {
       .poll(() => site.log.find(({ action }) => action === 'disable-user'))
       .toMatchObject({ by: 'prince@localhost', targets: ['maria@localhost'] });
 
+    await settled(page);
     await button(page, 'Enable').click();
     await sees(page, 'Enabled maria@localhost.');
+    await settled(page);
     await page.getByRole('button', { name: /^Revoke/ }).click();
     await button(page.getByRole('dialog'), 'Revoke').click();
     await sees(page, 'No device has a token');
@@ -85,7 +87,7 @@ describe.runIf(isInstalled)('the console in Chromium', () => {
       await sees(page, text);
       expect(await page.locator(':is(main, dialog, #notice) img').count()).toBe(0);
     };
-    await page.locator('summary').click();
+    await unfold(page, '→ nobody@localhost');
     await showsText(`id ${hostile}`);
     await follow(page, 'Rooms');
     await act(page, 'Create a room', { Address: 'square', Name: hostile });

@@ -19,8 +19,22 @@ export const follow = (page: Page, name: string): Promise<void> =>
 export const sees = (page: Page, text: string): Promise<void> => page.getByText(text).first().waitFor();
 export const rowsOf = (page: Page): Promise<string[]> => page.locator('tbody th').allTextContents();
 
+/** Waits until no list is loading: a click is lost if its target is replaced while the mouse button is down. */
+export const settled = (page: Page): Promise<void> =>
+  page.locator('.loaded[aria-busy=true]').first().waitFor({ state: 'detached' });
+
+/** Unfolds a message. Its list updates itself, and so may lose a click at any time. */
+export async function unfold(page: Page, hasText: string): Promise<void> {
+  const isOpen = async (): Promise<boolean> => {
+    await page.locator('summary', { hasText }).click();
+    return (await page.locator('details[open]', { hasText }).count()) > 0;
+  };
+  await expect.poll(isOpen).toBe(true);
+}
+
 /** Presses a button of the view, fills in its dialog, and confirms that. */
 export async function act(page: Page, name: string, fields: Readonly<Record<string, string>> = {}): Promise<void> {
+  await settled(page);
   await button(page, name).click();
   const dialog = page.getByRole('dialog');
   for (const [label, value] of Object.entries(fields)) await dialog.getByLabel(new RegExp(`^${label}`)).fill(value);

@@ -12,7 +12,8 @@ import { loaded, reload } from './loaded.js';
 const typingPauseMs = 200;
 
 /** @template T
- *  @typedef {readonly [heading: string, cell: (item: T) => Child | Child[]]} Column one without a heading has buttons */
+ *  @typedef {readonly [heading: string, cell: (item: T) => Child | Child[]]} Column
+ *  One without a heading has buttons. */
 
 /** A table, whose first column names the row. On a phone, each row is a block.
  *  @template T
