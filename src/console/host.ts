@@ -41,6 +41,7 @@ export interface ConsoleHost {
   readonly operations: ReadonlyMap<string, DescribedOperation>;
   /** The accounts in the key `admins` now. */
   admins(): readonly string[];
-  /** @param by who asks, for the log */
-  perform(by: string, name: string, input: unknown): Promise<Performed>;
+  /** @param by who asks, for the log
+   *  @param address the caller's IP address, for the log */
+  perform(by: string, name: string, input: unknown, address: string): Promise<Performed>;
 }

@@ -74,8 +74,8 @@ function apiRoutes(host: ConsoleHost): readonly Route[] {
   const operationRoute = (name: string): Route => ({
     method: 'POST',
     path: `${apiRoot}${pathOf(name)}`,
-    async answer({ body }: Visit, by: string) {
-      const result = await host.perform(by, name, body);
+    async answer({ body, address }: Visit, by: string) {
+      const result = await host.perform(by, name, body, address);
       if ('output' in result) return jsonReply(result.output);
       // The caller is logged in, and the page takes 401 for the end of its session.
       throw new Refusal(result.condition, result.message, result.condition === 'not-authorized' ? { status: 403 } : {});

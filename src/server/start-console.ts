@@ -30,16 +30,19 @@ export async function startConsole(
   const listener = await openConsole({ exposure, certificate: shared.tls, log, loadHost });
   if (settings.url !== undefined && (server.config().admins ?? []).length === 0)
     log.warn({}, 'nobody can log in to the console, because the key admins names no account');
+  // Such tokens are refused in any case, but would work again if their account returned to `admins`.
+  const revokeFormerTokens = (admins: readonly string[], by: string): Promise<void> =>
+    revokeTokensExcept(server, admins, by).catch((error: unknown) =>
+      log.warn({ err: error }, 'the tokens of a former administrator could not be deleted'),
+    );
+  await revokeFormerTokens(server.config().admins ?? [], 'start');
   return {
     ...listener,
     async reconfigure({ admins: before = [] }, { admins = [] }) {
       const removed = before.filter((account) => !admins.includes(account));
       if (removed.length === 0) return;
       await listener.closeSessionsOf(removed);
-      // The tokens are refused in any case, as long as their accounts stay out of `admins`.
-      await revokeTokensOf(server, removed).catch((error: unknown) =>
-        log.warn({ err: error }, 'the tokens of a former administrator could not be deleted'),
-      );
+      await revokeFormerTokens(admins, 'reload');
     },
   };
 }
@@ -58,9 +61,9 @@ async function hostOf(server: OperatedServer, shared: SharedWithConsole): Promis
     log: server.log,
     operations: operationsByName,
     admins: () => server.config().admins ?? [],
-    async perform(by, name, input) {
+    async perform(by, name, input, address) {
       try {
-        return { output: await perform(server, by, name, input) };
+        return { output: await perform(server, by, name, input, address) };
       } catch (error) {
         if (error instanceof BackendError) return { condition: error.condition, message: error.message };
         throw error;
@@ -69,10 +72,11 @@ async function hostOf(server: OperatedServer, shared: SharedWithConsole): Promis
   };
 }
 
-async function revokeTokensOf({ store, config, log }: OperatedServer, accounts: readonly string[]): Promise<void> {
+async function revokeTokensExcept(server: OperatedServer, admins: readonly string[], by: string): Promise<void> {
+  const { store, config, log } = server;
   const tokens = (await import('../console/api-tokens.ts')).ApiTokens.of(store, config().domain);
   for (const { id, grant } of (await tokens?.list()) ?? []) {
-    if (grant !== undefined && accounts.includes(grant.account) && (await tokens?.revoke(id)) === true)
-      log.info({ by: 'reload', action: 'revoke-token', targets: [id] }, 'administrative action');
+    if (grant !== undefined && !admins.includes(grant.account) && (await tokens?.revoke(id)) === true)
+      log.info({ by, action: 'revoke-token', targets: [id] }, 'administrative action');
   }
 }

@@ -195,10 +195,20 @@ describe('tokens', () => {
     expect(await program.who()).toBe(401);
     const by = 'token Zoë & "billing"';
     expect(facts('administrative action')).toMatchObject([
-      { by, action: 'add-user' },
+      { by, action: 'add-user', address: '127.0.0.1' },
       { by, action: 'revoke-token' },
     ]);
     expect(JSON.stringify([first.log.lines, log.lines])).not.toContain(secret);
+  });
+
+  test('of an administrator who is left out at a restart do not return with her', async () => {
+    const data = temporaryFolder();
+    const first = await withConsole({ data }, ['juliet']);
+    const { headers } = await (await first.stranger.logIn('juliet')).createToken('hers');
+    await first.server.stop();
+    const { server, stranger } = await withConsole({ data, admins: ['nurse@localhost'] }, []);
+    await server.reload({ admins });
+    expect(await stranger.with(headers).who()).toBe(401);
   });
 
   test('from an ad-hoc command belong to its administrator, and stay out of recorded traces', async () => {
