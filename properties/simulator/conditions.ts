@@ -4,9 +4,9 @@ import { bareOf } from '../../src/judges/presence.ts';
 import type { Login } from './client/device.ts';
 import type { EventLoop } from './environment/event-loop.ts';
 
-/** A change of an account that ends its sessions. */
+/** A change of an account that ends its sessions; a dismissal ends one of them. */
 export interface Incident {
-  readonly kind: 'password' | 'removal';
+  readonly kind: 'password' | 'removal' | 'dismissal';
   readonly account: string;
   readonly at: number;
   /** The rest at which it was no longer under way; Infinity until then. */
@@ -15,6 +15,9 @@ export interface Incident {
   /** Whether the client that has asked for it may still send its request again. */
   readonly isPending: () => boolean;
 }
+
+/** Every kind of incident ends a session. */
+export const ENDINGS = ['password', 'removal', 'dismissal'] as const;
 
 /** The keys of the configuration whose limits can refuse a login, end a session that is detached, or do any harm. */
 const limitsOn = {

@@ -118,6 +118,10 @@ const parameters = {
   restart: { server, signal: oneOf('SIGTERM', 'SIGKILL') },
   password: { by: device, who: oneOf('operator', 'user') },
   remove: { by: device, who: oneOf('operator', 'user') },
+  /** The operator ends the session of a device. */
+  dismiss: { by: device },
+  /** The operator of a server blocks the other one for a while. */
+  deny: { server, forMs: oneOf(500, 8_000, 120_000) },
   groups: { server, is: oneOf(true, true, false) },
   reload: { server, hasAdmin: oneOf(true, false) },
   announce: { to: device },

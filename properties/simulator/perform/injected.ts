@@ -16,7 +16,7 @@ function changeAll({ accounts, conditions }: World): void {
   for (const account of accounts) conditions.change(account);
 }
 
-export const injected: Performers<'cut' | 'abort' | 'link' | 'disk' | 'clock' | 'restart'> = {
+export const injected: Performers<'cut' | 'abort' | 'link' | 'deny' | 'disk' | 'clock' | 'restart'> = {
   cut: (world, { by, how }) => {
     const { sessions, account } = deviceOf(world, by);
     const streams = sessions.flatMap((session) => session.streams);
@@ -35,6 +35,16 @@ export const injected: Performers<'cut' | 'abort' | 'link' | 'disk' | 'clock' | 
   link: (world, { how, forMs }) => {
     healIn(world, forMs + bounds.linkRecoveryMs.value);
     world.network.fail(how, forMs);
+  },
+  deny: (world, { server, forMs }) => {
+    const { loop, sites, failures } = world;
+    const site = serverOf(world, server);
+    // The block is not stored here, so a restart ends it early.
+    const { driver } = site.server;
+    healIn(world, forMs + bounds.linkRecoveryMs.value);
+    failures.add({ kind: 'link', at: '', from: loop.now, until: loop.now + forMs });
+    driver.feed({ type: 'domains.blocked', domains: sites.flatMap((each) => (each === site ? [] : each.domain)) });
+    loop.after(forMs, () => site.server.driver.feed({ type: 'domains.blocked', domains: [] }));
   },
   disk: (world, { server, how, forMs }) => {
     const { conditions, loop } = world;

@@ -87,7 +87,7 @@ function callOf(world: World, act: ActOf<'call'>, id: string): Call {
   }
 }
 
-export const byOperator: Performers<'password' | 'remove' | 'groups' | 'reload' | 'call' | 'announce'> = {
+export const byOperator: Performers<'password' | 'remove' | 'dismiss' | 'groups' | 'reload' | 'call' | 'announce'> = {
   password: (world, { by, who }) => {
     const device = deviceOf(world, by);
     const { account } = device;
@@ -119,6 +119,12 @@ export const byOperator: Performers<'password' | 'remove' | 'groups' | 'reload' 
         note(world, 'removal', account, session),
       );
     });
+  },
+  dismiss: (world, { by }) => {
+    const device = deviceOf(world, by);
+    const call = { type: 'session.end', address: device.sessions.at(-1)?.jid ?? device.jid } as const;
+    note(world, 'dismissal', device.account);
+    homeOf(world, device).server.driver.feed({ type: 'call.made', id: world.nextNumber(), call });
   },
   groups: (world, { server, is }) => {
     world.conditions.hasGroups = true;

@@ -4,6 +4,7 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { dueTo, reachFault } from '../../../src/judges/reach.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
+import { ENDINGS } from '../conditions.ts';
 import { DISTURBING } from '../failures.ts';
 import type { Judge } from '../judge.ts';
 import type { Obligations } from '../obligations.ts';
@@ -93,7 +94,7 @@ function isOnlyChange(world: World, comer: Session, { from, sentAt }: Message): 
     conditions.isResponsive(account, restedAt)
     && world.logins.every((login) => login.account !== account || login.begunAt < restedAt)
     && connected.every((session) => session.account !== account || !world.refusalOf(session))
-    && [account, from.account].every((each) => !conditions.happened(['removal', 'password'], each, restedAt))
+    && [account, from.account].every((each) => !conditions.happened(ENDINGS, each, restedAt))
     && !failures.find([...DISTURBING, 'clock'], [from.jid, account], restedAt)
     && !blocks.mayPart(account, from.account, restedAt)
   );

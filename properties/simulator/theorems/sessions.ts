@@ -5,6 +5,7 @@ import { lingerOf } from '../../../src/runtime/limits.ts';
 import { bounds } from '../bounds.ts';
 import type { Session } from '../client/session.ts';
 import type { ClientStream } from '../client/stream.ts';
+import { ENDINGS } from '../conditions.ts';
 import { citing, lostIn } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
 import { RESTARTS } from '../failures.ts';
@@ -16,7 +17,7 @@ const LIMIT_ERRORS = new Set<string | undefined>(['connection-timeout', 'policy-
 
 /** Whether the operator or the user has given the server a reason to end a session. */
 export const hasCause = ({ conditions }: World, jid: string, since: number): boolean =>
-  conditions.happened(['password', 'removal'], jid, since) !== undefined;
+  conditions.happened(ENDINGS, jid, since) !== undefined;
 
 /** The restart that has ended a session, or the refusal for which a stop could not save it. */
 export function excuseOfEnd(world: World, session: Session): Excuse | undefined {
@@ -106,7 +107,8 @@ export const continuity: Theorem = {
         const { jid, name, begunAt } = session;
         const isReplaced = connected.findLast((other) => other.jid === jid) !== session;
         const incident = conditions.incidents.find(
-          ({ account, at, isByOperator }) => isByOperator && account === bareOf(jid) && at > begunAt,
+          ({ kind, account, at, isByOperator }) =>
+            isByOperator && kind !== 'dismissal' && account === bareOf(jid) && at > begunAt,
         );
         ledger.check(
           (isReplaced || incident !== undefined)

@@ -3,6 +3,7 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { bounds } from '../bounds.ts';
 import type { Message, Session } from '../client/session.ts';
 import type { Notification } from '../client/push-service.ts';
+import { ENDINGS } from '../conditions.ts';
 import { citing } from '../excuses.ts';
 import { DISTURBING, RESTARTS } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
@@ -86,7 +87,7 @@ export const wokenAtEnd: Theorem = {
           const isChanged =
             registration.state !== 'on'
             || registration.changedAt > awakeAt
-            || world.conditions.happened(['removal', 'password'], account, 0)
+            || world.conditions.happened(ENDINGS, account, 0)
             || loginsOf(world, device).at(-1)?.stream !== stream;
           if (isChanged || stream.closedAt !== undefined || stream.hasClosingTag) continue;
           // A crash or a limit can end the session before the device goes. After a limit, the stream still drains.
@@ -126,7 +127,7 @@ function absenceOf(world: World, account: string, at: number): number | undefine
   const since = Math.max(...ends);
   const registration = devices.find((device) => device.sessions.includes(sleeper))?.registration;
   const isSame = !conditions.withPush.has(account) || (registration?.state === 'on' && registration.changedAt <= since);
-  return isSame && !conditions.happened(['removal', 'password'], account, 0) ? since : undefined;
+  return isSame && !conditions.happened(ENDINGS, account, 0) ? since : undefined;
 }
 
 export const notHidden: Theorem = {
