@@ -135,11 +135,14 @@ async function blocking(server: LiveServer): Promise<void> {
 async function health(server: LiveServer): Promise<void> {
   const { perform, processes, c2s } = server;
   await show(await connect(c2s, 'plain'), await addAccount(server, 1, 'gil'));
-  const { nodes, sessions, storage, certificateExpires, ...health } = await perform('server.health');
+  const { nodes, sessions, certificateExpires, ...health } = await perform('server.health');
   expect(health).toMatchObject({ domain: 'localhost', state: 'healthy', problems: [], silent: [] });
   expect(nodes).toMatchObject(Array<object>(processes).fill({ state: 'serving' }));
   expect(sessions).toBeGreaterThan(0);
-  expect(storage).toEqual({ storeBytes: expect.toSatisfy((bytes) => bytes > 50_000) as unknown, filesBytes: 0 });
+  // A size that takes too long is left out.
+  await expect
+    .poll(async () => (await perform('server.health'))['storage'])
+    .toEqual({ storeBytes: expect.toSatisfy((bytes) => bytes > 50_000) as unknown, filesBytes: 0 });
   expect(Date.parse(String(certificateExpires))).toBeGreaterThan(Date.now());
 }
 

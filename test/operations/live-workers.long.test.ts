@@ -27,6 +27,8 @@ test('a worker that hangs is named, and its end is among the warnings', async ()
   process.kill(pid, 'SIGSTOP');
   const lists = await Promise.all(['sessions.list', 'links.list'].map((name) => live.perform(name)));
   expect(lists).toMatchObject(Array<object>(2).fill({ silent: [expect.stringContaining('1')] }));
+  const { length } = served.complaints;
   process.kill(pid, 'SIGKILL');
+  await expect.poll(() => served.complaints.length).toBeGreaterThan(length);
   await expect.poll(async () => (await live.perform('server.warnings')).items[0]?.['message']).toMatch(/worker/);
 });

@@ -12,6 +12,7 @@ import { NS } from '../../src/core/xml/namespaces.ts';
 import { createServer, type EmbeddedServer } from '../../src/index.ts';
 import { drain, embedded, ports, temporaryFolder, until } from '../embedded/embedded.ts';
 import { connectWebSocket } from '../hostile/raw-client.ts';
+import { createAuthority } from '../peers/authority.ts';
 import { RawClient as BoshClient } from '../runtime/bosh/client.ts';
 import { KeptLog } from '../runtime/running.ts';
 import {
@@ -84,7 +85,8 @@ async function scripted(...answers: readonly string[]): Promise<string> {
   return `127.0.0.1:${(peer.address() as AddressInfo).port}`;
 }
 
-const features = `<stream:stream xmlns='${NS.server}' xmlns:stream='${NS.streams}' id='s' version='1.0'><stream:features/>`;
+const header = `<stream:stream xmlns='${NS.server}' xmlns:stream='${NS.streams}' id='s' version='1.0'>`;
+const features = `${header}<stream:features/>`;
 
 test('the test of a domain names the step that failed, and the list keeps the failure', async () => {
   const refusal = `<result xmlns='${NS.dialback}' from='authentication.test' to='localhost' type='invalid'/>`;
@@ -193,6 +195,16 @@ test('health has the last backup, and the size of the files as it changes', asyn
     const storage = { filesBytes: 1_000 * (index + 1) };
     expect(await live.perform('server.health')).toMatchObject({ lastBackup: { directory }, storage });
   }
+});
+
+test('a certificate that expires within a week is a problem', async () => {
+  const { key, cert } = await (await createAuthority()).issue(['localhost'], 3);
+  const [keyFile, certFile] = [join(data, 'own.key'), join(data, 'own.crt')];
+  writeFileSync(keyFile, key);
+  writeFileSync(certFile, cert);
+  const { server } = await embedded({ tls: { keyFile, certFile } });
+  const problems = [expect.stringMatching(/^The certificate expires on \d{4}-/)];
+  expect(await performOn(server)('server.health')).toMatchObject({ state: 'degraded', problems, storage: {} });
 });
 
 test("a program's own log is among the warnings, without what an error quotes of a message", async () => {
