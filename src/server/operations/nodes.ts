@@ -1,5 +1,6 @@
 /** What operations share that gather from all workers and nodes: the silent ones are named, and none is awaited for
  *  ever. @module */
+import type { SchemaNode } from '../../config/config-schema.ts';
 import { BackendError } from './backend-error.ts';
 import { pageOf, type Page } from './page.ts';
 import { listOf, text, type Schema } from './schema.ts';
@@ -12,7 +13,8 @@ export const silentNodes = listOf(
 
 /** The schema of a list that is gathered from all processes. */
 export function gatheredPageOf<T>(item: Schema<T>): Schema<Page<T> & { readonly silent: readonly string[] }> {
-  const { valueType: _, properties, required = [], ...page } = pageOf(item);
+  const page: SchemaNode = pageOf(item);
+  const { properties, required = [] } = page;
   return { ...page, properties: { ...properties, silent: silentNodes }, required: [...required, 'silent'] };
 }
 

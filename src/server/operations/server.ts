@@ -120,15 +120,14 @@ export const serverOperations = {
     async run(context, page) {
       const { answers, silent } = await context.askNodes('server.warnings', null);
       const all = [...answers].flatMap(([node, warnings]) =>
-        warnings.map((warning, index) => ({
-          ...warning,
-          node,
+        warnings.map(({ at, level, message, details, count }, index) => ({
+          item: { time: timeText(at), level, message, details, count, node },
           // Keys are in ascending order, so they count down.
-          key: `${Number.MAX_SAFE_INTEGER - warning.at} ${9_999 - index} ${node}`,
+          key: `${Number.MAX_SAFE_INTEGER - at} ${9_999 - index} ${node}`,
         })),
       );
       const { items, ...rest } = cutPage(all, ({ key }) => key, page);
-      return { items: items.map(({ at, key: _, ...item }) => ({ time: timeText(at), ...item })), ...rest, silent };
+      return { items: items.map(({ item }) => item), ...rest, silent };
     },
   }),
 
