@@ -131,7 +131,7 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
     const bosh = `https://example.org:${proxy}/http-bind`;
     expect(links).toMatchObject([{ href: `wss://example.org:${proxy}/xmpp-websocket` }, { href: bosh }]);
 
-    const [, landing = ''] = (await command('invite', '--no-qr')).stdout.split('\n');
+    const [landing = ''] = /http\S+/.exec((await command('invite', '--no-qr')).stderr) ?? [];
     const form = 'username=romeo&password=secret&repeated=secret';
     expect(await curl('--data', form, landing)).toContain('Your account is ready');
 

@@ -22,7 +22,7 @@ async function moveInAndInvite(settings: object) {
   const run = async (...args: string[]) => (await waystate([...args, '--config', server.config])).stdout;
 
   expect(await run('status')).toContain('1 account has no keys for SCRAM-SHA-256');
-  const [link, , , code] = (await run('invite', '--contact', 'alice')).split('\n');
+  const [link, , code] = (await run('invite', '--contact', 'alice')).split('\n');
   expect([link, code]).toEqual([expect.stringMatching(/^xmpp:alice@localhost\?roster;.*;ibr=y$/), ' '.repeat(41)]);
   // The workers take connections in turn.
   const rivals = [await stranger(address), await stranger(address)];
@@ -42,7 +42,7 @@ async function moveInAndInvite(settings: object) {
   expect(await tryPlain(address, 'alice', 'rabbit-hole-1')).toBe('success');
   expect(await run('account', 'list', '--missing-keys')).toBe('');
 
-  const [, page = ''] = (await run('invite')).split('\n');
+  const [page = ''] = /http\S+/.exec((await waystate(['invite', '--config', server.config])).stderr) ?? [];
   const signUps = await Promise.all(['a', 'b', 'c', 'd'].map((name) => submit(page, name)));
   expect(signUps.filter((gist) => gist === gists.created)).toHaveLength(1);
   const { url } = JSON.parse(await run('admin', 'accounts', 'password-link', 'alice', '--json')) as { url: string };

@@ -43,9 +43,13 @@ export async function invite(config: Config, wanted: string | undefined, options
     const uri = uriOf(domain, token, invitation);
     const url = landingUrlOf({ ...config.invitations, origin }, token, uri);
     const until = new Date(expires).toISOString().slice(0, 16).replace('T', ' ');
+    const invitee = name === undefined ? domain : `${name}@${domain}`;
+    const note = `The invitation to ${invitee} works once, until ${until} UTC.`;
+    // Scripts take the output for the link, and expect a second one only with the key invitations.landingPage.
+    const isInOutput = url !== undefined && config.invitations?.landingPage !== undefined;
     return done(
-      [uri, ...(url === undefined ? [] : [url]), ...(options.qr ? ['', qrCode(uri, options.colours)] : [])].join('\n'),
-      `The invitation to ${name === undefined ? domain : `${name}@${domain}`} works once, until ${until} UTC.`,
+      [uri, ...(isInOutput ? [url] : []), ...(options.qr ? ['', qrCode(uri, options.colours)] : [])].join('\n'),
+      url === undefined || isInOutput ? note : `${note} For a person without a client: ${url}`,
     );
   });
 }
