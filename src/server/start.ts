@@ -1,6 +1,5 @@
 /** The order in which the parts of a server start; they stop in the opposite one. Not here: the parts (start-*.ts), signals and messages (serve.ts). @module */
 import type { Cluster } from '../cluster/node/cluster.ts';
-import type { CoreConfig } from '../core/config.ts';
 import type { Feature } from '../core/kernel/feature.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { DisplayNames, Groups } from '../core/groups.ts';
@@ -11,11 +10,11 @@ import type { Driver } from '../runtime/driver/driver.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import type { FileStorage } from '../runtime/files/storage.ts';
 import type { Log } from '../runtime/log.ts';
-import { loginThrottle, type CountAttempt } from '../runtime/logins/throttle.ts';
+import type { CountAttempt } from '../runtime/logins/throttle.ts';
 import { startServer as startRuntime } from '../runtime/server.ts';
 import { reshardNotes } from '../stores/reshard.ts';
+import { Administration, commandsOf } from './administration.ts';
 import { startOperatorServices } from './operator-services.ts';
-import { BlockedDomains, BlockList } from './blocked-domains.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from '../config/config.ts';
 import { accountsOf, type Accounts } from './control/accounts.ts';
@@ -24,13 +23,8 @@ import { hasHealthPort, watchingStore, type Engine, type EngineParts, type Phase
 import { Files } from './data/files.ts';
 import { GroupsKeeper } from './groups.ts';
 import type { Health } from './health.ts';
-import { LastLogins } from './control/last-logins.ts';
-import { reportKeeper } from './control/reports.ts';
-import { openQueries, type MachineState } from './monitoring/queries.ts';
+import type { MachineState } from './monitoring/queries.ts';
 import { withWarnings } from './monitoring/warnings.ts';
-import { Calls } from './operations/calls.ts';
-import type { OperatedServer } from './operations/operation.ts';
-import { pageHandler } from './pages/handler.ts';
 import { isExposed } from '../config/secret.ts';
 import type { Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
@@ -38,7 +32,7 @@ import type { RunningServer } from './running-server.ts';
 import { startAlone } from './start-alone.ts';
 import { coreConfigOf, featuresOf, recoveryOf } from './start-core.ts';
 import { startNodeprep } from './start-nodeprep.ts';
-import { addressesOf, runtimeOptionsOf, throttleOptionsOf } from './start-runtime.ts';
+import { addressesOf, runtimeOptionsOf } from './start-runtime.ts';
 import { openStore, type OpenedStore } from './data/store.ts';
 import { collectAfterStart } from './young-generation.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -115,16 +109,20 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const health = servesOperators ? await startHealth(config, engine) : undefined;
   atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);
-  const lastLogins = new LastLogins(store, log);
-  engine.driven.core.observe?.({ ...lastLogins.observer, ...reportKeeper(store, config.domain, log) });
-  atStop(() => lastLogins.flush());
 
   const { secret } = coreConfig;
   const certificates = new Certificates(config, log, ownCertificate);
   let feed: Driver['feed'] = () => {};
-  let members: AnyOrder | undefined;
+  /** The latest order of each type, for a core that starts later. */
+  const orders = new Map<AnyOrder['type'], AnyOrder>();
+  const order = (latest: AnyOrder): void => {
+    orders.set(latest.type, latest);
+    feed(latest);
+  };
+  const { countLogin, machine } = surroundings;
+  const administration = new Administration(config, { store, engine, log, order, countLogin, machine, atStop });
   const regroup = (groups: Groups, names?: DisplayNames): void =>
-    feed((members = { type: 'groups.changed', groups, ...(names && { names }) }));
+    order({ type: 'groups.changed', groups, ...(names && { names }) });
   const add: Accounts['add'] = (account, credentials) => {
     const own = accountsOf(store, server);
     return (engine.accounts?.(own) ?? own).add(account, credentials);
@@ -135,51 +133,38 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
   // Before the core recovers: restored sessions have their groups' members as contacts already.
   await groups.read();
-  let blocks: AnyOrder | undefined;
-  const blockList = config.s2s.enabled ? BlockList.of(store, config.domain) : undefined;
-  const blocked = new BlockedDomains(blockList, (domains) => feed((blocks = { type: 'domains.blocked', domains })));
   // Likewise, or what a former core has left would go to a blocked domain.
-  await blocked.read();
+  await administration.blocked.read();
   const onDriver: Engine['driven']['onDriver'] = (driver) => {
     feed = (input) => driver.feed(input);
     engine.driven.onDriver?.(driver);
-    for (const order of [members, blocks]) if (order !== undefined) feed(order);
+    for (const each of orders.values()) feed(each);
   };
-  const throttle = loginThrottle(throttleOptionsOf(config), () => performance.now());
-  const { countLogin = throttle } = surroundings;
   const authenticator = program?.authenticator?.(store) ?? ldap?.authenticator;
   const options = {
-    ...(await runtimeOptionsOf(config, store, secret, countLogin)),
+    ...(await runtimeOptionsOf(config, store, secret, administration.countLogin)),
     ...(authenticator && { authenticator }),
     ...(config.nodeprep === true && { addressMapping: await startNodeprep(config, store) }),
     ...(surroundings.worker && { worker: surroundings.worker }),
     ...(program?.http && { sharedHttp: program.http.kind }),
   };
   const tls = await certificates.read();
-  const started = Promise.withResolvers<OperatedServer>();
   const server = await startRuntime({
-    performOperation: async (request) => (await adHoc()).performCommand(await started.promise, request),
-    ...engine.driven, onDriver, recovers, log, tls, ...options,
-    pages: pageHandler(started.promise, countLogin),
+    ...engine.driven, onDriver, recovers, log, tls, ...options, ...administration.runtimeOptions(),
     savesSessions: coreConfig.recovery?.acrossRestarts === true,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
   atStop(() => server.stop());
   files?.listen(server.addresses);
 
-  const { machine = { warnings: () => log.warnings.list(), clearLoginDelay: throttle.clear } } = surroundings;
-  const data = config.memory ? undefined : config.data;
-  const askNodes = openQueries({ engine, runtime: server, certificates, blocked, machine, data });
+  const { deriveCredentials } = options;
+  const operated = administration.open({ runtime: server, engine, store, feed, deriveCredentials }, certificates);
   await engine.begin?.();
-  if (cluster !== undefined) atStop(blocked.keep(log));
+  if (cluster !== undefined) atStop(administration.blocked.keep(log));
   atStop(groups.keep());
   if (ldap?.sync) atStop(ldap.sync.keep(server));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
-
-  const own = { runtime: server, engine, store, feed, deriveCredentials: options.deriveCredentials };
-  let current = config;
-  const operated: OperatedServer = { ...own, config: () => current, calls: new Calls(own), askNodes, lastLogins, log };
-  started.resolve(operated);
+  administration.begin(operated);
 
   const addresses = addressesOf(server.addresses);
   // The commands know only the stores that a configuration can name.
@@ -187,39 +172,27 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     const address = addresses.c2s ?? Object.values(addresses)[0];
     atStop(await startOperatorServices(config, { server, engine, store, log, operated }, address));
   }
-  const adminConsole = servesOperators && config.console !== undefined
-    ? await (await import('./start-console.ts')).startConsole(config.console, operated, { ...options, tls })
-    : undefined;
-  atStop(() => adminConsole?.stop());
+  const consoleAddress = servesOperators ? await administration.openConsole({ ...options, tls }) : undefined;
   const renew = (pair: KeyAndCertificate, authorities?: string): void => {
     server.renew(pair, authorities);
-    adminConsole?.renew(pair);
+    administration.renew(pair);
   };
   atStop(certificates.keep(renew));
   program?.onStarted(operated);
   return {
     addresses: { ...addresses, ...(health && { health: health.address }) },
     ...(engine.inspector !== undefined && { inspector: engine.inspector }),
-    ...(adminConsole && { console: adminConsole.address }),
+    ...(consoleAddress !== undefined && { console: consoleAddress }),
     async reconfigure(changed) {
-      const before = current;
       const commands = await commandsOf(changed);
-      current = changed;
       certificates.reconfigure(changed);
       groups.reconfigure(changed);
       feed({ type: 'config.changed', config: { ...reloadableOf(changed), ...commands } });
-      await adminConsole?.reconfigure(before, changed);
+      await administration.reconfigure(changed);
     },
     renewCertificates: async () => renew(await certificates.read(), (await authoritiesOf(config)).authorities),
     readGroups: () => groups.look().then(() => ldap?.sync?.refresh()),
   };
-}
-
-/** Loaded only for a server that has administrators. */
-const adHoc = () => import('./control/ad-hoc.ts');
-
-async function commandsOf({ admins = [] }: Config): Promise<Pick<CoreConfig, 'operations'>> {
-  return admins.length === 0 ? {} : { operations: (await adHoc()).offeredOperations() };
 }
 
 async function startEngine(config: Config, cluster: Cluster | undefined, parts: EngineParts): Promise<Engine> {
