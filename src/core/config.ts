@@ -204,6 +204,10 @@ export interface CoreConfig extends AccountLimits {
   readonly startedAt?: number;
 }
 
+/** Whether the messages of accounts are archived, and not only those of rooms. */
+export const archivesAccounts = ({ archive }: CoreConfig): boolean =>
+  archive !== undefined && archive.accounts !== false;
+
 /** The characters of one page of messages. */
 export const pageLengthOf = ({ pageLength = 262_144, resumption }: CoreConfig): number => Math.min(pageLength, resumption?.queue ?? defaultResumption.queue);
 

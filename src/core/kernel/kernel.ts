@@ -128,8 +128,9 @@ export class Kernel extends TaskRunner implements Host {
   onCallResult: ((answer: CallAnswer) => void) | undefined;
   /** Told what came of each removal of an account. */
   onRemoval: ((removal: Removal) => void) | undefined;
-  /** Told of administrators' actions and of abuse reports (audit.ts). */
+  /** Told of each resource that a stored account binds. */
   onLogin: ((login: { readonly account: string; readonly at: number }) => void) | undefined;
+  /** Told of administrators' actions and of abuse reports (audit.ts). */
   onAudit: ((entry: AuditEntry) => void) | undefined;
   onLinkFailure: ((failure: LinkFailureReport) => void) | undefined;
   /** How far the end of this core has come (homes/leaving.ts). */

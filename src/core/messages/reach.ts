@@ -6,6 +6,7 @@ import { toNobody, whetherToBare, whetherToFull } from '../../../machines/whethe
 import type { Reach } from '../../../machines/whether.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
+import { archivesAccounts } from '../config.ts';
 import { isArchived, passesBy } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -98,7 +99,7 @@ function isFromOwnRoom(kernel: Kernel, resource: Resource, message: Element): bo
 
 /** Whether a message is to be archived for somebody. */
 export const isForArchive = (kernel: Kernel, message: Element): boolean =>
-  kernel.config.archive !== undefined && kernel.config.archive.accounts !== false && isArchived(message);
+  archivesAccounts(kernel.config) && isArchived(message);
 
 /** A message that no extension is asked about. What one asks of the store first may be answered in another order. */
 const isUnfiltered = ({ interceptors }: Kernel, { name, attrs }: Element): boolean =>

@@ -5,7 +5,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { idIn } from '../archive/marked.ts';
-import { pageLengthOf } from '../config.ts';
+import { archivesAccounts, pageLengthOf } from '../config.ts';
 import { isOfDomain, isRemote } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { returnsRoomMessage } from '../kernel/room-messages.ts';
@@ -19,8 +19,7 @@ import { isArchived, isLasting } from './content.ts';
 /** How many messages of a conversation are searched for the one that another server returns. */
 const SEARCHED = 100;
 
-const keepsErrors = ({ notes, config: { archive } }: Kernel): boolean =>
-  notes !== undefined && archive !== undefined && archive.accounts !== false;
+const keepsErrors = ({ notes, config }: Kernel): boolean => notes !== undefined && archivesAccounts(config);
 
 /** The archive of an account, or that of a room. */
 const isForAnyArchive = (message: Element): boolean =>

@@ -7,6 +7,7 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idsOf } from '../archive/marked.ts';
 import { metadataOf } from '../archive/query.ts';
+import { archivesAccounts } from '../config.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -35,7 +36,7 @@ export function bindInline(kernel: Kernel, stream: Stream): void {
   // A tag that can't be part of the name is left out (§3.2.1).
   const go = (): void =>
     bindAs(kernel, stream, account, (tag === '' ? undefined : prepareResourcepart(`${tag}/${own}`)) ?? own);
-  if (!hasArchive(kernel)) return go();
+  if (!archivesAccounts(kernel.config)) return go();
   // The client learns what it has missed (§3.3).
   stream.isBusy = true;
   kernel.run(
@@ -47,8 +48,6 @@ export function bindInline(kernel: Kernel, stream: Stream): void {
     go,
   );
 }
-
-const hasArchive = ({ config: { archive } }: Kernel): boolean => archive !== undefined && archive.accounts !== false;
 
 /** The `<bound/>` element, with the results of the features that the client has enabled inline. */
 export function boundXml(kernel: Kernel, { request, archive }: Login, resource: Resource): string {

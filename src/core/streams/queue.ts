@@ -1,6 +1,7 @@
 /** The order of one stream: what comes over it is processed one by one, and what a stanza needs of
  *  the store holds up the next ones of this stream, and of no other. Spec: RFC 6120 §10.1. @module */
 import type { Element } from 'ltx';
+import { archivesAccounts } from '../config.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { hasOtherWithCarbons } from '../messages/carbons.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
@@ -70,7 +71,6 @@ function settle(kernel: Kernel, { resource }: Stream): void {
  *  when the archive has answered (RFC 6120 §10.1, XEP-0280 §6). */
 function mayOvertakeCopy(kernel: Kernel, { resource, isHandingOver }: Stream, element: Element): boolean {
   if (element.name !== 'message' || isHandingOver || resource === undefined) return false;
-  const { archive } = kernel.config;
-  const isArchiving = archive !== undefined && archive.accounts !== false;
-  return isArchiving && hasOtherWithCarbons(resource.account, resource) && !isForArchive(kernel, element);
+  if (!archivesAccounts(kernel.config)) return false;
+  return hasOtherWithCarbons(resource.account, resource) && !isForArchive(kernel, element);
 }

@@ -12,7 +12,6 @@ import { receiptOfError } from '../messages/deliver.ts';
 import { bounce, reportRefusal } from '../messages/fate.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import { acceptAgain, isRepeating } from '../messages/repeated.ts';
-import { signError } from '../messages/returned.ts';
 import { intercept } from '../routing/intercept.ts';
 import { isWrite, receiveIq } from '../routing/iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -36,7 +35,7 @@ import { beyond, bounceOf, dropAuthorClaim, StanzaError } from '../stanzas/error
 import { priorityOf } from '../stanzas/stanza.ts';
 import { isSubscriptionType, repeatAnswer, sendSubscription } from '../presence/subscriptions.ts';
 import type { SubscriptionType } from '../presence/subscriptions.ts';
-import { untilErrorKept } from '../messages/returned.ts';
+import { signError, untilErrorKept } from '../messages/returned.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
