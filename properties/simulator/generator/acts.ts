@@ -138,6 +138,7 @@ const parameters = {
       'subscribed',
       'history',
       'rooms',
+      'link',
     ),
   },
   peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },

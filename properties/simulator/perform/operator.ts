@@ -76,6 +76,8 @@ function callOf(world: World, act: ActOf<'call'>, id: string): Call {
       return { type: 'archive.read', address, xml: `<query xmlns="${NS.archive}"/>` };
     case 'rooms':
       return { type: 'rooms.list', address: domain };
+    case 'link':
+      return { type: 'link.test', address: world.sites.find((site) => site.domain !== domain)?.domain ?? domain };
     case 'roster': {
       const query = `<query xmlns="${NS.roster}"><item jid="${contact}" name="${id}"/></query>`;
       return { type: 'roster.set', address, xml: `<iq type="set">${query}</iq>` };

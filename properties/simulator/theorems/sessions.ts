@@ -36,8 +36,8 @@ export const resumption: Theorem = {
     'A client that asks for its session in time gets it, with `resumption.acrossRestarts` also after a stop, and the '
     + 'server’s counts of stanzas are right. The server announces the time for which it keeps the session.',
   unless:
-    'a new password, a removal or a closing tag has ended it; a login was cut off; a limit on sessions, queues '
-    + 'or rates is lowered; the account has a part in a flood',
+    'a new password, a removal, the operator or a closing tag has ended it; a login was cut off; a limit on sessions, '
+    + 'queues or rates is lowered; the account has a part in a flood',
   excuses: ['in-memory', 'store-refused', 'expired'],
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'DESIGN D6'],
   judge: (world, ledger) => ({
@@ -79,8 +79,8 @@ export const continuity: Theorem = {
     + 'new password from the operator and a removal end the sessions that they concern. A wrong password and a '
     + 'malformed request to bind begin no session, and no server proves a domain by confirming its own key.',
   unless:
-    'a limit is lowered, or the account has a part in a flood: a login may then be refused, and a stream may end '
-    + 'with the error of a limit',
+    'the operator ends a session of the account; a limit is lowered, or the account has a part in a flood: a login '
+    + 'may then be refused, and a stream may end with the error of a limit',
   excuses: ['in-memory', 'store-refused'],
   spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'DESIGN D1'],
   judge: (world, ledger) => ({
