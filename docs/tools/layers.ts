@@ -14,9 +14,11 @@ export const sourceFiles: readonly string[] = folders
   .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`))
   .filter((name) => name.endsWith('.ts') && !name.endsWith('.d.ts') && !/^(docs\/reference\/api|test\/released\/programs)\//.test(name));
 
-/** The modules of the inspector's page, which browsers load as they are. */
-export const pageModules: readonly string[] = readdirSync(join(root, 'src/inspector/page'), { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.js')).map((name) => `src/inspector/page/${name}`);
+/** The modules of the inspector's page and the console's, which browsers load as they are. */
+export const pageModules: readonly string[] = ['src/inspector/page', 'src/console/page']
+  .flatMap((page) =>
+    readdirSync(join(root, page), { recursive: true, encoding: 'utf8' }).map((name) => `${page}/${name}`))
+  .filter((name) => name.endsWith('.js'));
 
 /** Which folders a folder's files may import from, besides their own; packages apart. */
 export const mayImport: readonly (readonly [folder: string, ...others: string[]])[] = [
@@ -33,6 +35,8 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
     'src/stores/memory/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts',
     'src/machine-formats/model.ts', 'src/machine-formats/diagram'],
   ['src/console', 'src/inspector/http', 'src/runtime', 'src/core', 'machines', 'src/node-http.ts', 'src/version.ts'],
+  // The page is a client of the operations, and takes only their types.
+  ['src/console/page', 'src/server/operations'],
   ['src/machine-formats', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/import-export', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],

@@ -2,7 +2,9 @@
  *  a program of somebody else's that is known here. @module */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { Command } from 'commander';
 import packageFile from '../../package.json' with { type: 'json' };
+import { addOperations } from '../../src/cli/syntax/admin.ts';
 import { soloRunOf } from '../bench/solo.ts';
 import { pages, root } from './pages.ts';
 
@@ -44,6 +46,14 @@ const ofNpm: ReadonlySet<string> = new Set(['ci', 'init', 'install', 'ls', 'pack
 /** The usage and the options of each command, by its words: the page is the help of them all (test/cli/help.long.test.ts). */
 const helps = new Map([...(pages.find(({ path }) => path === 'docs/reference/cli.md')?.text ?? '').matchAll(/^```text\nUsage: waystate((?: [a-z]+)*)(.*?)^```/gms)]
   .map(([, words = '', text = '']) => [words.trim(), text] as const));
+
+// The page leaves out the help of each operation, so that comes from the commands themselves.
+const admin = new Command('admin');
+addOperations(admin);
+for (const subject of admin.commands) {
+  helps.set(`admin ${subject.name()}`, ` ${subject.usage()}`);
+  for (const verb of subject.commands) helps.set(`admin ${subject.name()} ${verb.name()}`, verb.helpInformation());
+}
 
 /** What is no command: subshell brackets, the keywords of loops and conditions, and assignments. */
 const shellSyntax = /^(?:[()]|for \w+ in .*|do|done|fi|(?:\w+=[\w/-]+ ?)+)$|^(?:if |then |\w+=\$\()/;
