@@ -223,11 +223,10 @@ export class BoshConnection extends Connection {
   }
 
   /** No request can acknowledge this answer, so it carries no message. Its batches are never released, and the core
-   *  decides about their messages again. */
+   *  decides about their messages again. The goodbyes may be in the answer before it, which the client may lack. */
   #answerTerminate(): void {
     this.writeAll();
-    const frames = this.#waiting.flatMap((batch) => batch.frames).filter((frame) => !isMessage(frame));
-    this.session.close(this.#lastAnswer(frames.join('')));
+    this.session.close(this.#lastAnswer(withoutMessages(this.#waiting)), withoutMessages(this.#answered));
   }
 
   #lastAnswer(content: string): string {
@@ -276,3 +275,6 @@ export class BoshConnection extends Connection {
 }
 
 const isMessage = (frame: string): boolean => frame.startsWith('<message');
+
+const withoutMessages = (batches: readonly Batch[]): string =>
+  batches.flatMap(({ frames }) => frames.filter((frame) => !isMessage(frame))).join('');

@@ -69,6 +69,7 @@ export class BoshSession {
   #forwarded: BoshRequest | undefined;
   #output = '';
   #last = terminalOf('item-not-found');
+  #remainder = '';
 
   /** @param first the head of the request that creates the session; {@link receive} gets that request next */
   constructor(carried: Carried, first: Head, greeting: Attributes, clock: Clock) {
@@ -134,9 +135,11 @@ export class BoshSession {
     this.#lifecycle.advance({ type: 'output.ready', needsAck: mustArrive || this.#usesAcks });
   }
 
-  /** Ends the session with the held request, or with the next. */
-  close(last: string): void {
+  /** Ends the session with the held request, or with the next.
+   *  @param remainder what a repeated request still gets of an answer that is not acknowledged */
+  close(last: string, remainder = ''): void {
     this.#last = last;
+    this.#remainder = remainder;
     this.#lifecycle.advance({ type: 'stream.closed' });
   }
 
@@ -196,7 +199,8 @@ export class BoshSession {
         return this.#carried.releaseOutput();
       case 'answerLast':
         // The core is about to get these messages back, so the client must not get them as well.
-        if (this.#unacknowledged !== undefined) this.#answers.set(this.#unacknowledged, this.#last);
+        if (this.#unacknowledged !== undefined)
+          this.#answers.set(this.#unacknowledged, this.#remainder === '' ? this.#last : bodyOf({}, this.#remainder));
         for (const rid of [...this.#open.keys()]) this.#respond(rid, this.#last);
         return;
       default:

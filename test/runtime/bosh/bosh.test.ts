@@ -315,6 +315,17 @@ describe('the two guarantees', () => {
     expect(String(await juliet.post(terminate))).toBe(String(answer));
   });
 
+  test('a lost answer with goodbyes can be asked for again after terminate', async () => {
+    const { server, web } = await start({ limits: patient });
+    const juliet = await web('juliet', "ack='1'");
+    await juliet.until('<presence', '<presence/>');
+    await server.accounts.setPassword('juliet', 'another');
+    const [read, lost] = [juliet.rid, juliet.next()];
+    expect(String(await juliet.post(lost))).toContain('unavailable');
+    expect(String(await juliet.send('', `type='terminate' ack='${read}'`))).not.toContain('unavailable');
+    expect((await juliet.post(lost)).getChild('presence')?.attrs['type']).toBe('unavailable');
+  });
+
   test('a stop keeps the port open until the client has fetched its goodbyes', async () => {
     const { server, web, url } = await start({ limits: patient });
     const juliet = await web('juliet');
