@@ -46,6 +46,7 @@ export type { OperationReply, OperationRequest } from './core/operation.ts';
 export type { AddressMapping } from './runtime/driver/address-mapping.ts';
 export type { LoginProtection } from './runtime/logins/guard.ts';
 export type { CountAttempt, ThrottleOptions } from './runtime/logins/throttle.ts';
+export type { Carrier, ConnectionStatus } from './runtime/driver/transport.ts';
 export type { Connect } from './runtime/driver/performer.ts';
 export type { ListenerAddress, ListenerKind, ProxyProtocolOptions } from './runtime/listeners/listener.ts';
 export type { BoshOptions } from './runtime/bosh/http.ts';

@@ -7,6 +7,8 @@ export type { Observer, Fate, Transition, Decision, Removal, RouteView, Place } 
 export type { AuditEntry, FollowUp, FollowUpEvent, MessageName, Refusal } from './kernel/observer.ts';
 export type { DenyingItem, FateReason } from './kernel/reason.ts';
 export type { Wait, WaitingMessage } from './kernel/wait.ts';
+export type { LastFailure, LinkStatus } from './federation/link-status.ts';
+export type { SessionStatus } from './watching/sessions.ts';
 export { defaultConfig, defaultFederation, defaultPubsubLimits, defaultResumption, defaultRoomLimits } from './config.ts';
 export type { AccountLimits, ArchiveConfig, CallsConfig, ComponentConfig, ContactAddresses, CoreConfig, Delays, FederationConfig, FilesConfig, PrivacyLimits, PubsubConfig, PubsubLimits, ResumptionLimits, RoomLimits, RoomsConfig } from './config.ts';
 export type { InvitationsConfig, ReloadableConfig } from './config.ts';

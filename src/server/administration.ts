@@ -80,7 +80,8 @@ export class Administration {
   open(own: ServerParts, certificates: Certificates): OperatedServer {
     const { engine, runtime } = own;
     const data = this.#config.memory ? undefined : this.#config.data;
-    const askNodes = openQueries({ engine, runtime, certificates, data, blocked: this.blocked, machine: this.#machine });
+    const { blocked } = this;
+    const askNodes = openQueries({ engine, runtime, certificates, data, blocked, machine: this.#machine });
     const { log } = this.#parts;
     return { ...own, config: () => this.#config, calls: new Calls(own), askNodes, lastLogins: this.#lastLogins, log };
   }

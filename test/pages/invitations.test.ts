@@ -11,6 +11,8 @@ import { Visitor } from '../released/visitor.ts';
 import { fieldIn, gistOf, gists, rosterOf, serve, settings, submit, temporaryFolder, visit } from './visiting.ts';
 
 const commandOptions = { qr: false, colours: false, hasDomain: true };
+/** The whole output is the `xmpp:` link, as scripts expect it. */
+const linksIn = ({ output = '', complaint = '' }) => ({ uri: output, url: /http\S+/.exec(complaint)?.[0] ?? '' });
 
 test('a relative creates an account over HTTPS, logs in, and has the inviter and her group as contacts', async () => {
   const { server, admin, log, logIn } = await serve({
@@ -139,7 +141,7 @@ test("the command and a client's commands name the page, and a trace has no toke
   const behind = (url: string) => url.replace('https://chat.example.org', `http://${server.addresses.http}`);
   // The command's own configuration has no HTTP port.
   const config = configWith({ data });
-  const [uri = '', url = ''] = (await inviteCommand(config, undefined, commandOptions)).output!.split('\n');
+  const { uri, url } = linksIn(await inviteCommand(config, undefined, commandOptions));
   expect(url).toBe(`https://chat.example.org/invite/${uri.slice(-32)}`);
   expect(await gistOf(behind(url))).toBe(gists.invited);
   expect(await inviteCommand(config, undefined, { ...commandOptions, revoke: url })).toMatchObject({ exitCode: 0 });
@@ -164,8 +166,7 @@ test('on two nodes, forms and clients that use one invitation at once create one
   const seats = [east, west];
   await Visitor.register(east.server.addresses.c2sTls!, eastern, 'secret');
   const links = async (terms: object) => {
-    const { output = '' } = await inviteCommand(east.config, undefined, { ...commandOptions, ...terms });
-    const [uri = '', url = ''] = output.split('\n');
+    const { uri, url } = linksIn(await inviteCommand(east.config, undefined, { ...commandOptions, ...terms }));
     return { uri, urls: seats.map(({ server }) => `http://${server.addresses.http}${new URL(url).pathname}`) };
   };
 
