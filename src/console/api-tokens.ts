@@ -1,9 +1,10 @@
-/** The bearer tokens of programs, in the store: items of a node that the server's domain owns, so that all processes
- *  share them. The store has a hash of each token, and never the token. Spec: RFC 6750 §2.1. @module */
+/** The bearer tokens of programs, in the store, so that all processes share them. The store has a hash of each token,
+ *  and never the token. Spec: RFC 6750 §2.1. @module */
 import { hash, randomBytes } from 'node:crypto';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ItemRecord, NodeStore } from '../core/store/node-operations.ts';
+import type { ItemRecord } from '../core/store/node-operations.ts';
+import { ServerList } from '../core/store/server-list.ts';
 import type { Store } from '../core/store/store.ts';
 import { serialize } from '../core/xml/writer.ts';
 import type { Grant } from './grant.ts';
@@ -34,50 +35,39 @@ function hashesOf(token: string): Pick<ApiToken, 'id' | 'digest'> {
 }
 
 export class ApiTokens {
-  readonly #store: NodeStore;
-  readonly #owner: BareJid;
+  readonly #items: ServerList;
 
-  private constructor(store: NodeStore, domain: string) {
-    this.#store = store;
-    this.#owner = domain as BareJid;
+  private constructor(items: ServerList) {
+    this.#items = items;
   }
 
   /** The tokens of a domain; undefined for a program's own store that keeps no nodes. */
   static of(store: Store, domain: string): ApiTokens | undefined {
-    return 'keepsNodes' in store ? new ApiTokens(store as NodeStore, domain) : undefined;
+    const items = ServerList.of(store, domain, node, most);
+    return items && new ApiTokens(items);
   }
 
   /** Makes a token. Its prefix lets scanners recognize one that has leaked. */
   async create({ name, by, grant }: Pick<ApiToken, 'name' | 'by' | 'grant'>): Promise<{ id: string; token: string }> {
-    const owner = this.#owner;
     const token = `waystate_${randomBytes(32).toString('base64url')}`;
     const { id, digest } = hashesOf(token);
     const xml = serialize(new Element('token', { xmlns: node, digest, name, by, ...grant }));
-    const record = { options: { access_model: ['whitelist'] } };
-    await this.#store.perform({ op: 'node.write', owner, node, record, most });
-    const item = { id, at: Date.now(), publisher: owner, xml };
-    await this.#store.perform({ op: 'item.write', owner, node, item, most });
+    await this.#items.write({ id, at: Date.now(), xml });
     return { id, token };
   }
 
-  list(): Promise<readonly ApiToken[]> {
-    return this.#read({});
+  async list(): Promise<readonly ApiToken[]> {
+    return (await this.#items.read()).map(tokenIn);
   }
 
   async find(token: string): Promise<ApiToken | undefined> {
     const { id, digest } = hashesOf(token);
-    return (await this.#read({ ids: [id] })).find((kept) => kept.digest === digest);
+    return (await this.#items.read([id])).map(tokenIn).find((kept) => kept.digest === digest);
   }
 
   /** @returns false if there is no such token */
-  async revoke(id: string): Promise<boolean> {
-    return (await this.#store.perform({ op: 'item.remove', owner: this.#owner, node, ids: [id] })) > 0;
-  }
-
-  async #read(which: { readonly ids?: readonly string[] }): Promise<readonly ApiToken[]> {
-    const all = { isLast: false, limit: most, maxLength: Number.MAX_SAFE_INTEGER };
-    const page = await this.#store.perform({ op: 'item.read', owner: this.#owner, node, ...which, ...all });
-    return page?.items.map(tokenIn) ?? [];
+  revoke(id: string): Promise<boolean> {
+    return this.#items.remove(id);
   }
 }
 

@@ -1,8 +1,6 @@
-/** The domains that an administrator has blocked while the server runs. They are items of a node that the server's
- *  domain owns, so every store keeps them and nodes can change them at the same time. Not here: what a block does
+/** The domains that an administrator has blocked while the server runs. Not here: what a block does
  *  (src/core/federation/federation.ts), the key `s2s.deny`. @module */
-import type { BareJid } from '../../machines/vocabulary.ts';
-import type { NodeStore } from '../core/store/node-operations.ts';
+import { ServerList } from '../core/store/server-list.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Log } from '../runtime/log.ts';
 
@@ -22,36 +20,29 @@ export interface Block {
 
 /** The stored list. */
 export class BlockList {
-  readonly #store: NodeStore;
-  readonly #owner: BareJid;
+  readonly #items: ServerList;
 
-  private constructor(store: NodeStore, domain: string) {
-    this.#store = store;
-    this.#owner = domain as BareJid;
+  private constructor(items: ServerList) {
+    this.#items = items;
   }
 
   /** @returns undefined for a program's store that keeps no nodes */
   static of(store: Store, domain: string): BlockList | undefined {
-    return 'keepsNodes' in store ? new BlockList(store as NodeStore, domain) : undefined;
+    const items = ServerList.of(store, domain, node, most);
+    return items && new BlockList(items);
   }
 
   async read(): Promise<readonly Block[]> {
-    const all = { isLast: false, limit: most, maxLength: Number.MAX_SAFE_INTEGER };
-    const page = await this.#store.perform({ op: 'item.read', owner: this.#owner, node, ...all });
-    return page?.items.map(({ id, at }) => ({ domain: id, at })) ?? [];
+    return (await this.#items.read()).map(({ id, at }) => ({ domain: id, at }));
   }
 
-  async add({ domain, at }: Block): Promise<void> {
-    const owner = this.#owner;
-    const record = { options: { access_model: ['whitelist'] } };
-    await this.#store.perform({ op: 'node.write', owner, node, record, most });
-    const item = { id: domain, at, publisher: owner, xml: '' };
-    await this.#store.perform({ op: 'item.write', owner, node, most, item });
+  add({ domain, at }: Block): Promise<void> {
+    return this.#items.write({ id: domain, at, xml: '' });
   }
 
   /** @returns false if the domain is not on the list */
-  async remove(domain: string): Promise<boolean> {
-    return (await this.#store.perform({ op: 'item.remove', owner: this.#owner, node, ids: [domain] })) > 0;
+  remove(domain: string): Promise<boolean> {
+    return this.#items.remove(domain);
   }
 }
 

@@ -1,0 +1,44 @@
+/** A list that the server keeps for itself, such as its blocked domains: the items of a node that its domain owns and
+ *  nobody may read. Every store with nodes keeps it, and several processes can change it at the same time. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { ItemRecord, NodeStore } from './node-operations.ts';
+import type { Store } from './store.ts';
+
+export class ServerList {
+  readonly #store: NodeStore;
+  readonly #place: { readonly owner: BareJid; readonly node: string };
+  readonly #most: number;
+
+  private constructor(store: NodeStore, domain: string, node: string, most: number) {
+    this.#store = store;
+    this.#place = { owner: domain as BareJid, node };
+    this.#most = most;
+  }
+
+  /** @param most beyond so many items the store drops the oldest
+   *  @returns undefined for a program's own store that keeps no nodes */
+  static of(store: Store, domain: string, node: string, most: number): ServerList | undefined {
+    return 'keepsNodes' in store ? new ServerList(store as NodeStore, domain, node, most) : undefined;
+  }
+
+  /** The items with these ids, or all; the oldest first. */
+  async read(ids?: readonly string[]): Promise<readonly ItemRecord[]> {
+    const range = { isLast: false, limit: this.#most, maxLength: Number.MAX_SAFE_INTEGER, ...(ids && { ids }) };
+    return (await this.#store.perform({ op: 'item.read', ...this.#place, ...range }))?.items ?? [];
+  }
+
+  /** Adds an item, or replaces the one with its id. */
+  async write(item: Omit<ItemRecord, 'publisher'>): Promise<void> {
+    const target = { ...this.#place, most: this.#most };
+    // The store keeps the order of both, and one that closes finishes what it was asked for.
+    await Promise.all([
+      this.#store.perform({ op: 'node.write', ...target, record: { options: { access_model: ['whitelist'] } } }),
+      this.#store.perform({ op: 'item.write', ...target, item: { ...item, publisher: target.owner } }),
+    ]);
+  }
+
+  /** @returns false if there is no such item */
+  async remove(id: string): Promise<boolean> {
+    return (await this.#store.perform({ op: 'item.remove', ...this.#place, ids: [id] })) > 0;
+  }
+}
