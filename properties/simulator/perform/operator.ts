@@ -140,8 +140,10 @@ export const byOperator: Performers<'password' | 'remove' | 'dismiss' | 'groups'
     site.server.driver.feed({ type: 'config.changed', config: { admins: hasAdmin ? [`admin@${site.domain}`] : [] } });
   },
   call: (world, act, id) => {
-    const { driver } = homeOf(world, deviceOf(world, act.about)).server;
+    const { core, driver } = homeOf(world, deviceOf(world, act.about)).server;
     driver.feed({ type: 'call.made', id: world.nextNumber(), call: callOf(world, act, id) });
+    // An administrator's list of sessions asks the connections too, in whatever state they are.
+    if (act.what === 'sessions') for (const { stream } of core.sessions?.() ?? []) driver.connectionOf(stream);
   },
   announce: (world, act, id) => {
     const element = parse(submissionOf(world, act, act.to, id));
