@@ -60,7 +60,7 @@ export function clientNameOf({ request }: Login): string | undefined {
   const [agent] = ownChildren(request, 'user-agent');
   if (agent === undefined) return undefined;
   const [software, device] = ['software', 'device'].map((part) =>
-    ownText(agent, part).trim().slice(0, MOST_NAME).toWellFormed().replace(/[\s\p{C}]+/gu, ' '),
+    ownText(agent, part).trim().slice(0, MOST_NAME).replace(/[\s\p{C}]+/gu, ' '),
   );
   const name = software && device ? `${software} (${device})` : software || device;
   return name ? detached(name) : undefined;

@@ -34,7 +34,8 @@ export const affiliations = ['owner', 'admin', 'member', 'none', 'outcast'] as c
 
 export const noRoom = (room: string): BackendError => new BackendError('item-not-found', `There is no room ${room}.`);
 
-/** The rooms of a server. `ServerRooms` in src/embedded/rooms.ts describes the methods. */
+/** The rooms of a server. `ServerRooms` in src/embedded/rooms.ts describes the methods.
+ *  @internal */
 export class Rooms {
   readonly #config: Config;
   readonly #calls: Pick<Calls, 'make'>;

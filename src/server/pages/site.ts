@@ -12,7 +12,7 @@ import { throttleOptionsOf } from '../start-runtime.ts';
 import { appList } from './apps.ts';
 import { address, html, type Page } from './html.ts';
 import { invitationPage } from './invitation-page.ts';
-import { sendPage } from './layout.ts';
+import { sendPage } from './response.ts';
 import type { LinkPage, Visit } from './link-page.ts';
 import { passwordPage } from './password-page.ts';
 
