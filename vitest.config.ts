@@ -36,11 +36,13 @@ const slow = [
   'test/clients/devices.test.ts',
   'test/docs/code.test.ts',
   'test/hostile/flood.test.ts',
+  'test/properties/campaign.test.ts',
   'test/properties/cluster.test.ts',
   'test/properties/counterexample.test.ts',
   'test/properties/federated-schedules.test.ts',
   'test/properties/operators.test.ts',
   'test/properties/prove.test.ts',
+  'test/properties/simulate.test.ts',
   'test/properties/wrong-cores.test.ts',
   'test/runtime/kill.test.ts',
   'test/stores/model.test.ts',
@@ -80,8 +82,8 @@ export default defineConfig(({ mode }) => {
       NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/waystate/compiled'),
     },
   };
-  // One worker only waits for the checks, which give way to all others (checks.long.test.ts).
-  const maxWorkers = availableParallelism() + (isFull ? 1 : 0);
+  // One more than there are cores, since tests also wait: for sockets, or for the checks (checks.long.test.ts).
+  const maxWorkers = availableParallelism() + 1;
   const alone = 'test/**/*.alone.test.ts';
   return {
     test: {

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { password, startServer } from '../clients/server.ts';
 import type { TestServer } from '../clients/server.ts';
+import { isWhole } from '../effort.ts';
 import { answersTo, bind, closingTag, opened, plain } from '../hostile/dialogue.ts';
 import { connectSecurely, connectWebSocket, FrameClient } from '../hostile/raw-client.ts';
 import type { RawClient, StreamClient } from '../hostile/raw-client.ts';
@@ -53,8 +54,11 @@ class Site {
   #names = 0;
   /** Settles when the last test that has begun has written its backlog. */
   #filled: Promise<void> = Promise.resolve();
+  /** To save time, `.ci/run` tries WebSockets here with one process only. */
+  readonly #hasWebSockets: boolean;
 
   constructor(settings: object) {
+    this.#hasWebSockets = isWhole || !('workers' in settings);
     const accounts = upTo(30).flatMap((n) => [`user${n}`, `user${n}-sender`]);
     const place = { domain: 'localhost', host: '127.0.0.1', port: 0, settings };
     beforeAll(async () => void (this.#server = await startServer(accounts, place)), patience.timeout);
@@ -111,7 +115,7 @@ class Site {
   /** A test for each row. The tests of a site run side by side, since they mostly wait. They write their backlogs one
    *  after the other, or on a busy machine a frozen phone would be given up as silent before its test goes on. */
   each<Row extends { way: Way }>(rows: readonly Row[], title: string, play: (row: Row & Couple) => Promise<void>) {
-    for (const row of rows) {
+    for (const row of rows.filter(({ way }) => way === 'tls' || this.#hasWebSockets)) {
       let played: Promise<void>;
       beforeAll(() => {
         const filled = Promise.withResolvers<void>();

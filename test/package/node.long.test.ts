@@ -1,8 +1,8 @@
 /** The package under the Nodes that docs/guides/embed.md names, and under those that lack something of the newest;
  *  `.ci/run` installs them under these names. @module */
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Project, programNamed } from './installed.ts';
 import { doJob, wellDone } from './job.ts';
@@ -100,7 +100,7 @@ describe('package: machines, core and properties', () => {
       'src/ltx.d.ts',
       'src/tr46.d.ts',
     ].map((file) => join(root, file));
-    const program = ts.createProgram(files, {
+    const compilerOptions = {
       strict: true,
       exactOptionalPropertyTypes: true,
       noEmit: true,
@@ -109,16 +109,13 @@ describe('package: machines, core and properties', () => {
       resolveJsonModule: true,
       types: [],
       // Whatever runs it has TextEncoder, URL and atob, as a worker of a browser does.
-      module: ts.ModuleKind.NodeNext,
-      target: ts.ScriptTarget.ES2023,
-      lib: ['lib.es2023.d.ts', 'lib.webworker.d.ts'],
-    });
-    expect(
-      ts
-        .getPreEmitDiagnostics(program)
-        .map(
-          ({ file, messageText }) => `${file?.fileName ?? ''}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`,
-        ),
-    ).toEqual([]);
+      module: 'nodenext',
+      target: 'es2023',
+      lib: ['es2023', 'webworker'],
+    };
+    project.write('portable.json', JSON.stringify({ compilerOptions, files }));
+    const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
+    const args = [tsc, '-p', join(project.folder, 'portable.json'), '--pretty', 'false', '--singleThreaded'];
+    expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
   });
 });

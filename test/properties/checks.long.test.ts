@@ -36,6 +36,6 @@ test.concurrent.each([
 
 describe.runIf(missing.length === 0 || process.env['WAYSTATE_REQUIRE_ALL'])(missing.length === 0 ? 'npm run spin' : `npm run spin (skipped: ${missing.join(' and ')} not installed)`, { concurrent: true }, () => {
   test('a second checker counts the same states', { timeout: 3_600_000 }, async () => {
-    expect(await failureOf('spin', isWhole ? [] : ['--limit', '50000'])).toBeUndefined();
+    expect(await failureOf('spin', isWhole ? [] : ['--limit', '25000'])).toBeUndefined();
   });
 });

@@ -3,11 +3,11 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runs } from '../effort.ts';
+import { runs, sampleOf } from '../effort.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-test.each([
+const commands = [
   {
     what: 'C1 to C8 hold in clusters that fail',
     args: ['properties/simulate.ts', '--cluster', '--seed', '1', '--runs', String(runs(50))],
@@ -16,7 +16,10 @@ test.each([
     what: 'C9: the other theorems hold with homes apart',
     args: ['properties/run.ts', '--core', 'cluster', '--seed', '1', '--runs', String(runs(25))],
   },
-])('$what', { timeout: 600_000 }, async ({ args }) => {
+];
+
+// `.ci/run` has C9 in `npm run properties`.
+test.each(sampleOf(commands))('$what', { timeout: 600_000 }, async ({ args }) => {
   const said = await new Promise<string>((resolve) =>
     execFile(process.execPath, args, { cwd: root, maxBuffer: 1 << 26 }, (_, stdout, stderr) =>
       resolve(stdout + stderr),

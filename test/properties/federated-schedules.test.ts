@@ -14,11 +14,11 @@ import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
 import { countsOf } from '../../properties/checker/schedules/counts.ts';
 import { programmes } from '../../properties/checker/schedules/programmes.ts';
 import { schedulesOf } from '../../properties/checker/schedules/schedules.ts';
-import { isFull } from '../effort.ts';
+import { isWhole } from '../effort.ts';
 import { isSmall } from './small.ts';
 
 const names = federatedTheorems.map(({ name }) => name);
-const isPlayed = (programme: FederatedProgramme): boolean => isFull || isSmall(programme);
+const isPlayed = (programme: FederatedProgramme): boolean => isWhole || isSmall(programme);
 
 function programmeOf(wanted: string): FederatedProgramme {
   const programme = federatedProgrammes.find(({ name }) => name === wanted);

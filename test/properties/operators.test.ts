@@ -1,7 +1,7 @@
 /** Mutation operators, the comparison of tables, the lockstep of two systems, and what is made of it all.
  *  `npm run mutants` has all mutants of all machines. @module */
 import { describe, expect, test } from 'vitest';
-import { isFull } from '../effort.ts';
+import { isWhole } from '../effort.ts';
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { stepOf } from '../../machines/step.ts';
@@ -42,7 +42,7 @@ describe('operators', () => {
     ]);
   });
 
-  test.each(['session', 'route', 'roster', ...(isFull ? ['presence'] : [])])('%s: the same mutants each time, each with a name of its own, and its machine as it was', (name) => {
+  test.each(['session', 'route', 'roster', ...(isWhole ? ['presence'] : [])])('%s: the same mutants each time, each with a name of its own, and its machine as it was', (name) => {
     const entry = entryOf(name);
     const before = JSON.stringify(entry.step.machine.config);
     const mutants = mutantsOf(entry);
@@ -103,7 +103,7 @@ describe('mutants and machines', () => {
 
   test('every mutant of the small machines is killed, but for those that can\'t be told from them', () => {
     const trial = new Trial(machineChecks, 'test');
-    const verdicts = new Map(['session', 'directed-presence', 'roster', 'iq', 'route', ...(isFull ? ['presence'] : [])].flatMap((name) => mutantsOf(entryOf(name))).map((mutant) => [mutant, trial.verdictOf(mutant)]));
+    const verdicts = new Map(['session', 'directed-presence', 'roster', 'iq', 'route', ...(isWhole ? ['presence'] : [])].flatMap((name) => mutantsOf(entryOf(name))).map((mutant) => [mutant, trial.verdictOf(mutant)]));
     const { machines, survivors, equivalentInScope, faults } = summaryOf(verdicts, [], 'test');
     expect([survivors, equivalentInScope, faults]).toEqual([[], [], []]);
     expect(Object.values(machines).every(({ killed, mutants }) => killed >= mutants - 1)).toBe(true);

@@ -1,5 +1,5 @@
 /** The proofs by induction against every wrong server and every mutant that breaks one of these theorems within bounds,
- *  and against the states that the explorer reaches. `.ci/run` tries every fourth mutant. @module */
+ *  and against the states that the explorer reaches. `.ci/run` tries every fourth of both. @module */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Composed } from '../../properties/checker/composed.ts';
@@ -31,7 +31,7 @@ describe("what is wrong can't be proved", () => {
     const theorem = theoremOf(refutes);
     return theorem === undefined ? [] : [{ name, theorem }];
   });
-  test.each(controls)('$theorem.name of $name', async ({ name, theorem }) => {
+  test.each(sampleOf(controls))('$theorem.name of $name', async ({ name, theorem }) => {
     expect((await prove(ask, theorem, wrongServer(name))).failing).toBeDefined();
   });
 

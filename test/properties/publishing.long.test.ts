@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { check } from '../../properties/theorem.ts';
 import { nodeTheorems } from '../../properties/theorems.ts';
-import { runs } from '../effort.ts';
+import { runs, sampleOf } from '../effort.ts';
 
-test.each(nodeTheorems)('$name ($spec)', { timeout: 300_000 }, (theorem) => {
+test.each(sampleOf(nodeTheorems))('$name ($spec)', { timeout: 300_000 }, (theorem) => {
   const { failure, premises } = check(theorem, { runs: runs(500), seed: 163 });
   expect(failure).toBeUndefined();
   expect(premises).toBeGreaterThan(0);

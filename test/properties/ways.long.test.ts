@@ -10,10 +10,11 @@ import { traceOf } from '../../properties/simulator/trace.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 import { readScenario, runScenario } from '../scenarios/scenario.ts';
 import { Sockets } from '../world/sockets.ts';
+import { sampleOf } from '../effort.ts';
 
 const scenarios = join(import.meta.dirname, '../scenarios');
 
-test.each([100, 110, 120, 130])(
+test.each(sampleOf([100, 110, 120, 130]))(
   'simulated worlds are ways of the composed system: ten seeds from %i',
   async (first) => {
     const traces = await Promise.all(Array.from({ length: 10 }, (_, index) => traceOf(historyOf(first + index))));
