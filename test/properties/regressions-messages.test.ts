@@ -294,3 +294,21 @@ test('what a client has not acknowledged goes to another when it becomes unavail
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('what a socket gives back after its account was unloaded goes to a client that has come meanwhile', async () => {
+  const bosh = { usesAcks: false, mishaps: 0.2, retryMs: 1 };
+  const devices = {
+    [JULIET]: { management: 'resumption' },
+    [JULIET_DESK]: { transport: 'bosh', presence: 5, bosh },
+  } as const;
+  const fault = await faultOf({ seed: 1074110964, bufferBytes: 16_384 }, devices, [
+    { do: 'password', by: JULIET_DESK, who: 'user', then: 'rest' },
+    { do: 'assortment', by: NURSE, to: NURSE, isFull: true, type: 'chat', then: 'moment' },
+    { do: 'cut', by: JULIET_DESK, how: 'reset', step: 0, isAtStore: false, then: 'rest' },
+    { do: 'password', by: JULIET_DESK, who: 'operator', then: 'rest' },
+    { do: 'message', by: JULIET, to: NURSE, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'visit', by: JULIET_DESK, room: 1, then: 'rest' },
+    { do: 'cut', by: JULIET, how: 'reset', step: 12, isAtStore: false, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

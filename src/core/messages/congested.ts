@@ -49,9 +49,9 @@ export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly str
     for (const { entry } of copies) reportReturn(kernel, entry, resource, !entry.isDelivered);
     kernel.push?.returned(resource, lost);
     if (unsent.length > 0) congest(kernel, resource);
-    // They enter again in their order, and the last at its former position.
-    const { lastUnrecorded } = resource.cursor;
-    for (const [at, owed] of sole.entries()) readmit(kernel, owed, lastUnrecorded - (sole.length - 1 - at) / 1e6);
+    // The last of them takes its former position. An account that was loaded again counts anew, behind them all.
+    const last = account === resource.account ? resource.cursor.lastUnrecorded : 0;
+    for (const [at, owed] of sole.entries()) readmit(kernel, owed, last - (sole.length - 1 - at) / 1e6);
     for (const copy of copies) settleCopy(kernel, copy, false);
     offerUnreceived(kernel, account);
   });
