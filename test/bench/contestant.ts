@@ -2,7 +2,7 @@
  *  own. @module */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Accounts, Job, Outcome } from './load/job.ts';
+import type { Accounts, Job, Outcome, Restarted } from './load/job.ts';
 import type { Sizes } from './plan.ts';
 import { spawnChild, start } from './server.ts';
 import type { Ensemble, Pin, Recipe, Running, Terms } from './server.ts';
@@ -58,20 +58,30 @@ export class Contestant {
 
   async #restart(): Promise<Outcome> {
     await this.start();
+    return { restart: { value: (await this.#crash()).startMs } };
+  }
+
+  /** Kills the server, and starts it again. */
+  async #crash(): Promise<Restarted> {
     await this.stop('SIGKILL');
-    return { restart: { value: (await this.start()).startMs } };
+    const { pid, port, startMs } = await this.start();
+    return { pid, port, startMs };
   }
 
   async #generate(scenario: string, accounts: Accounts, sizes: Sizes): Promise<Outcome> {
     const { pid, port } = await this.start();
-    return generate(this.#pin, { scenario, port, pid, domain: 'localhost', tls: this.#terms.certificate !== undefined, archive: this.#terms.archive === true, accounts, ...sizes });
+    const { certificate, archive = false } = this.#terms;
+    const job = { scenario, port, pid, domain: 'localhost', tls: certificate !== undefined, archive, accounts, ...sizes };
+    return generate(this.#pin, job, () => this.#crash());
   }
 }
 
-function generate(pin: Pin, job: Job): Promise<Outcome> {
+/** @param crash called when the generator asks for it */
+function generate(pin: Pin, job: Job, crash: () => Promise<Restarted>): Promise<Outcome> {
   return new Promise((resolve, reject) => {
     const argv = [...pin('generator'), process.execPath, GENERATOR, JSON.stringify(job)];
-    const child = spawnChild(argv, { stdio: ['ignore', 'pipe', 'pipe'], timeout: DEADLINE_MS });
+    const child = spawnChild(argv, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], timeout: DEADLINE_MS });
+    child.on('message', () => void crash().then((restarted) => child.send(restarted), reject));
     let output = '';
     let complaint = '';
     child.stdout?.on('data', (data: Buffer) => { output += data.toString(); });

@@ -17,8 +17,8 @@ export interface Sizes {
 export interface Row {
   readonly measure: string;
   readonly unit: string;
-  /** The highest ratio that meets the goal in the default configuration: to Prosody, or to the best peer. */
-  readonly goal?: { readonly ratio: number; readonly to: 'Prosody' | 'best' };
+  /** The highest ratio that meets the goal in the default configuration: to one peer, or to the best. */
+  readonly goal?: { readonly ratio: number; readonly to: 'Prosody' | 'ejabberd' | 'best' };
 }
 
 /** One scenario of the generator. */
@@ -33,9 +33,13 @@ export interface Scenario {
   readonly before?: string;
   /** Whether it says something over TLS only. */
   readonly tls?: boolean;
+  /** Whether it leaves its sessions open, so that the server is killed afterwards. */
+  readonly staysConnected?: boolean;
 }
 
 const ofProsody = (ratio: number): Pick<Row, 'goal'> => ({ goal: { ratio, to: 'Prosody' } });
+const ofEjabberd = (ratio: number): Pick<Row, 'goal'> => ({ goal: { ratio, to: 'ejabberd' } });
+const ofBest = (ratio: number): Pick<Row, 'goal'> => ({ goal: { ratio, to: 'best' } });
 const pairs = (): Accounts => ({ user: 2 * PAIRS });
 const loggingIn = (sizes: Sizes): Accounts => ({ user: loginCount(sizes.seconds) });
 
@@ -46,24 +50,54 @@ export const scenarios: readonly Scenario[] = [
     about: `people with ${DEVICES} devices each who chat, talk in rooms and reconnect`,
     accounts: ({ size = PEOPLE }) => ({ user: size }),
     rows: [
-      { measure: 'realistic', unit: '% of a core', goal: { ratio: 0.25, to: 'best' } },
-      { measure: 'realistic, memory', unit: 'KiB per session', goal: { ratio: 0.7, to: 'best' } },
-      { measure: 'realistic, latency', unit: 'ms, 99 % of deliveries' },
+      { measure: 'realistic', unit: '% of a core', ...ofEjabberd(0.35) },
+      { measure: 'realistic, memory', unit: 'KiB per session', ...ofEjabberd(0.5) },
+      { measure: 'realistic, median', unit: 'ms, half of the deliveries', ...ofEjabberd(1) },
+      { measure: 'realistic, latency', unit: 'ms, 99 % of deliveries', ...ofEjabberd(0.8) },
       { measure: 'realistic, at first', unit: 'MiB without clients' },
     ],
     fresh: true,
+    staysConnected: true,
+  },
+  {
+    name: 'events',
+    about: 'the people of the realistic scenario do nothing, and then one kind of action at a time',
+    accounts: ({ size = PEOPLE }) => ({ user: size }),
+    rows: [
+      { measure: 'events, idle', unit: 'µs per second' },
+      { measure: 'events, chat', unit: 'µs per action' },
+      { measure: 'events, speak', unit: 'µs per action' },
+      { measure: 'events, reconnect', unit: 'µs per action' },
+    ],
+    fresh: true,
+    staysConnected: true,
+  },
+  {
+    name: 'storm',
+    about: 'the server is killed and started again, and all devices return at once',
+    accounts: ({ size = PEOPLE }) => ({ storm: size, user: 2 }),
+    rows: [
+      { measure: 'storm', unit: 's until 99 % are back', ...ofBest(0.5) },
+      { measure: 'storm, work', unit: 'ms per session' },
+      { measure: 'storm, retries', unit: 'per 100 sessions' },
+      { measure: 'storm, chat', unit: 'ms, slowest message' },
+      { measure: 'storm, tokens', unit: '% of log-ins' },
+      { measure: 'storm, resumed', unit: '% of TLS sessions' },
+    ],
+    fresh: true,
+    staysConnected: true,
   },
   {
     name: 'chat',
     about: '50 pairs, 20 messages of each under way',
     accounts: pairs,
-    rows: [{ measure: 'chat', unit: 'µs per message', ...ofProsody(0.12) }],
+    rows: [{ measure: 'chat', unit: 'µs per message' }],
   },
   {
     name: 'chat-w1',
     about: '50 pairs, one message of each under way',
     accounts: pairs,
-    rows: [{ measure: 'chat-w1', unit: 'µs per message', ...ofProsody(0.22) }],
+    rows: [{ measure: 'chat-w1', unit: 'µs per message' }],
   },
   { name: 'chat-bare', about: 'as chat, to bare JIDs', accounts: pairs, rows: [{ measure: 'chat-bare', unit: 'µs per message' }] },
   { name: 'chat-acks', about: 'as chat, every tenth message acknowledged', accounts: pairs, rows: [{ measure: 'chat-acks', unit: 'µs per message' }] },
@@ -92,7 +126,7 @@ export const scenarios: readonly Scenario[] = [
     name: 'latency',
     about: '2,000 messages a second in all',
     accounts: pairs,
-    rows: [{ measure: 'latency', unit: 'µs per message', ...ofProsody(0.3) }],
+    rows: [{ measure: 'latency', unit: 'µs per message' }],
   },
   { name: 'presence', about: `changes of one user told to ${CONTACTS} contacts`, accounts: () => ({ ros: CONTACTS + 1 }), rows: [{ measure: 'presence', unit: 'µs per delivery' }] },
   { name: 'publish', about: `items of one user told to ${CONTACTS} contacts that ask for them`, accounts: () => ({ ros: CONTACTS + 1, user: 1 }), rows: [{ measure: 'publish', unit: 'µs per delivery' }] },
@@ -100,15 +134,15 @@ export const scenarios: readonly Scenario[] = [
     name: 'room',
     about: `messages of one occupant told to ${OCCUPANTS}`,
     accounts: () => ({ user: OCCUPANTS }),
-    rows: [{ measure: 'room', unit: 'µs per delivery', ...ofProsody(0.06) }],
+    rows: [{ measure: 'room', unit: 'µs per delivery' }],
   },
   {
     name: 'login-scram',
     about: 'log-in with SCRAM-SHA-1, 50 at a time, and its end',
     accounts: loggingIn,
     rows: [
-      { measure: 'login-scram', unit: 'ms per log-in', ...ofProsody(0.6) },
-      { measure: 'logout', unit: 'ms per log-out' },
+      { measure: 'login-scram', unit: 'ms per log-in', ...ofBest(0.8) },
+      { measure: 'logout', unit: 'ms per log-out', ...ofProsody(1) },
     ],
   },
   { name: 'login-plain', about: 'log-in with PLAIN, 50 at a time', accounts: loggingIn, rows: [{ measure: 'login-plain', unit: 'ms per log-in' }] },

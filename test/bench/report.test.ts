@@ -1,12 +1,12 @@
 /** The tables of the benchmark. @module */
 import { describe, expect, test } from 'vitest';
-import { scenarios } from './plan.ts';
 import { comparison, median } from './report.ts';
 import type { Result } from './report.ts';
 
 const results = (server: string, ...values: number[]): Result[] =>
   values.map((value, i) => ({ server, run: i + 1, measure: 'chat', figures: { value } }));
-const chat = scenarios.filter((scenario) => scenario.name === 'chat');
+const withGoal = (ratio, to) => [{ rows: [{ measure: 'chat', unit: 'µs per message', goal: { ratio, to } }] }];
+const chat = withGoal(0.12, 'Prosody');
 const line = (all: readonly Result[], servers: readonly string[]): string[] =>
   (comparison(chat, servers, all).split('\n')[2] ?? '').split('|').map((cell) => cell.trim()).slice(1, -1);
 
@@ -32,10 +32,9 @@ describe('bench: report', () => {
     ['both are beaten', { Waystate: 10, Prosody: 100, ejabberd: 50 }, 'yes'],
     ['one is missing', { Waystate: 10, Prosody: 100 }, ''],
   ])('bench: a goal against the best peer, where %s', (_, values, met) => {
-    const all = Object.entries(values)
-      .map(([server, value]) => ({ server, run: 1, measure: 'realistic', figures: { value } }));
-    const realistic = scenarios.filter(({ name }) => name === 'realistic');
-    expect(comparison(realistic, Object.keys(values), all).split('\n')[2]?.split('|').at(-2)?.trim()).toBe(met);
+    const all = Object.entries(values).flatMap(([server, value]) => results(server, value));
+    const table = comparison(withGoal(0.25, 'best'), Object.keys(values), all);
+    expect(table.split('\n')[2]?.split('|').at(-2)?.trim()).toBe(met);
   });
 
   test('bench: a scenario that failed leaves its cells empty', () => {

@@ -39,6 +39,16 @@ export function indications(chosen: readonly Scenario[], servers: readonly strin
   return table(['measure', 'server', 'per second', 'p50 ms', 'p99 ms', ...busy], rows.filter((row) => row[2] !== ''));
 }
 
+/** The third table: what a server does for a unit of work, where that was counted. */
+export function counts(chosen: readonly Scenario[], servers: readonly string[], results: readonly Result[]): string {
+  const columns = ['records', 'systemCalls', 'switches', 'syncs', 'timers'] as const;
+  const rows = chosen.flatMap((scenario) => scenario.rows).flatMap((row) => servers.map((server) => [
+    row.measure, server, ...columns.map((column) => show(median(results, server, row.measure, column))),
+  ]));
+  const head = ['measure', 'server', 'TLS records', 'system calls', 'context switches', 'fsync calls', 'timer wake-ups'];
+  return table(head, rows.filter((row) => row[2] !== ''));
+}
+
 /** The value in the middle, or the mean of the two there. */
 export function median(results: readonly Result[], server: string, measure: string, figure: Exclude<keyof Measure, 'span'>): number | undefined {
   const values = results
@@ -74,7 +84,7 @@ export function show(value: number | undefined): string {
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const columns = head.map((title, i) => {
     const cells = rows.map((row) => row[i] ?? '');
-    return { width: Math.max(title.length, ...cells.map((cell) => cell.length)), right: cells.every((cell) => /^(?:[≤\d]|$)/.test(cell)) };
+    return { width: Math.max(title.length, ...cells.map((cell) => cell.length)), right: cells.every((cell) => /^(?:[-≤\d]|$)/.test(cell)) };
   });
   const line = (cells: readonly string[]): string =>
     `| ${columns.map(({ width, right }, i) => (right ? (cells[i] ?? '').padStart(width) : (cells[i] ?? '').padEnd(width))).join(' | ')} |`;

@@ -13,7 +13,7 @@ import { perfFlags, sample } from './perf.ts';
 import { accountsFor, chosenScenarios, scenarios } from './plan.ts';
 import type { Scenario, Sizes } from './plan.ts';
 import { summarize } from './profile.ts';
-import { comparison, indications, show } from './report.ts';
+import { comparison, counts, indications, show } from './report.ts';
 import type { Result } from './report.ts';
 import { installed, killAll, pinning } from './server.ts';
 import type { Ensemble, Pin, Recipe, Terms } from './server.ts';
@@ -102,7 +102,13 @@ function spread(options: { readonly workers: number | undefined; readonly nodes:
 
 /** The servers of a list that can run here; says of the others why they can't. */
 function usable(names: readonly string[], more: readonly (Recipe | Ensemble)[], memory: boolean, before = ''): (Recipe | Ensemble)[] {
-  const known: Readonly<Record<string, Recipe>> = { waystate: waystate({ memory }), before: waystate({ memory, name: 'Before', root: before }), prosody, ejabberd, least };
+  const known: Readonly<Record<string, Recipe | Ensemble>> = {
+    waystate: waystate({ memory }),
+    before: waystate({ memory, name: 'Before', root: before }),
+    prosody,
+    ejabberd: ejabberd(),
+    least,
+  };
   const recipes = names.map((name) => {
     const recipe = known[name];
     if (recipe === undefined) refuse(`no such server: ${name}; there are ${Object.keys(known).join(', ')}`);
@@ -157,7 +163,7 @@ async function compare(bench: Bench, recipes: readonly (Recipe | Ensemble)[], fo
         if (scenario.fresh === true && forgetful.includes(contestant.name)) await contestant.register(accounts, sizes);
         results.push(...await measure(contestant, scenario, run, sizes));
         // Its sessions are not closed: to end them in order would take longer than to measure them.
-        if (scenario.name === 'realistic') await contestant.stop('SIGKILL');
+        if (scenario.staysConnected === true) await contestant.stop('SIGKILL');
       };
       const players = contestants.filter((each) => each.knows(scenario.name));
       if (bench.isTogether) await Promise.all(players.map(play));
@@ -237,7 +243,9 @@ async function main(): Promise<void> {
     .finally(() => Promise.all(recipes.filter((recipe) => 'dispose' in recipe).map((recipe) => recipe.dispose())));
   const servers = recipes.map((recipe) => recipe.name);
   const hasGoals = options.tls && options.archive && delayMs === undefined;
-  process.stdout.write(`\n${comparison(chosen, servers, results, hasGoals)}\n\n${indications(chosen, servers, results)}\n`);
+  const tables = [comparison(chosen, servers, results, hasGoals), indications(chosen, servers, results)];
+  if (results.some(({ figures }) => figures.records !== undefined)) tables.push(counts(chosen, servers, results));
+  process.stdout.write(`\n${tables.join('\n\n')}\n`);
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify({ node: process.version, sizes, results }, null, 2)}\n`);
 }
 

@@ -14,12 +14,16 @@ const received = Buffer.allocUnsafeSlow(256 * 1024);
 const SASL = 'urn:ietf:params:xml:ns:xmpp-sasl';
 const REPLY_MS = 60_000;
 const CLOSE_MS = 2_000;
-const base64 = (text: string): string => Buffer.from(text).toString('base64');
-const decode = (element: string): string =>
+export const base64 = (text: string): string => Buffer.from(text).toString('base64');
+/** The text in an element of SASL. */
+export const decode = (element: string): string =>
   Buffer.from(element.slice(element.indexOf('>') + 1, element.lastIndexOf('</')), 'base64').toString();
 
 /** All servers get the same work: the cipher that browsers ask for first, and a key exchange that each of them knows. Their certificate is made for the run, so nobody vouches for it. */
 const security = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256', ecdhCurve: 'X25519', ALPNProtocols: ['xmpp-client'], rejectUnauthorized: false } as const;
+
+/** The writes and reads of all clients so far. Over TLS each is one record. */
+export const traffic = { records: 0 };
 
 interface Waiter {
   readonly matches: (xml: string) => boolean;
@@ -39,6 +43,8 @@ export class Client {
   onStanza: ((xml: string) => void) | undefined;
   /** While set, takes all bytes, and the framer none. */
   onBytes: ((bytes: Buffer) => void) | undefined;
+  /** Told of a failure that nobody waits for, which is not thrown then. */
+  onLost: ((error: Error) => void) | undefined;
   /** Whether the connection has ended. */
   ended = false;
   /** What the server gave to resume the TLS session with (RFC 8446 §2.2): the last one counts. */
@@ -50,6 +56,7 @@ export class Client {
   #waiters: Waiter[] = [];
   #socket: net.Socket | undefined;
   #closed: (() => void) | undefined;
+  #offered: Promise<string> | undefined;
   #ids = 0;
   /** The name under which the session can be resumed. */
   #session = '';
@@ -73,6 +80,7 @@ export class Client {
 
   /** Writes stanzas. */
   send(data: string | Uint8Array): void {
+    traffic.records += 1;
     this.#socket?.write(data);
   }
 
@@ -87,15 +95,21 @@ export class Client {
   /** Waits for the first element that matches. */
   wait(matches: (xml: string) => boolean, what: string): Promise<string> {
     return new Promise((resolve, reject) => {
+      if (this.ended) return reject(new Error(`no ${what}: the connection has ended`));
       const timer = setTimeout(() => reject(new Error(`no ${what} within ${REPLY_MS} ms`)), REPLY_MS);
       this.#waiters.push({ matches, resolve, reject, timer });
     });
   }
 
+  /** Connects and opens a stream, unless that is done.
+   *  @returns the features that are offered before authentication */
+  open(): Promise<string> {
+    return (this.#offered ??= this.#connect().then(() => this.#openStream()));
+  }
+
   /** Creates an account (XEP-0077 §3.1); one that exists already is fine. */
   async register(localpart: string): Promise<void> {
-    await this.#connect();
-    await this.#openStream();
+    await this.open();
     const answer = await this.iq('set', `<query xmlns='jabber:iq:register'><username>${localpart}</username><password>${PASSWORD}</password></query>`);
     if (!isResult(answer) && !answer.includes('conflict')) throw new Error(`registration refused: ${answer}`);
     await this.close();
@@ -143,8 +157,7 @@ export class Client {
 
   /** @returns the features that are offered then */
   async #authenticate(localpart: string, mechanism: Mechanism): Promise<string> {
-    await this.#connect();
-    const offered = await this.#openStream();
+    const offered = await this.open();
     if (!offered.includes(`>${mechanism}<`)) throw new Error(`the server does not offer ${mechanism}: ${offered}`);
     await (mechanism === 'PLAIN' ? this.#plain(localpart) : this.#scram(localpart));
     return this.#openStream();
@@ -169,6 +182,7 @@ export class Client {
   #connect(): Promise<void> {
     return new Promise((resolve, reject) => {
       const read = (count: number): boolean => {
+        traffic.records += 1;
         const bytes = received.subarray(0, count);
         // What the framer sees is ASCII: no character can be cut in two.
         if (this.onBytes === undefined) this.#framer.push(bytes.toString('latin1'));
@@ -252,6 +266,7 @@ export class Client {
       waiter.reject(error);
     }
     if (this.#closed !== undefined) this.#closed();
+    else if (this.onLost !== undefined) this.onLost(error);
     else if (waiters.length === 0) throw error;
   }
 }

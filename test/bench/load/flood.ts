@@ -3,15 +3,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from './client.ts';
 import { FLOODERS, localparts } from './job.ts';
-import type { Job, Measure, Outcome } from './job.ts';
-import { Latencies } from './measurement.ts';
-import { slowestPing } from './ping.ts';
+import type { Job, Outcome } from './job.ts';
+import { chatUntil, slowestPing } from './ping.ts';
 import { closeAll, online, quiet } from './sessions.ts';
 
 /** What each writes at once, for each of the job's seconds. */
 const MESSAGES_PER_SECOND = 2_000;
 const LIMIT_MS = 180_000;
-const PAUSE_MS = 20;
 const end = Buffer.from('</message>');
 
 /** Settled when so many messages have come. */
@@ -30,26 +28,6 @@ function arrival(client: Client, count: number): Promise<void> {
       if (left === 0) resolve();
     };
   });
-}
-
-/** Sends one message after the other until the end.
- *  @returns how long they took to arrive */
-async function chatUntil(from: Client, to: Client, end: Promise<unknown>): Promise<Measure> {
-  let isOver = false;
-  const over = end.finally(() => (isOver = true));
-  const latencies = new Latencies();
-  let slowest = 0;
-  while (!isOver) {
-    const arrived = to.wait((xml) => xml.startsWith('<message'), 'message of the quiet user');
-    const sent = performance.now();
-    from.send(`<message to='${to.jid}' type='chat'><body>Are you there?</body></message>`);
-    await arrived;
-    latencies.add(performance.now() - sent);
-    slowest = Math.max(slowest, performance.now() - sent);
-    await sleep(PAUSE_MS);
-  }
-  await over;
-  return { value: slowest, p50Ms: latencies.quantile(0.5), p99Ms: latencies.quantile(0.99) };
 }
 
 /** The slowest answer to a ping, and the slowest message of a quiet user, while it lasts. */

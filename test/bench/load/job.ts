@@ -1,6 +1,7 @@
 /** What the benchmark asks of its load generator and what it gets back, as plain data: the generator
  *  is a process of its own, so that it can have a core of its own. Which scenarios there are, and what
  *  is expected of them, is in ../plan.ts. @module */
+import type { Counts } from './counters.ts';
 import type { Processes, Reading } from './process.ts';
 
 /** One order to the generator. */
@@ -29,6 +30,9 @@ export interface Job {
 /** Where the server is, and how it is spoken to. */
 export type Place = Pick<Job, 'port' | 'domain' | 'tls'>;
 
+/** The answer to a generator that has asked, by any message to its parent, for a crash of the server. */
+export type Restarted = Pick<Job, 'pid' | 'port'> & { readonly startMs: number };
+
 let connections = 0;
 
 /** The port for one more connection. */
@@ -38,7 +42,7 @@ export const nextPort = ({ port }: Place): number => (typeof port === 'number' ?
 export type Accounts = Readonly<Record<string, number>>;
 
 /** One thing that was measured. Only `value` is compared between servers. */
-export interface Measure {
+export interface Measure extends Partial<Counts> {
   /** In the unit that the plan states: CPU time, or memory, per unit of work. */
   readonly value: number;
   /** When the CPU time was used. */

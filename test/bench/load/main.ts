@@ -4,6 +4,7 @@
  *  `node test/bench/load/main.ts '{"scenario":"chat","port":5222,…}'`. @module */
 import { away } from './away.ts';
 import { chat, latency } from './chat.ts';
+import { events } from './events.ts';
 import { flood } from './flood.ts';
 import { idle } from './idle.ts';
 import type { Job, Outcome } from './job.ts';
@@ -15,6 +16,7 @@ import { publish, returns, settle } from './publish.ts';
 import { realistic } from './realistic.ts';
 import { room, vanish } from './room.ts';
 import { register } from './sessions.ts';
+import { storm } from './storm.ts';
 
 const LATENCY_PER_SECOND = 2_000;
 
@@ -37,6 +39,8 @@ const scenarios: Readonly<Record<string, (job: Job) => Promise<Outcome>>> = {
   'login-plain': async (job) => ({ 'login-plain': (await logins(job, 'PLAIN')).login }),
   'login-again': loginsAgain,
   realistic,
+  events,
+  storm,
   offline,
   backlog,
   flood,

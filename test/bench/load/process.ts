@@ -68,9 +68,12 @@ function microsOf(pids: readonly number[]): number {
   return threads.reduce((nanoseconds, thread) => nanoseconds + Number(wordsIn(`${thread}/schedstat`)[0] ?? 0), 0) / 1000;
 }
 
-/** Resident size in KiB. What processes share counts in each of them. */
+/** Resident size in KiB, without shared memory: PostgreSQL's cache would count once for each of its processes, and
+ *  SQLite has the kernel's, which doesn't count either. */
 export function residentKiB(processes: Processes): number {
-  return withDescendants(processes).reduce((sum, pid) => sum + Number(/VmRSS: (\d+)/.exec(wordsIn(`/proc/${pid}/status`).join(' '))?.[1] ?? 0), 0);
+  const sizes = withDescendants(processes).flatMap((pid) =>
+    [...wordsIn(`/proc/${pid}/status`).join(' ').matchAll(/Rss(?:Anon|File): (\d+)/g)].map(([, size]) => Number(size)));
+  return sizes.reduce((sum, size) => sum + size, 0);
 }
 
 /** Busy time of the whole machine. */

@@ -13,9 +13,11 @@ import { inParallel } from './sessions.ts';
 
 /** The mean seconds between two such actions of one person. */
 const EVERY_SECONDS = { chat: 50, speak: 500, reconnect: 500 };
-const ROOM_SIZE = 10;
+export type Action = keyof typeof EVERY_SECONDS;
+export const ACTIONS = Object.keys(EVERY_SECONDS) as readonly Action[];
+export const ROOM_SIZE = 10;
 /** Each person writes to so many others. */
-const PARTNERS = 5;
+export const PARTNERS = 5;
 const TYPING_MS = 500;
 /** The measured time, in units of the job's seconds: at these rates a few seconds show too little. */
 const LENGTH = 4;
@@ -37,29 +39,43 @@ export async function realistic(job: Job): Promise<Outcome> {
   await atRest(job.pid);
   const empty = residentKiB(job.pid);
   const deliveries = new Deliveries();
-  const people = await inParallel(50, localparts('user', 0, job.size ?? PEOPLE), async (localpart) => {
-    const person = { phone: new Device(job, 'phone', deliveries), desktop: new Device(job, 'desktop', deliveries) };
-    for (const device of [person.phone, person.desktop]) await device.login(localpart).then(() => device.listen());
-    return person;
-  });
-  const rooms = await fillRooms(job, people);
-  const act = actor(people, rooms);
-  await act(WARM_UP_MS);
+  const act = await populate(job, deliveries);
   deliveries.measuredFrom = performance.now();
   const read = startWatch(job.pid);
   const actions = await act(LENGTH * job.seconds * 1000);
   const reading = read();
   const resident = residentKiB(job.pid);
+  await delivered(deliveries);
+  return {
+    realistic: { ...measureOf(reading, actions, deliveries.latencies), value: 100 * reading.serverBusy },
+    'realistic, memory': { value: (resident - empty) / (DEVICES * (job.size ?? PEOPLE)) },
+    'realistic, at first': { value: empty / 1024 },
+    'realistic, median': { value: deliveries.latencies.quantile(0.5) },
+    'realistic, latency': { value: deliveries.latencies.quantile(0.99) },
+  };
+}
+
+/** Lets people act for some milliseconds, at random times, and tells how often they did. */
+export type Act = (forMs: number, kinds?: readonly Action[]) => Promise<number>;
+
+/** Logs everybody in, fills the rooms, and warms the server up. */
+export async function populate(job: Job, deliveries: Deliveries): Promise<Act> {
+  const people = await inParallel(50, localparts('user', 0, job.size ?? PEOPLE), async (localpart) => {
+    const person = { phone: new Device(job, 'phone', deliveries), desktop: new Device(job, 'desktop', deliveries) };
+    for (const device of [person.phone, person.desktop]) await device.login(localpart).then(() => device.listen());
+    return person;
+  });
+  const act = actor(people, await fillRooms(job, people));
+  await act(WARM_UP_MS);
+  return act;
+}
+
+/** Waits until each message has reached all its devices. */
+export async function delivered(deliveries: Deliveries): Promise<void> {
   await sleep(2 * TYPING_MS);
   for (const limit = performance.now() + LAST_DELIVERY_MS; deliveries.missing > 0; await sleep(100)) {
     if (performance.now() > limit) throw new Error(`${deliveries.missing} messages have not reached all devices`);
   }
-  return {
-    realistic: { ...measureOf(reading, actions, deliveries.latencies), value: 100 * reading.serverBusy },
-    'realistic, memory': { value: (resident - empty) / (DEVICES * people.length) },
-    'realistic, at first': { value: empty / 1024 },
-    'realistic, latency': { value: deliveries.latencies.quantile(0.99) },
-  };
 }
 
 /** Everybody enters one room, with the desktop. */
@@ -79,11 +95,10 @@ function fillRooms(job: Job, people: readonly Person[]): Promise<Room[]> {
   });
 }
 
-/** @returns a function that lets people act for some milliseconds, at random times, and tells how often they did */
-function actor(people: readonly Person[], rooms: readonly Room[]): (forMs: number) => Promise<number> {
+function actor(people: readonly Person[], rooms: readonly Room[]): Act {
   const random = new Random(1);
   const at = (index: number): Person => people[index % people.length] as Person;
-  const actions: Record<keyof typeof EVERY_SECONDS, (index: number) => void> = {
+  const actions: Record<Action, (index: number) => void> = {
     chat(index) {
       const [from, to] = [at(index), at(index + 1 + random.below(Math.min(PARTNERS, people.length - 1)))];
       const isOnPhone = random.chance(0.5) && !from.phone.isBusy;
@@ -98,12 +113,11 @@ function actor(people: readonly Person[], rooms: readonly Room[]): (forMs: numbe
       if (at(index).phone.isSettled) void at(index).phone.reconnect();
     },
   };
-  const kinds = Object.keys(actions) as (keyof typeof actions)[];
-  const pauseMs = (kind: keyof typeof actions): number =>
+  const pauseMs = (kind: Action): number =>
     (-Math.log((1 + random.below(1e6)) / 1e6) * EVERY_SECONDS[kind] * 1000) / people.length;
-  return async (forMs) => {
+  return async (forMs, kinds = ACTIONS) => {
     const start = performance.now();
-    const plan: { readonly afterMs: number; readonly kind: keyof typeof actions }[] = [];
+    const plan: { readonly afterMs: number; readonly kind: Action }[] = [];
     for (const kind of kinds) {
       for (let afterMs = pauseMs(kind); afterMs < forMs; afterMs += pauseMs(kind)) plan.push({ afterMs, kind });
     }

@@ -1,30 +1,63 @@
-/** A throw-away ejabberd as the benchmark's peer: on loopback, limits off, no epmd. Runs as
- *  its own user when root runs the benchmark. @module */
+/** A throw-away ejabberd as the benchmark's peer: on loopback, limits off, no epmd, with a PostgreSQL of its own. Runs
+ *  as its own user when root runs the benchmark. @module */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { freePort } from '../../network/free-port.ts';
-import { installed } from '../server.ts';
-import type { Recipe } from '../server.ts';
+import { Cluster, isInstalled as hasPostgres, password } from '../../stores/postgres/cluster.ts';
+import { withDescendants } from '../load/process.ts';
+import { installed, start } from '../server.ts';
+import type { Ensemble, Pin, Recipe } from '../server.ts';
 
 const USER = 'ejabberd';
+const SCHEMA = '/usr/share/ejabberd/sql/pg.sql';
 
-/** ejabberd, as packaged by Debian or found in the path. */
-export const ejabberd: Recipe = {
+/** ejabberd, as packaged by Debian. PostgreSQL shares its core, and its CPU time counts as that of the server. */
+export function ejabberd(): Ensemble {
+  // With PostgreSQL's own settings: it waits for the disk.
+  const postgres = new Cluster([]);
+  const recipe = recipeWith(postgres);
+  let database: number | undefined;
+  return {
+    name: recipe.name,
+    missing: () => recipe.missing(),
+    async start(directory, pin, terms) {
+      database ??= await create(postgres, pin);
+      const running = await start(recipe, directory, pin, terms);
+      return { ...running, pid: [running.pid, database], port: [running.port] };
+    },
+    dispose: () => postgres.dispose(),
+  };
+}
+
+/** @returns the first process of PostgreSQL, whose children inherit its core */
+async function create(postgres: Cluster, pin: Pin): Promise<number> {
+  await postgres.create();
+  await postgres.tool('psql', '--dbname=waystate', '--command=SET ROLE waystate', `--file=${SCHEMA}`);
+  const pid = parseInt(readFileSync(join(postgres.directory, 'data/postmaster.pid'), 'utf8'));
+  const core = pin('server').at(-1);
+  if (core !== undefined) for (const each of withDescendants(pid)) spawnSync('taskset', ['-pc', core, String(each)]);
+  return pid;
+}
+
+const recipeWith = (postgres: Cluster): Recipe => ({
   name: 'ejabberd',
-  missing: () => (installed('ejabberdctl') ? undefined : 'ejabberd is not installed (Debian: apt-get install ejabberd)'),
+  missing: () => (installed('ejabberdctl') && hasPostgres
+    ? undefined
+    : 'ejabberd or its database is not installed (Debian: apt-get install ejabberd erlang-p1-pgsql postgresql)'),
   async prepare(directory, port, { certificate, archive = false }) {
     const file = (name: string): string => join(directory, name);
     mkdirSync(file('db'), { recursive: true });
     mkdirSync(file('log'), { recursive: true });
     if (certificate !== undefined) writeFileSync(file('certificate.pem'), certificate.key + certificate.cert, { mode: 0o600 });
-    writeFileSync(file('ejabberd.yml'), configuration(port, archive, certificate && file('certificate.pem')));
+    const settings = configuration(port, archive, certificate && file('certificate.pem'));
+    writeFileSync(file('ejabberd.yml'), storage(postgres) + settings);
     writeFileSync(file('ejabberdctl.cfg'), control(directory, await freePort()));
     writeFileSync(file('inetrc'), '');
     const options = ['--config-dir', directory, '--ctl-config', file('ejabberdctl.cfg'), '--config', file('ejabberd.yml'), '--spool', file('db'), '--logs', file('log'), 'foreground'];
     return { argv: [...asUser(directory), 'ejabberdctl', ...options], env: { HOME: directory }, pidFile: file('pid') };
   },
-};
+});
 
 /** ejabberdctl's own change of user lowers the limit on open files; setpriv leaves it. */
 function asUser(directory: string): string[] {
@@ -43,6 +76,16 @@ ERL_DIST_PORT=${distributionPort}
 INET_DIST_INTERFACE=127.0.0.1
 `;
 
+const storage = ({ host, port }: Cluster): string => `
+default_db: sql
+auth_method: sql
+sql_type: pgsql
+sql_server: "${host}"
+sql_port: ${port}
+sql_database: waystate
+sql_username: waystate
+sql_password: ${JSON.stringify(password)}`;
+
 // The backlog of 5 that is the default loses connections when 50 arrive at once.
 // The caches hold all sessions of the realistic scenario.
 const configuration = (port: number, archive: boolean, certificate?: string): string => `
@@ -54,7 +97,7 @@ listen:
   - port: ${port}
     ip: "127.0.0.1"
     module: ejabberd_c2s
-    backlog: 1024
+    backlog: 4096
     max_stanza_size: 262144
     shaper: none
     access: all

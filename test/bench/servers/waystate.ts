@@ -16,7 +16,7 @@ export interface WaystateOptions {
   readonly profiles?: string;
   /** For Node. */
   readonly flags?: readonly string[];
-  /** Whether it can be looked at; as it is by default for `localhost` when left out. */
+  /** Whether it has the inspector and the monitors. A public server has neither, although `localhost` has both. */
   readonly inspector?: boolean;
   readonly name?: string;
   /** Settings beside those of the benchmark. */
@@ -29,7 +29,8 @@ export interface WaystateOptions {
 const asStarted = ['--max-semi-space-size=16'];
 
 /** This repository's server. */
-export function waystate({ memory, profiles, flags = [], inspector, name = 'Waystate', root = ROOT, settings }: WaystateOptions): Recipe {
+export function waystate(options: WaystateOptions): Recipe {
+  const { memory, profiles, flags = [], inspector = false, name = 'Waystate', root = ROOT, settings } = options;
   // An older checkout has these scripts in `docs`.
   const scripts = join(root, existsSync(join(root, 'src/build')) ? 'src/build' : 'docs');
   const start = join(scripts, 'start.js');
@@ -40,7 +41,13 @@ export function waystate({ memory, profiles, flags = [], inspector, name = 'Ways
     missing: () => (existsSync(main) ? undefined : `${name} has no ${main}`),
     prepare(directory, port, { certificate, archive = false }) {
       const config = join(directory, 'waystate.json');
-      writeFileSync(config, JSON.stringify({ ...configuration(port, directory, memory), ...(knowsArchives(root) && { archive: { accounts: archive, rooms: archive } }), ...(certificate && secured(port, directory, certificate)), ...(inspector !== undefined && { inspector: { enabled: inspector } }), ...settings }));
+      writeFileSync(config, JSON.stringify({
+        ...configuration(port, directory, memory),
+        ...(knowsArchives(root) && { archive: { accounts: archive, rooms: archive } }),
+        ...(certificate && secured(port, directory, certificate)),
+        inspector: { enabled: inspector },
+        ...settings,
+      }));
       const profiling = profiles === undefined ? [] : [...asStarted, '--cpu-prof', '--cpu-prof-interval=500', `--cpu-prof-dir=${profiles}`];
       // Does nothing where it is done; without it `serve` would run the sources.
       if (profiles === undefined) execFileSync(process.execPath, [join(scripts, 'build.ts')], { cwd: root });
@@ -70,7 +77,7 @@ function configuration(port: number, directory: string, memory: boolean): object
     ...(memory ? { memory } : { data: join(directory, 'data') }),
     openRegistration: true,
     insecurePlain: true,
-    limits: { stanzasPerSecond: 1_000_000, bytesPerSecond: 1_000_000_000 },
+    limits: { stanzasPerSecond: 1_000_000, bytesPerSecond: 1_000_000_000, maxConnectionsPerAddress: 50_000 },
     logLevel: 'warn',
   };
 }
