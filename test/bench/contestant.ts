@@ -71,7 +71,8 @@ export class Contestant {
   async #generate(scenario: string, accounts: Accounts, sizes: Sizes): Promise<Outcome> {
     const { pid, port } = await this.start();
     const { certificate, archive = false } = this.#terms;
-    const job = { scenario, port, pid, domain: 'localhost', tls: certificate !== undefined, archive, accounts, ...sizes };
+    const tls = certificate !== undefined;
+    const job = { scenario, port, pid, domain: 'localhost', tls, archive, accounts, ...sizes };
     return generate(this.#pin, job, () => this.#crash());
   }
 }

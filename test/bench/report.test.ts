@@ -1,11 +1,19 @@
 /** The tables of the benchmark. @module */
 import { describe, expect, test } from 'vitest';
+import type { Scenario } from './plan.ts';
 import { comparison, median } from './report.ts';
 import type { Result } from './report.ts';
 
 const results = (server: string, ...values: number[]): Result[] =>
   values.map((value, i) => ({ server, run: i + 1, measure: 'chat', figures: { value } }));
-const withGoal = (ratio, to) => [{ rows: [{ measure: 'chat', unit: 'µs per message', goal: { ratio, to } }] }];
+const withGoal = (ratio: number, to: 'Prosody' | 'best'): Scenario[] => [
+  {
+    name: 'chat',
+    about: '',
+    accounts: () => ({}),
+    rows: [{ measure: 'chat', unit: 'µs per message', goal: { ratio, to } }],
+  },
+];
 const chat = withGoal(0.12, 'Prosody');
 const line = (all: readonly Result[], servers: readonly string[]): string[] =>
   (comparison(chat, servers, all).split('\n')[2] ?? '').split('|').map((cell) => cell.trim()).slice(1, -1);

@@ -45,7 +45,7 @@ export function counts(chosen: readonly Scenario[], servers: readonly string[], 
   const rows = chosen.flatMap((scenario) => scenario.rows).flatMap((row) => servers.map((server) => [
     row.measure, server, ...columns.map((column) => show(median(results, server, row.measure, column))),
   ]));
-  const head = ['measure', 'server', 'TLS records', 'system calls', 'context switches', 'fsync calls', 'timer wake-ups'];
+  const head = ['measure', 'server', 'TLS records', 'system calls', 'switches', 'fsync calls', 'timer wake-ups'];
   return table(head, rows.filter((row) => row[2] !== ''));
 }
 
@@ -84,7 +84,8 @@ export function show(value: number | undefined): string {
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const columns = head.map((title, i) => {
     const cells = rows.map((row) => row[i] ?? '');
-    return { width: Math.max(title.length, ...cells.map((cell) => cell.length)), right: cells.every((cell) => /^(?:[-≤\d]|$)/.test(cell)) };
+    const right = cells.every((cell) => /^(?:[-≤\d]|$)/.test(cell));
+    return { width: Math.max(title.length, ...cells.map((cell) => cell.length)), right };
   });
   const line = (cells: readonly string[]): string =>
     `| ${columns.map(({ width, right }, i) => (right ? (cells[i] ?? '').padStart(width) : (cells[i] ?? '').padEnd(width))).join(' | ')} |`;
