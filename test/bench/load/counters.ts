@@ -4,20 +4,9 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { traffic } from './client.ts';
+import type { Counts } from './job.ts';
 import { withDescendants } from './process.ts';
 import type { Processes } from './process.ts';
-
-export interface Counts {
-  /** TLS records in both directions, without those of handshakes. */
-  readonly records: number;
-  readonly systemCalls: number;
-  /** How often a thread has given up the core. */
-  readonly switches: number;
-  /** Calls of `fsync` and `fdatasync`: one for each commit, and a few for a checkpoint. */
-  readonly syncs: number;
-  /** How often a timer has woken the server. */
-  readonly timers: number;
-}
 
 /** The events of `perf`, and what each adds to a count. A thread that goes to sleep starts a timer in the kernel, and
  *  cancels it if something else wakes it. */

@@ -1,7 +1,6 @@
 /** What the benchmark asks of its load generator and what it gets back, as plain data: the generator
  *  is a process of its own, so that it can have a core of its own. Which scenarios there are, and what
  *  is expected of them, is in ../plan.ts. @module */
-import type { Counts } from './counters.ts';
 import type { Processes, Reading } from './process.ts';
 
 /** One order to the generator. */
@@ -40,6 +39,19 @@ export const nextPort = ({ port }: Place): number => (typeof port === 'number' ?
 
 /** Numbers of accounts by the beginning of their localparts: `{ user: 2 }` is `user0` and `user1`. */
 export type Accounts = Readonly<Record<string, number>>;
+
+/** What a server does beside using the processor. */
+export interface Counts {
+  /** TLS records in both directions, without those of handshakes. */
+  readonly records: number;
+  readonly systemCalls: number;
+  /** How often a thread has given up the core. */
+  readonly switches: number;
+  /** Calls of `fsync` and `fdatasync`: one for each commit, and a few for a checkpoint. */
+  readonly syncs: number;
+  /** How often a timer has woken the server. */
+  readonly timers: number;
+}
 
 /** One thing that was measured. Only `value` is compared between servers. */
 export interface Measure extends Partial<Counts> {
