@@ -294,20 +294,16 @@ test('a server that answers a log-in with nonsense is reported, and nothing is t
     '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" version="1.0">'
     + `<stream:features>${inside}</stream:features>`;
   const odd = createServer((socket) => {
-    socket
-      .on('error', () => {})
-      .on(
-        'data',
-        (bytes) =>
-          void socket.write(
-            String(bytes).includes('<auth')
-              ? `<challenge xmlns="urn:ietf:params:xml:ns:xmpp-sasl">${btoa('r=x,s=,i=0')}</challenge>`
-              : features(
-                  '<mechanisms xmlns="urn:ietf:params:xml:ns:xmpp-sasl">'
-                    + '<mechanism>SCRAM-SHA-1</mechanism></mechanisms>',
-                ),
-          ),
-      );
+    const mechanisms =
+      '<mechanisms xmlns="urn:ietf:params:xml:ns:xmpp-sasl"><mechanism>SCRAM-SHA-1</mechanism></mechanisms>';
+    const challenge = `<challenge xmlns="urn:ietf:params:xml:ns:xmpp-sasl">${btoa('r=x,s=,i=0')}</challenge>`;
+    socket.on('error', () => {});
+    // Only a header gets a header: a client that waits for the features also sends white space.
+    socket.on('data', (bytes) => {
+      if (String(bytes).includes('<stream:stream')) socket.write(features(mechanisms));
+      if (String(bytes).includes('<auth')) socket.write(challenge);
+      if (String(bytes).includes('</stream:stream>')) socket.end('</stream:stream>');
+    });
   });
   await once(odd.listen(0, '127.0.0.1'), 'listening');
   const { exitCode, complaint } = await check(`127.0.0.1:${(odd.address() as AddressInfo).port}`);
