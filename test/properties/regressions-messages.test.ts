@@ -312,3 +312,18 @@ test('what a socket gives back after its account was unloaded goes to a client t
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a message that a connected phone has does not come to the desk behind later ones that were stored', async () => {
+  const fault = await faultOf(
+    { seed: 520140819, storeLatencyMs: 2 },
+    { [JULIET]: { management: 'resumption' }, [ROMEO]: { login: 'token' } },
+    [
+      { do: 'burst', by: JULIET, to: ROMEO, isFull: false, count: 8, then: 'rest' },
+      { do: 'assortment', by: ROMEO, to: JULIET_DESK, isFull: true, type: 'chat', then: 'none' },
+      { do: 'join', by: JULIET_DESK, room: 1, nick: 'shared', then: 'none' },
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'moment' },
+      { do: 'presence', by: JULIET, priority: -1, content: 'long', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

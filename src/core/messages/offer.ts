@@ -75,7 +75,8 @@ function takersOf(kernel: Kernel, entry: Entry): readonly Resource[] {
   // While a connected session has a copy, the message is not worth coming behind later ones.
   const isStranded = copies.every(({ route }) => route.isDetached || route.isHeldBack || route.isDraining);
   const isInTime = ({ cursor: { since = -Infinity, lastSent } }: Resource): boolean =>
-    (addressee === undefined || position <= since) && (isStranded || entry.isDelivered || position > lastSent);
+    (addressee === undefined || position <= since)
+    && (isStranded || entry.isDelivered || position > Math.max(lastSent, account.inbox.lastStored));
   const chosen = first === undefined ? [] : which('chat', [first, ...rest]);
   return chosen.filter((route) => !route.isDetached && isInTime(route) && !entry.hasReached(route));
 }

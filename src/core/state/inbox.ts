@@ -180,6 +180,7 @@ export class InboxOf<R extends Session> {
   readonly #account: R['account'];
   #newest: EntryOf<R> | undefined;
   #last = 0;
+  #lastStored = -Infinity;
   #version = 0;
   #emptyAt = 0;
 
@@ -195,6 +196,11 @@ export class InboxOf<R extends Session> {
   /** The position of the newest message or held stanza. */
   get lastPosition(): number {
     return this.#last;
+  }
+
+  /** The position of the newest message that went to the store, which each session reads before any entry. */
+  get lastStored(): number {
+    return this.#lastStored;
   }
 
   /** A position behind all others. */
@@ -216,6 +222,7 @@ export class InboxOf<R extends Session> {
   apply(entry: EntryOf<R>, event: InboxEvent, step: InboxStep, copy?: CopyOf<R>): void {
     invariant(!entry.hasLeft && entry.account === this.#account, 'a message leaves its inbox once');
     entry.follow(event, step, copy);
+    if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
     if (step.state.status !== 'done') return;
     const { previous, next } = entry;
     if (previous !== undefined) previous.next = next;
