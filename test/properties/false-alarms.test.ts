@@ -549,3 +549,19 @@ test('a device that goes while a limit ends its session was woken at that end', 
   );
   expect(fault).toBeUndefined();
 });
+
+test('presence that a stopping server has not read leaves a message set aside', async () => {
+  const fault = await faultOf(
+    { seed: 481095540, servers: 2, latencyMs: 30, isPushDiscreet: true },
+    { [JULIET]: { management: 'resumption' }, [ROMEO]: { login: 'token' } },
+    [
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 4, then: 'rest' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'chat', content: 'private', then: 'moment' },
+      { do: 'presence', by: JULIET, priority: 0, content: 'picture', then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -61,6 +61,7 @@ export class Session {
   priority: number | undefined;
   /** The same of the last that has come back from the server. */
   echoedPriority: number | undefined;
+  wasEverEchoed = false;
   /** What the last broadcast presence said, as `statusOf` reads it, and when presence or visibility last changed. */
   status = '';
   presenceAt: number | undefined;
@@ -244,6 +245,7 @@ export class Session {
         const { from, to, type } = heard.attrs;
         if (from === this.jid && to !== from && type !== 'error')
           this.echoedPriority = type === undefined ? Number(heard.getChildText('priority')) : undefined;
+        this.wasEverEchoed ||= this.echoedPriority !== undefined;
         const created = this.view.receivePresence(heard);
         const form = firstConfigurations[this.#listener.nextNumber() % firstConfigurations.length] as string;
         return created === undefined ? undefined : this.request(['set', form, created]);

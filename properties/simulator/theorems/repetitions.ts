@@ -64,7 +64,9 @@ function isRepetition(world: World, { target }: Message, first: Reading, again: 
   // What came before its presence was set aside, and a client that withdraws at once doesn't get to take it over.
   if (!first.wasEchoed && (first.session.hasOptedOutEver || first.session.hasWithdrawnAtOnce)) return false;
   const isLater = again.session.stream.server !== first.session.stream.server;
-  if (target === 'account' && first.wasAvailable && isLater && isAwaited(world, first)) return true;
+  // A stopping server doesn't read presence any more. Without an echo the client may never have become available.
+  const wasAvailable = first.wasAvailable && first.session.wasEverEchoed;
+  if (target === 'account' && wasAvailable && isLater && isAwaited(world, first)) return true;
   const restedAt = confirmedAt(world, first);
   const isConfirmed = first.wasAvailable && (world.readUntil.get(first.session) ?? 0) >= restedAt;
   return target === 'account' && isConfirmed && again.session.begunAt >= restedAt;
