@@ -565,3 +565,13 @@ test('presence that a stopping server has not read leaves a message set aside', 
   );
   expect(fault).toBeUndefined();
 });
+
+test('a deferred chat state that is written in the turn of a crash is lost in memory', async () => {
+  const fault = await faultOf({ seed: 1153341782 }, { [ROMEO_DESK]: { inactive: true } }, [
+    { do: 'login', by: ROMEO_DESK, then: 'rest' },
+    { do: 'assortment', by: JULIET_DESK, to: JULIET, isFull: false, type: 'normal', then: 'rest' },
+    { do: 'restart', server: 1, signal: 'SIGTERM', step: 1, isAtStore: false, then: 'none' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 4, isAtStore: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

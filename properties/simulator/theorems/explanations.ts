@@ -50,6 +50,12 @@ function doubtOf(world: World, message: Message): Failure | undefined {
   );
 }
 
+/** The crash in the turn in which a message that had waited was written: the socket gets it only at the turn's end. */
+function crashAtWriting({ failures, reports }: World, { id, to }: Message, { reason }: Fate): Failure | undefined {
+  const at = reason?.code === 'written' ? reports.endedAt.get(id) : undefined;
+  return at === undefined ? undefined : failures.find(['crash'], [to], at, at + 1);
+}
+
 /** The refusal of a store for which a server has yet to take up what it has saved at its last stop. */
 function failedRecoveryOf({ failures, loop }: World, { to, sentAt }: Message): Failure | undefined {
   const stop = failures.all.findLast(({ kind, at, until }) => kind === 'stop' && at === siteOf(to) && until > sentAt);
@@ -217,7 +223,11 @@ export const explanations: Theorem = {
             ends.some(({ reason }) => !reason || !hasCause(world, message, reason)) && `${said} without cause`,
           );
           const contradiction = contradictionOf(world, message, fate);
-          check(message, ends.length > 1 ? said : contradiction && `${said}, but ${contradiction}`);
+          const fault = ends.length > 1 ? said : contradiction && `${said}, but ${contradiction}`;
+          const isUnread = ends.length === 1 && readingsOf(world, message).length === 0;
+          const crash = isUnread ? crashAtWriting(world, message, fate) : undefined;
+          if (crash === undefined) check(message, fault);
+          else ledger.check(fault, () => lostIn(crash));
         }
       },
     };
