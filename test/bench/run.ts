@@ -44,11 +44,12 @@ const command = {
     'slow-disk': { type: 'number', value: 'MS', min: 1, about: 'each fsync takes so much longer (needs cc)' },
     full: { type: 'boolean', about: 'idle sessions up to 5,000 instead of 3,000' },
     memory: { type: 'boolean', about: 'Waystate keeps accounts in memory instead of SQLite' },
+    inspector: { type: 'boolean', about: 'Waystate runs with its inspector and the monitors' },
     servers: { type: 'string', value: 'LIST', default: 'waystate,prosody', about: 'of waystate, prosody, ejabberd, least' },
     ejabberd: { type: 'boolean', about: 'measure ejabberd as well' },
     workers: { type: 'integer', min: 2, about: 'measure Waystate with N workers as well' },
     nodes: { type: 'integer', min: 1, about: 'measure Waystate as N nodes as well, with PostgreSQL and NATS' },
-    before: { type: 'string', value: 'DIR', about: 'measure the Waystate of another checkout as well' },
+    before: { type: 'string', value: 'DIR', about: 'measure another checkout as well; with --perf, only that one' },
     together: { type: 'boolean', about: 'the servers work at the same time, on the same core, instead of in turn' },
     json: { type: 'string', value: 'FILE', about: 'write all results' },
     profile: { type: 'boolean', about: 'only Waystate, with a CPU profile of each scenario' },
@@ -101,10 +102,14 @@ function spread(options: { readonly workers: number | undefined; readonly nodes:
 }
 
 /** The servers of a list that can run here; says of the others why they can't. */
-function usable(names: readonly string[], more: readonly (Recipe | Ensemble)[], memory: boolean, before = ''): (Recipe | Ensemble)[] {
+function usable(
+  names: readonly string[],
+  more: readonly (Recipe | Ensemble)[],
+  { memory, inspector, before }: { memory: boolean; inspector: boolean; before: string | undefined },
+): (Recipe | Ensemble)[] {
   const known: Readonly<Record<string, Recipe | Ensemble>> = {
-    waystate: waystate({ memory }),
-    before: waystate({ memory, name: 'Before', root: before }),
+    waystate: waystate({ memory, inspector }),
+    before: waystate({ memory, inspector, name: 'Before', root: before ?? '' }),
     prosody,
     ejabberd: ejabberd(),
     least,
@@ -193,10 +198,13 @@ async function profile({ chosen, sizes, accounts, folder, pin, terms }: Bench): 
   }
 }
 
-/** Samples the built server while it is measured as in a comparison. */
-async function divide({ chosen, sizes, accounts, folder, pin, terms }: Bench, workers: number): Promise<void> {
+/** Samples the built server while it is measured as in a comparison.
+ *  @param root another checkout, to be sampled in place of this one */
+async function divide(bench: Bench, workers: number, root?: string): Promise<void> {
+  const { chosen, sizes, accounts, folder, pin, terms } = bench;
   if (!installed('perf')) throw new Error('--perf needs perf (Debian: linux-perf)');
-  const contestant = new Contestant({ ...waystate({ memory: false, flags: perfFlags, settings: { workers } }), cores: workers }, folder, pin, terms);
+  const recipe = waystate({ memory: false, flags: perfFlags, settings: { workers }, ...(root && { root }) });
+  const contestant = new Contestant({ ...recipe, cores: workers }, folder, pin, terms);
   await contestant.register(accounts, sizes);
   for (const scenario of chosen) {
     if (scenario.before !== undefined) await prepare(contestant, scenario.before, sizes);
@@ -222,7 +230,7 @@ async function main(): Promise<void> {
     ...(options.size !== undefined && { size: options.size }),
   };
   const runs = options.runs;
-  const recipes = usable(options.profile || options.perf ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], spread(options), options.memory, options.before);
+  const recipes = usable(options.profile || options.perf ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], spread(options), options);
   const { pin, warning } = pinning();
   if (warning !== undefined) say(`careful: ${warning}`);
   const folder = temporaryFolder();
@@ -238,7 +246,7 @@ async function main(): Promise<void> {
   const accounts = accountsFor(chosen, sizes);
   const bench: Bench = { chosen, sizes, accounts, runs, isTogether: options.together, folder, pin, terms };
   if (options.profile) return profile(bench);
-  if (options.perf) return divide(bench, options.workers ?? 1);
+  if (options.perf) return divide(bench, options.workers ?? 1, options.before);
   const results = await compare(bench, recipes, options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [])
     .finally(() => Promise.all(recipes.filter((recipe) => 'dispose' in recipe).map((recipe) => recipe.dispose())));
   const servers = recipes.map((recipe) => recipe.name);
