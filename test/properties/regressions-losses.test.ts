@@ -418,3 +418,26 @@ test('a refusal that the answer to terminate leaves out comes at the next login'
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a link that adopts a stream as it is resumed sends nothing before <resumed/>', async () => {
+  const fault = await faultOf(
+    { seed: 449618811, servers: 2, contacts: 'any', latencyMs: 30 },
+    { [JULIET]: { transport: 'starttls', login: 'sasl2', management: 'acks', push: true } },
+    [
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'rest' },
+      { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'rest' },
+      { do: 'link', how: 'reset', forMs: 500, step: 3, isAtStore: true, server: 0, then: 'none' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'groupchat', content: 'text', then: 'none' },
+      { do: 'deny', server: 1, forMs: 500, then: 'rest' },
+      { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'none' },
+      { do: 'join', by: NURSE, room: 1, nick: 'own', then: 'moment' },
+      { do: 'link', how: 'reset', forMs: 500, step: 34, isAtStore: false, server: 0, then: 'none' },
+      { do: 'presence', by: JULIET, priority: 5, then: 'none' },
+      { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'none' },
+      { do: 'link', how: 'reset', forMs: 500, step: 0, isAtStore: true, server: 0, then: 'moment' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'unavailable', by: JULIET, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

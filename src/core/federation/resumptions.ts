@@ -118,9 +118,10 @@ export class Resumptions {
   #transfer(session: Session, by: Resumable, h: number): void {
     const { id, counts } = session;
     session.stream = by;
-    by.replace(counts);
     by.say(`<resumed xmlns="${NS.streamManagement}" previd="${id}" h="${counts.handled}"/>`);
     counts.resume(by, h);
+    // Last, since an idle link adopts the stream now, and what it sends must follow `<resumed/>` and the repetitions.
+    by.replace(counts);
     for (const link of this.#waitingFor(counts)) link.proceed(by.id, counts);
   }
 
