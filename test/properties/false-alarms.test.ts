@@ -575,3 +575,19 @@ test('a deferred chat state that is written in the turn of a crash is lost in me
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a normal message that the archive has refused stays with the sleeping session that it names', async () => {
+  const fault = await faultOf(
+    { seed: 607686168, config: { 'resumption.sessions': 1 } },
+    { [JULIET]: { management: 'resumption', presence: 1 }, [JULIET_DESK]: { management: 'resumption' } },
+    [
+      { do: 'visit', by: JULIET, room: 1, then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'silence', step: 26, isAtStore: true, then: 'rest' },
+      { do: 'doze', by: JULIET_DESK, room: 1, how: 'reset', then: 'rest' },
+      { do: 'visit', by: NURSE, room: 1, then: 'rest' },
+      { do: 'disk', server: 0, how: 'fail', forMs: 3000, step: 2, isAtStore: false, then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET_DESK, isFull: true, type: 'normal', content: 'text', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -76,6 +76,13 @@ function isKeptByConnection(world: World, message: Message, other: Session): boo
   });
 }
 
+/** Whether a message is of a kind that is archived, and the store has refused nothing while it arrived. */
+function isInArchive(world: World, message: Message): boolean {
+  const { to, sentAt, acceptedAt = sentAt } = message;
+  const until = world.failures.settledAfter(partiesOf(message).map(siteOf), acceptedAt);
+  return isArchived(world, message) && world.failures.find(['store'], [to], sentAt, until) === undefined;
+}
+
 export const promptness: Theorem = {
   number: 'T3',
   name: 'no message waits while a client is there',
@@ -94,7 +101,7 @@ export const promptness: Theorem = {
       const { to, sentAt } = message;
       const silence = (): Failure | undefined => world.failures.find(['connection'], [to], world.loop.now);
       // A message for one session goes only to clients that have come after it, and only if it would not be bounced.
-      const isForAny = to === bareOf(to) || message.type === 'chat' || isArchived(world, message);
+      const isForAny = (): boolean => to === bareOf(to) || message.type === 'chat' || isInArchive(world, message);
       const isNew = ({ begunAt }: Session, { acceptedAt = sentAt, from } = message): boolean =>
         begunAt
         > (to === bareOf(to) ? acceptedAt : world.failures.settledAfter([from.jid, to].map(siteOf), acceptedAt));
@@ -105,7 +112,7 @@ export const promptness: Theorem = {
           const awaiter = awaiterOf(world, message);
           if (awaiter === undefined || isInSocket(world, message)) return false;
           return (
-            silence() === undefined || (isForAny && isNew(awaiter) && !isKeptByConnection(world, message, awaiter))
+            silence() === undefined || (isForAny() && isNew(awaiter) && !isKeptByConnection(world, message, awaiter))
           );
         },
         isWaived: () => isWaived(world, message) || awaiterOf(world, message) === undefined,
