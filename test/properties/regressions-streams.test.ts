@@ -124,3 +124,38 @@ test('a client that reads 10 kB a second gets the closing tag behind what the ke
   );
   expect(fault).toBeUndefined();
 });
+
+test('a BOSH client that terminates behind more output than may wait reads the end of its stream', async () => {
+  const fault = await faultOf(
+    { seed: 1223186436, config: { 'limits.maxQueuedBytes': 65540 }, storeLatencyMs: 40 },
+    {
+      [JULIET]: {
+        transport: 'bosh',
+        login: 'token',
+        management: 'resumption',
+        presence: 1,
+        bosh: { usesAcks: true, mishaps: 0.2, retryMs: 1 },
+      },
+      [ROMEO]: {
+        transport: 'bosh',
+        management: 'resumption',
+        presence: 1,
+        carbons: true,
+        roster: true,
+        bosh: { usesAcks: true, mishaps: 0.2, retryMs: 1 },
+      },
+    },
+    [
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'doze', by: JULIET, room: 0, how: 'reset', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'relogin', by: ROMEO, resume: false, then: 'rest' },
+      { do: 'doze', by: JULIET, room: 1, how: 'reset', then: 'rest' },
+      { do: 'doze', by: JULIET, room: 1, how: 'reset', then: 'rest' },
+      { do: 'push', by: ROMEO, is: true, then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'moment' },
+      { do: 'close', by: JULIET, how: 'bad XML', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

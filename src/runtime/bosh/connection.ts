@@ -128,7 +128,11 @@ export class BoshConnection extends Connection {
       this.arrived(payload, false);
       this.#enqueue(() => this.#closeRoot(head));
     }
-    if (head.isTerminate) this.#enqueue(() => [{ type: 'end' }]);
+    if (head.isTerminate) {
+      this.#enqueue(() => [{ type: 'end' }]);
+      // This is the last request, and its answer waits for the goodbyes (XEP-0124 §13).
+      this.deferOutput();
+    }
     // A request counts as a stanza, so that empty ones obey the rates too.
     this.spent(head.length, 1);
   }

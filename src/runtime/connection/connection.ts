@@ -395,6 +395,11 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     this.#pressure.check();
   }
 
+  /** All further output leaves at once, when the stream has ended. */
+  protected deferOutput(): void {
+    this.#pressure.stopWaiting();
+  }
+
   protected askFlush(): void {
     if (this.#flushAsked) return;
     this.#flushAsked = true;

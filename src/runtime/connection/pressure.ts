@@ -30,6 +30,7 @@ export class Pressure {
   readonly #limit: number;
   readonly #clock: Clock;
   #isCongested = false;
+  #canRead = true;
   /** Runs while more waits than may for long. */
   #patience: Timeout | undefined;
 
@@ -50,7 +51,7 @@ export class Pressure {
   check(): void {
     const waiting = this.#peer.waiting();
     if (waiting > this.#limit * burst) this.#peer.tooSlow();
-    else if (waiting > this.#limit && this.#patience === undefined) this.#wait();
+    else if (waiting > this.#limit && this.#patience === undefined && this.#canRead) this.#wait();
   }
 
   /** Looks at the queue when the socket is found full. */
@@ -62,6 +63,14 @@ export class Pressure {
       this.#isCongested = false;
       this.#peer.congested(false);
     });
+  }
+
+  /** The peer can read nothing more until its input has been processed, so its input must not wait for that. */
+  stopWaiting(): void {
+    this.#canRead = false;
+    this.#clock.clearTimeout(this.#patience);
+    this.#patience = undefined;
+    this.#peer.goOn();
   }
 
   end(): void {
