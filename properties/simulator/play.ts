@@ -125,7 +125,10 @@ class Run {
     for (const stream of world.streams) stream.readAt(speeds.full);
     world.connectPushServices();
     await this.#rest('acts');
-    const isWaiting = world.streams.some(({ line, releasedAt }) => line.state === 'silent' && releasedAt === undefined);
+    // A BOSH session outlives its connections, so a client that resets them has only fallen silent.
+    const isWaiting = world.streams.some(({ line, bosh, state, releasedAt }) => {
+      return (line.state === 'silent' || (bosh !== undefined && state === 'over')) && releasedAt === undefined;
+    });
     const recoveryMs = Math.max(world.conditions.healsAt - world.loop.now, bounds.linkRecoveryMs.value);
     await this.#wait(Math.max(isWaiting ? DEADLINES_MS : 0, recoveryMs), 'acts');
     // TCP's keepalive finds the dead lines to which nothing was written.

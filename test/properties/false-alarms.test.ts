@@ -591,3 +591,21 @@ test('a normal message that the archive has refused stays with the sleeping sess
   );
   expect(fault).toBeUndefined();
 });
+
+test('the last login waits until a BOSH session whose client is gone has expired', async () => {
+  const fault = await faultOf(
+    { seed: 1247003775, config: { 'resumption.longestSeconds': 1 }, isPushDiscreet: true },
+    {
+      [JULIET]: { transport: 'bosh', bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 } },
+      [ROMEO_DESK]: { bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 } },
+      [NURSE]: { bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 } },
+      [NURSE_DESK]: { bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 } },
+    },
+    [
+      { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'error', content: 'text', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'normal', content: 'text', then: 'none' },
+      { do: 'cut', by: JULIET, how: 'reset', step: 2, isAtStore: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
