@@ -332,3 +332,14 @@ test('a new session is not shown into a room that only the former one has asked 
   );
   expect(fault).toBeUndefined();
 });
+
+test('a clock that jumps does not shorten the queue of a sleeping device', async () => {
+  const fault = await faultOf({ seed: 1269138595, isPushDiscreet: true }, { [JULIET]: { management: 'resumption' } }, [
+    { do: 'doze', by: JULIET, room: 0, how: 'reset', then: 'rest' },
+    { do: 'visit', by: ROMEO, room: 0, then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'moment' },
+    { do: 'clock', server: 0, aheadMs: 3456000000, then: 'rest' },
+    { do: 'relogin', by: JULIET, resume: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

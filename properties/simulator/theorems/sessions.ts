@@ -54,10 +54,10 @@ export const resumption: Theorem = {
       const isInTime = awayMs < world.resumptionMs - bounds.timerSlackMs.value;
       if (!isInTime || hasCause(world, jid, stream.openedAt) || stream.hasClosingTag) return;
       ledger.check(session !== resuming && `${name} can't resume its session after ${awayMs} ms`, () => {
-        // The time of day decides when a saved session ends, and when less is kept for a device with push.
-        const { conditions, failures } = world;
+        // The time of day decides when a saved session ends.
+        const { failures } = world;
         const savedAt = failures.find(['stop'], [jid], stream.openedAt)?.from ?? Infinity;
-        const jump = failures.find(['clock'], [jid], Math.min(savedAt - 1, conditions.hasChatter ? leftAt : Infinity));
+        const jump = failures.find(['clock'], [jid], savedAt - 1);
         return excuseOfEnd(world, resuming) ?? citing('expired', jump);
       });
     },

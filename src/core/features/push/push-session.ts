@@ -49,6 +49,8 @@ export class PushSession implements SessionPush {
   readonly #services: Services;
   /** When the queue of the detached session is reviewed next, in milliseconds since the epoch. */
   #reviewAt: number | undefined;
+  /** The limit from the first review until the client resumes. A timer lowers it, since the time of day can jump. */
+  #mostQueued = Infinity;
   /** The messages that are neither acknowledged nor notified, oldest first, and how many receipts each one has. */
   readonly #pending = new Map<Notice, number>();
   /** Those of them that wait in the inbox, and may go to another session in the end. */
@@ -71,7 +73,10 @@ export class PushSession implements SessionPush {
     const [kernel, resource] = [this.#kernel, this.#resource];
     const { state, effects } = kernel.transit('notification', resource.jid, stepNotification, this.state, event);
     this.state = state;
-    if (event.type === 'session.resumed') this.#services.cancel();
+    if (event.type === 'session.resumed') {
+      this.#services.cancel();
+      this.#mostQueued = Infinity;
+    }
     if (state.value === 'ended') {
       resource.push = undefined;
       kernel.notes?.release(resource, NOTE);
@@ -135,11 +140,10 @@ export class PushSession implements SessionPush {
   }
 
   limitQueue(): void {
-    const { at, resumptionLimits } = this.#kernel;
+    const { resumptionLimits } = this.#kernel;
     const { outbox } = this.#resource;
     if (outbox?.resumption === undefined || this.state.context.isOverflowed) return;
-    const isLong = at - outbox.detachedAt >= outbox.resumption.time;
-    if (outbox.length <= Math.min(resumptionLimits.queue, isLong ? MOST_QUEUED : Infinity)) return;
+    if (outbox.length <= Math.min(resumptionLimits.queue, this.#mostQueued)) return;
     if (outbox.waiting.some(({ xml }) => isDiscardable(xml))) this.advance({ type: 'queue.overflowed' });
   }
 
@@ -154,6 +158,7 @@ export class PushSession implements SessionPush {
 
   /** A message is queued in memory only, and hidden from the account's other clients. Push doesn't prolong that. */
   #review(): void {
+    this.#mostQueued = MOST_QUEUED;
     if (!this.#hidesMessage()) return this.limitQueue();
     // A session that another stream has claimed has no timer that could run out.
     const isClaimed = this.#resource.session.value === 'returning';
