@@ -150,7 +150,8 @@ describe.skipIf(!isInstalled)('hub in Chromium', () => {
     await romeo.waitForSelector('h1');
     const [copy] = await Promise.all([romeo.context().waitForEvent('page'), romeo.evaluate("void open('/')")]);
     await shows(copy, '#state', 'connected');
-    await romeo.evaluate('history.back()');
+    // The navigation must not begin before `evaluate` has answered. The page that it leaves has no `#state`.
+    await romeo.evaluate('void setTimeout(() => history.back(), 100)');
     await shows(romeo, '#state', 'connected');
     for (const [page, text] of [
       [copy, 'a'],
