@@ -98,17 +98,12 @@ function foundIn(kernel: Kernel, full: FullJid, from: Jid, presence: Element): F
   return farewell;
 }
 
-/** Whether a room shows a resource in whose route would not wait for that room's goodbye, so that its client could read
- *  that it is in the room, and then the closing tag. Either only a former session has asked to enter (decision 0011),
- *  or the route drains, and takes on no more to wait for (machines/route.ts). */
+/** Whether a room shows a resource in that is draining, and to which it owes nothing. Such a route takes on no more to
+ *  wait for (machines/route.ts), so its client would read that it is in the room, and then the closing tag. */
 export function isLateWelcome(kernel: Kernel, { full }: Jid, presence: Element): boolean {
-  if (full === undefined) return false;
-  const farewells = kernel.farewells.get(full);
-  const isDraining = kernel.draining.size > 0 && resourceOf(kernel, full)?.isDraining === true;
-  const from = isDraining || farewells !== undefined ? parseJid(presence.attrs.from ?? '') : undefined;
-  if (from === undefined) return false;
-  const visits = farewells?.get(from.bare)?.state.context.visits;
-  return (visits === undefined ? isDraining : visits === 0) && isWelcome(presence, from);
+  if (kernel.draining.size === 0 || full === undefined || resourceOf(kernel, full)?.isDraining !== true) return false;
+  const from = parseJid(presence.attrs.from ?? '');
+  return from !== undefined && kernel.farewells.get(full)?.has(from.bare) !== true && isWelcome(presence, from);
 }
 
 const isWelcome = (presence: Element, from: Jid): boolean =>

@@ -101,8 +101,8 @@ export function deliverWritten(kernel: Kernel, head: Element, to: Jid, write: (t
 
 /** The last word of a room goes out before the route that has waited for it closes (THEOREMS T2.d). */
 function takePresence(kernel: Kernel, to: Jid, stanza: Element, write?: (to: string) => string): void {
-  const isSaid = kernel.home !== undefined && isSpokenFor(kernel, to, stanza);
-  if (!isSaid && !isLateWelcome(kernel, to, stanza)) deliverDirected(kernel, to, stanza, write);
+  if (isLateWelcome(kernel, to, stanza)) return;
+  if (kernel.home === undefined || !isSpokenFor(kernel, to, stanza)) deliverDirected(kernel, to, stanza, write);
   hearRoom(kernel, to, stanza);
 }
 
