@@ -395,7 +395,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     this.#pressure.check();
   }
 
-  /** All further output leaves at once, when the stream has ended. */
+  /** The peer gets no output before its stream has ended, so its input no longer waits for it to read. */
   protected deferOutput(): void {
     this.#pressure.stopWaiting();
   }
