@@ -441,3 +441,15 @@ test('a link that adopts a stream as it is resumed sends nothing before <resumed
   );
   expect(fault).toBeUndefined();
 });
+
+test('an error survives a crash between <resumed/> and its repetition', async () => {
+  const fault = await faultOf({ seed: 1432648348 }, { [NURSE]: { management: 'resumption' } }, [
+    { do: 'doze', by: NURSE, room: 0, how: 'frozen', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: ROMEO, isFull: false, count: 32, then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'normal', content: 'text', then: 'rest' },
+    { do: 'doze', by: NURSE, room: 0, how: 'silence', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 4, isAtStore: true, then: 'none' },
+    { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 20, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -37,6 +37,8 @@ class History {
   readonly #node: SingleNode;
   readonly #juliet: Device;
   readonly #nurse: Device;
+  /** The ids of Juliet's messages that the room has refused. Her archive keeps their errors, since she may resume. */
+  readonly #refused = new Set<string | undefined>();
 
   constructor(run: ModelRun, world: World, node: SingleNode) {
     [this.#run, this.#world, this.#node] = [run, world, node];
@@ -127,6 +129,7 @@ class History {
     const refused = heard.flatMap((each) =>
       typeof each !== 'string' && each.attrs.type === 'error' ? each.attrs.id : [],
     );
+    for (const id of refused) this.#refused.add(id);
     for (const message of messages) if (!refused.includes(message.id)) this.model.take(message);
     // Whether the last of them was new to the server is unknown, and this one is.
     await this.#write(this.#fresh(ROMEO, 1));
@@ -141,7 +144,10 @@ class History {
     for (const [owner, isMeant] of owners) {
       const request = { owner: owner as BareJid, isLast: false, limit: 1_000, maxLength: 1_000_000 };
       const page = await this.#world.sites[0]?.disk.direct.perform({ op: 'archive.read', ...request });
-      const names = (page?.messages ?? []).map(({ xml }) => nameIn(parse(xml)));
+      const archived = (page?.messages ?? []).map(({ xml }) => parse(xml));
+      const names = archived.filter(({ attrs }) => attrs.type !== 'error').map(nameIn);
+      const errors = archived.filter(({ attrs }) => attrs.type === 'error').map(({ attrs }) => attrs.id);
+      this.#run.expect(`the errors in the archive of ${owner}`, errors, owner === JULIET ? [...this.#refused] : []);
       const isClaimed = page?.messages.some(({ xml }) => xml.includes('"claimed"')) === true;
       this.#run.check(isClaimed && `the archive of ${owner} has a stanza id that a client has made up (XEP-0359 §5)`);
       this.#run.expect(

@@ -54,11 +54,13 @@ export function mayBeReturn(kernel: Kernel, message: Element, to: Jid): boolean 
 }
 
 /** Whether such an error is archived before it goes on. One that can be written at once precedes the acknowledgement
- *  of its message, and needs no archive, unless it comes from a link: then that acknowledgement is long past. */
+ *  of its message, and needs no archive, unless it comes from a link: then that acknowledgement is long past. A client
+ *  that resumes reads the count in `<resumed/>` before the errors that are sent again (XEP-0198 §5). */
 export function needsArchive(kernel: Kernel, error: Element, to: Jid): boolean {
   const route = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
   if (route === undefined || route.isDraining) return true;
-  return isSigned(kernel, error) && (route.isDetached || route.isHeldBack || isFromRemote(kernel, error));
+  const mayResume = route.outbox?.resumption !== undefined;
+  return isSigned(kernel, error) && (mayResume || route.isHeldBack || isFromRemote(kernel, error));
 }
 
 /** A refused message is handled only when the archive has its error, where it needs to (XEP-0198 §4). */
