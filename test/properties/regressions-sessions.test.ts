@@ -321,6 +321,18 @@ test('presence of another server that has waited for a login is checked after a 
   expect(fault).toBeUndefined();
 });
 
+test("a new session that reads the former one's welcome reads a goodbye too", async () => {
+  const fault = await faultOf(
+    { seed: 417760926, servers: 2, config: { 'resumption.queueBytes': 10001 } },
+    { [JULIET]: { management: 'resumption' } },
+    [
+      { do: 'chatter', by: JULIET, room: 1, then: 'none' },
+      { do: 'relogin', by: JULIET, resume: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
 test('a clock that jumps does not shorten the queue of a sleeping device', async () => {
   const fault = await faultOf({ seed: 1269138595, isPushDiscreet: true }, { [JULIET]: { management: 'resumption' } }, [
     { do: 'doze', by: JULIET, room: 0, how: 'reset', then: 'rest' },

@@ -16,8 +16,8 @@ class Visits {
   readonly rooms: readonly Room[];
   readonly #stage: Stage;
   #session: Session;
-  /** The rooms of which the client has last read that they have let its session in. */
-  readonly #believed = new Set<Room>();
+  /** The client's address in each room of which it has last read that it is in. */
+  readonly #believed = new Map<Room, string>();
 
   constructor(stage: Stage, session: Session, names: readonly string[]) {
     this.#stage = stage;
@@ -34,15 +34,15 @@ class Visits {
     room.read(said, this.#session);
   }
 
-  async hear(room: Room, words: readonly Presence[]): Promise<void> {
+  async hear(words: readonly Presence[]): Promise<void> {
     for (const word of words) await this.#stage.send('elsewhere', word);
     this.#stage.expect(this.#session, words);
     this.#stage.expect('elsewhere', []);
-    this.#believe(room, words);
+    this.#believe(words);
   }
 
   async hearAll(room: Room, random: Random): Promise<void> {
-    while (room.queue.length > 0) await this.hear(room, room.answer(random));
+    while (room.queue.length > 0) await this.hear(room.answer(random));
   }
 
   async becomeUnavailable(): Promise<void> {
@@ -83,8 +83,13 @@ class Visits {
       const words = room.answer(random);
       room.isInDoubt ||= isCrossed;
       for (const word of words) await this.#stage.send('elsewhere', word);
-      if (this.#isExact) this.#stage.expect(session, words);
-      this.#believe(room, this.#isExact ? words : presencesIn(run.take(session)));
+      const read = presencesIn(run.take(session));
+      if (this.#isExact) {
+        this.#believe(words);
+        const owed = [...words, ...(session.stream.hasClosingTag ? this.#goodbyesOf(session) : [])];
+        run.expect(`${session.name} reads`, read.map(wordsOf), owed.map(wordsOf));
+      }
+      this.#believe(read);
     }
     if (last === 'login') return this.replace();
     if (!session.stream.hasClosingTag) await run.rest(DRAIN_MS);
@@ -112,11 +117,21 @@ class Visits {
     return !this.rooms.some(({ isInDoubt }) => isInDoubt);
   }
 
-  #believe(room: Room, words: readonly Presence[]): void {
+  #believe(words: readonly Presence[]): void {
     for (const { type, from } of words) {
-      if (type === 'error' || from.endsWith('mercutio')) continue;
-      this.#believed[type === 'available' && room.occupant?.by === this.#session ? 'add' : 'delete'](room);
+      const room = this.rooms.find(({ jid }) => jid === bareOf(from));
+      if (room === undefined || type === 'error' || from.endsWith('mercutio')) continue;
+      if (type === 'available') this.#believed.set(room, from);
+      else this.#believed.delete(room);
     }
+  }
+
+  /** What the server says for the rooms when the route closes. A welcome may have been meant for a former session. */
+  #goodbyesOf(session: Session): Presence[] {
+    return this.rooms.flatMap((room) => {
+      const from = room.owes(session) ? `${room.jid}/${room.nick}` : this.#believed.get(room);
+      return from === undefined ? [] : { from, to: session.jid, type: 'unavailable', codes: ['110', '333'] };
+    });
   }
 
   /** No room is left with a ghost. One that has answered everything is told at the nick that it knows. */
@@ -138,12 +153,9 @@ class Visits {
   #expectGoodbyes(session: Session): void {
     const { run } = this.#stage;
     const read = presencesIn(run.take(session));
-    const owed = this.rooms.flatMap((room) => {
-      const goodbye = { from: `${room.jid}/${room.nick}`, to: session.jid, type: 'unavailable', codes: ['110', '333'] };
-      return room.owes(session) ? wordsOf(goodbye) : [];
-    });
+    const owed = this.#goodbyesOf(session).map(wordsOf);
     if (this.#isExact) run.expect(`${session.name} reads`, read.map(wordsOf).sort(), owed.sort());
-    const missed = [...this.#believed].find(({ jid }) => !read.some(({ from }) => bareOf(from) === jid));
+    const missed = [...this.#believed.keys()].find(({ jid }) => !read.some(({ from }) => bareOf(from) === jid));
     run.check(missed && `${session.name} still believes that it is in ${missed.jid}`);
     run.expect('the route has closed', session.stream.hasClosingTag, true);
     this.#believed.clear();
@@ -178,7 +190,7 @@ export const lateRooms: Model = {
       // The old way to join has no element. The server knows it for a join only by the welcome.
       const joinPlainly = async (): Promise<void> => {
         await visits.tell(room, 'available', nick, false);
-        await visits.hear(room, room.answer(random, true));
+        await visits.hear(room.answer(random, true));
       };
       const rejoin = async (): Promise<void> => {
         await visits.tell(room, 'unavailable', room.nick);
@@ -189,10 +201,10 @@ export const lateRooms: Model = {
         [visits.isIdle ? 2 : 0, joinPlainly],
         [room.mayKeep ? 2 : 0, () => visits.tell(room, 'unavailable', room.nick)],
         [room.mayKeep ? 2 : 0, rejoin],
-        [room.queue.length > 0 ? 8 : 0, () => visits.hear(room, room.answer(random))],
+        [room.queue.length > 0 ? 8 : 0, () => visits.hear(room.answer(random))],
         [room.queue.length > 0 ? 6 : 0, () => visits.hearAll(room, random)],
-        [isIn ? 3 : 0, () => visits.hear(room, room.putOut(random))],
-        [isIn ? 1 : 0, () => visits.hear(room, room.chatter(random))],
+        [isIn ? 3 : 0, () => visits.hear(room.putOut(random))],
+        [isIn ? 1 : 0, () => visits.hear(room.chatter(random))],
         [0.5, () => visits.becomeUnavailable()],
         [0.5, () => visits.replace()],
         [0.5, () => visits.close(random, 'login')],
@@ -202,7 +214,7 @@ export const lateRooms: Model = {
     // A kick may cross the last request, so that the room shows the client in anew while its route drains.
     for (const room of visits.rooms.filter(({ occupant }) => occupant !== undefined && ending.chance(0.3))) {
       await visits.tell(room, 'available', room.nick);
-      await visits.hear(room, room.putOut(ending));
+      await visits.hear(room.putOut(ending));
     }
     await visits.close(ending, 'deadline');
   },

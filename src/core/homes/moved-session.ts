@@ -62,6 +62,7 @@ export interface MovedSession extends Plain {
   readonly lastPresence: Packed | undefined;
   readonly directed: Entries<MovedState> | undefined;
   readonly parted: Entries<Parting> | undefined;
+  readonly unrequestedVisits?: Entries<string, BareJid> | undefined;
   readonly neighbours: Entries<boolean> | undefined;
   readonly farewells: Entries<Omit<Farewell, 'state'> & { readonly state: MovedState }, BareJid>;
   /** The state of the delivery machine. */
@@ -148,6 +149,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     lastPresence: lastPresence && pack(lastPresence),
     directed: directed && mapEntries(directed, packState),
     parted: parted && [...parted],
+    unrequestedVisits: resource.unrequestedVisits && [...resource.unrequestedVisits],
     neighbours: neighbours && [...neighbours],
     farewells: mapEntries(kernel.farewells.get(resource.jid) ?? [], (farewell) => ({
       ...farewell,
@@ -214,6 +216,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
     lastPresence: lastPresence && unpack(lastPresence),
     directed: directed && new Map(mapEntries(directed, (state) => unpackState(stepDirectedPresence, state))),
     parted: parted && new Map(parted),
+    unrequestedVisits: moved.unrequestedVisits && new Map(moved.unrequestedVisits),
     neighbours: neighbours && new Map(neighbours),
     // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
     delivery: unpackState(stepDelivery, { value: moved.flush === undefined ? 'live' : 'confirming', context: {} }),

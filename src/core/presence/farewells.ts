@@ -14,7 +14,9 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
 import { put, releasePresence } from '../messages/held.ts';
+import { admits } from '../privacy/filter.ts';
 import { Recent } from '../recent.ts';
+import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { forget, moveWithin, part, partFromRoom, toldInRoom } from './told.ts';
@@ -46,6 +48,7 @@ export function hearRoom(kernel: Kernel, to: Jid, presence: Element): void {
   const from = parseJid(presence.attrs.from ?? '');
   if (from === undefined) return;
   const farewell = from.resource === undefined || to.full === undefined ? undefined : kernel.farewells.get(to.full)?.get(from.bare) ?? foundIn(kernel, to.full, from, presence);
+  noteUnrequestedVisit(kernel, to, from, presence, farewell);
   if (farewell === undefined || from.resource === undefined || to.full === undefined) return hearParting(kernel, to, from, presence);
   const event = eventOf(presence, from, farewell);
   if (event === undefined) return;
@@ -62,6 +65,30 @@ export function hearRoom(kernel: Kernel, to: Jid, presence: Element): void {
     if (isPresentVisit(farewell)) forget(kernel, resource, `${from.bare}/${from.resource}`);
   }
   advance(kernel, to.full, from.bare, farewell, event, !isLost(presence));
+}
+
+/** Keeps track of a visit that the client reads of, and that its route does not wait for (decision 0011). */
+function noteUnrequestedVisit(kernel: Kernel, to: Jid, from: Jid, presence: Element, farewell?: Farewell): void {
+  const resource = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
+  if (resource === undefined || from.resource === undefined) return;
+  const visits = resource.unrequestedVisits;
+  const { type } = eventOf(presence, from, { nick: visits?.get(from.bare) ?? '' }) ?? {};
+  if (type !== 'room.entered' && type !== 'room.left') return;
+  visits?.delete(from.bare);
+  const isAwaited = farewell !== undefined && (farewell.state.context.visits > 0 || farewell.isSaid === true);
+  if (type === 'room.left' || isAwaited || (visits?.size ?? 0) >= kernel.config.directedLimit) return;
+  (resource.unrequestedVisits ??= new Map()).set(detached(from.bare) as BareJid, detached(from.resource));
+}
+
+/** Says the goodbye of each such visit to a route that closes. */
+export function endUnrequestedVisits(kernel: Kernel, resource: Resource): void {
+  const { unrequestedVisits, stream, jid } = resource;
+  resource.unrequestedVisits = undefined;
+  if (stream.state.value === 'closed') return;
+  for (const [room, nick] of unrequestedVisits ?? []) {
+    const presence = goodbye(room, nick, jid);
+    if (admits(kernel, resource, presence)) kernel.send(stream, serialize(presence));
+  }
 }
 
 /** Whether the room can only speak of the client's present visit: no earlier one waits for its end, and this one goes on. */
@@ -141,8 +168,10 @@ export function speakForRooms(kernel: Kernel, resource: Resource): void {
   if (resource.stream.state.value === 'closed') return;
   for (const [room, { state, nick, isSaid }] of kernel.farewells.get(resource.jid) ?? []) {
     if (state.context.visits === 0 || isSaid === true) continue;
+    resource.unrequestedVisits?.delete(room);
     kernel.send(resource.stream, serialize(goodbye(room, nick, resource.jid)));
   }
+  endUnrequestedVisits(kernel, resource);
 }
 
 /** A session is about to be replaced, and waits for nobody. A room of this server has its last word before that, also one of another home. */

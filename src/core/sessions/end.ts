@@ -9,7 +9,7 @@ import type { SessionEvent } from '../../../machines/session.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import { letGo } from '../accounts/account.ts';
 import { resumeRequests, settleRequest, suspendRequests } from '../accounts/contacts.ts';
-import { forgetLater, speakForRooms } from '../presence/farewells.ts';
+import { endUnrequestedVisits, forgetLater, speakForRooms } from '../presence/farewells.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { arriveOrNot } from '../messages/coming.ts';
@@ -173,6 +173,7 @@ const timerOf = (resource: Resource): string => `route ${resource.generation}`;
 function closeRoute(kernel: Kernel, resource: Resource): void {
   const { account, resourcepart } = resource;
   invariant(account.resources.get(resourcepart) === resource, 'a route that closes is in the routing table');
+  endUnrequestedVisits(kernel, resource);
   account.resources.delete(resourcepart);
   if (account.resources.size === 0) kernel.reconciler?.unwatch(account.jid);
   kernel.draining.delete(resource);

@@ -229,6 +229,9 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   directed: Map<string, typeof stepDirectedPresence.initial> | undefined;
   /** Of those, who has parted since, by address: a room that has put the resource out, somebody who is unavailable. The first to part first. */
   parted: Map<string, Parting> | undefined;
+  /** The nick in each room that has shown the resource in although it owes it no goodbye, as when it answers the join
+   *  of a former session (presence/farewells.ts). */
+  unrequestedVisits: Map<BareJid, string> | undefined;
   /** In a cluster, the resources of other homes that have told this one of themselves, whatever its filter made of that; true where they named its full JID. */
   neighbours: Map<string, boolean> | undefined;
   /** While the resource is about to become available, and something waits for that: the presence that it is to get then
