@@ -327,3 +327,15 @@ test('a message that a connected phone has does not come to the desk behind late
   );
   expect(fault).toBeUndefined();
 });
+
+test('what waits for a full socket comes before what is stored later', async () => {
+  const fault = await faultOf({ seed: 1337207564 }, {}, [
+    { do: 'relogin', by: JULIET_DESK, resume: true, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 32, then: 'rest' },
+    { do: 'presence', by: JULIET, priority: -1, content: 'away', then: 'rest' },
+    { do: 'burst', by: NURSE, to: JULIET_DESK, isFull: false, count: 20, then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 0, content: 'idle', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -13,7 +13,7 @@ import { childElements } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 import { readmit } from './deliver.ts';
 import { advanceDelivery, isBehind } from './delivery.ts';
-import { withoutReleasing } from './held.ts';
+import { releaseBeforeStored, withoutReleasing } from './held.ts';
 import { offerUnreceived } from './offer.ts';
 import { settleCopy, settleWritten } from './receipts.ts';
 import { reportReturn } from './report.ts';
@@ -25,10 +25,11 @@ export function congest(kernel: Kernel, resource: Resource | undefined): void {
   advanceDelivery(kernel, resource, { type: 'socket.congested' });
 }
 
-/** The socket has drained; release the stanzas held for this client, behind what was stored meanwhile. */
+/** The socket has drained; release the stanzas held for this client, in order with what was stored meanwhile. */
 export function relieve(kernel: Kernel, resource: Resource | undefined): void {
   if (resource === undefined || !resource.isCongested) return;
   const isDue = !resource.hasOptedOut && !resource.isDraining && isBehind(kernel, resource);
+  if (isDue) releaseBeforeStored(kernel, resource);
   advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
 }
 

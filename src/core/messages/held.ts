@@ -28,7 +28,8 @@ export function put(kernel: Kernel, resource: Resource, xml: string, done?: Rece
   // What is owed to a route that drains, such as a room's last word, waits for nothing.
   if (!mustWait || (resource.isDraining && done === undefined)) return write(kernel, resource, xml, done);
   if (position === Infinity) position = account.inbox.nextPosition();
-  hold(kernel, account, { position, length: xml.length, resource, xml, done });
+  const precedesStored = !account.inbox.hasStoredBeyond(resource.cursor.upTo);
+  hold(kernel, account, { position, length: xml.length, resource, xml, done, precedesStored });
 }
 
 /** Who says something: for what is said to all in a room that is the room, too, since all hear it in one order
@@ -114,6 +115,18 @@ export function resume(kernel: Kernel, account: Account): void {
   }
   if (backlog.awaitsSlice || kernel.heldLength > ALL_HELD_LENGTH / 2) return;
   for (const stream of kernel.reading.pausedFor('held')) kernel.effects.push(...kernel.reading.resume(stream, 'held'));
+}
+
+/** Writes what is held for a resource and is older than the stored messages that it is about to read. */
+export function releaseBeforeStored(kernel: Kernel, resource: Resource): void {
+  const { account } = resource;
+  withoutReleasing(kernel, account, () => {
+    for (;;) {
+      const [held] = account.backlog.stanzasFor(resource);
+      if (held?.precedesStored !== true) return;
+      releaseOne(kernel, account, held);
+    }
+  });
 }
 
 /** A route that drains gives up what is held for it, since those copies are older than the messages that wait. */

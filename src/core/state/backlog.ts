@@ -13,6 +13,8 @@ export interface HeldStanzaOf<R> {
   readonly xml: string;
   /** Told what came of it, once its turn has come. */
   readonly done: Receipt | undefined;
+  /** The resource had had all stored messages when this was held, so it goes before those that it lacks later. */
+  readonly precedesStored?: boolean;
 }
 
 /** A message, or a probe, that is decided about when its turn comes. */
