@@ -171,3 +171,19 @@ test('a device that is awake is not woken for a message that waits for another s
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('stored messages that an available client had before a restart are not set aside', async () => {
+  const fault = await faultOf(
+    { seed: 1259505174, config: { 'resumption.acrossRestarts': true } },
+    { [JULIET]: { login: 'token', management: 'resumption', presence: 0 } },
+    [
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'rest' },
+      { do: 'keepalive', by: ROMEO, then: 'none' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'abort', by: JULIET, after: 7, then: 'moment' },
+      { do: 'unavailable', by: JULIET, then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 12, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

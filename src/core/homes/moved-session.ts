@@ -68,6 +68,7 @@ export interface MovedSession extends Plain {
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
   readonly seen: number;
+  readonly seenAvailable?: number;
   /** It has been sent all that is stored. Without this its next message would wait for another read. */
   readonly isUpToDate?: boolean;
   readonly since?: number | undefined;
@@ -123,7 +124,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     'a session moves when nothing of its stream is left',
   );
   const { state, written, waiting, resumption, expiresAt, detachedAt } = outbox;
-  const { seen, since, lastSent, copied, fetched } = resource.cursor;
+  const { seen, seenAvailable, since, lastSent, copied, fetched } = resource.cursor;
   const deferred = resource.deferred?.take() ?? [];
   return {
     ...plainOf(resource),
@@ -157,6 +158,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     })),
     flush: resource.flush,
     seen,
+    seenAvailable,
     isUpToDate: resource.cursor.upTo === resource.account.inbox.storedVersion && !resource.isHeldBack,
     since: since === undefined ? undefined : stanzas.packPosition(since),
     lastSent: stanzas.packPosition(lastSent),
@@ -223,6 +225,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   } satisfies Partial<Resource>);
   Object.assign(resource.cursor, {
     seen: moved.seen,
+    seenAvailable: moved.seenAvailable ?? 0,
     upTo: moved.isUpToDate === true ? account.inbox.storedVersion : 0,
     since: moved.since === -1 ? -Infinity : moved.since,
     lastSent: moved.lastSent ?? 0,

@@ -58,9 +58,10 @@ export function watchAvailability(resource: Resource): () => boolean {
  *  and the next page follows. */
 export function awaitStored(kernel: Kernel, resource: Resource): void {
   const { account, cursor, isHeldBack } = resource;
-  if (cursor.seen !== 0 && account.inbox.mayHaveStored)
-    forget(kernel, resource, cursor.seen, isHeldBack ? undefined : 0);
-  else if (isHeldBack) endReading(kernel, resource);
+  if (cursor.seen === 0 || !account.inbox.mayHaveStored) return isHeldBack ? endReading(kernel, resource) : undefined;
+  if (cursor.seenAvailable !== 0 && !resource.isAvailable)
+    forget(kernel, resource, cursor.seenAvailable, 0, () => true);
+  forget(kernel, resource, cursor.seen, isHeldBack ? undefined : 0);
 }
 
 const endReading = (kernel: Kernel, resource: Resource): void =>
@@ -116,6 +117,7 @@ function sendPage(kernel: Kernel, resource: Resource, { messages, more }: Offlin
   // Nothing new: what was set aside when this resource had it is still there, and may be its own by now.
   const upTo = messages.at(-1)?.sequence ?? (account.canSetAside ? cursor.seen : 0);
   cursor.seen = Math.max(cursor.seen, upTo);
+  if (wasAvailable()) cursor.seenAvailable = cursor.seen;
   if (upTo === 0) account.inbox.noteEmptied(asked);
   else forget(kernel, resource, upTo, more ? undefined : asked, wasAvailable);
   if (more) return advanceDelivery(kernel, resource, { type: 'page.sent' });

@@ -20,6 +20,7 @@ import { addCopy, putCopy, receiptOf } from './receipts.ts';
 export function takeOver(kernel: Kernel, resource: Resource): void {
   const { account, cursor, resourcepart } = resource;
   cursor.takeovers += 1;
+  cursor.seenAvailable = cursor.seen;
   cursor.since = undefined;
   if (account.canSetAside) cursor.upTo = 0;
   for (const entry of account.inbox.entries()) {

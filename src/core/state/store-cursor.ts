@@ -8,6 +8,8 @@ const NO_PAGES: readonly never[] = [];
 export class StoreCursor {
   /** The number of the last stored message that was sent to the resource. */
   seen = 0;
+  /** That of the last one that it has had while it was available, or before it became so. These are not set aside. */
+  seenAvailable = 0;
   /** The version of the stored part when all that was stored had been sent. */
   upTo = 0;
   /** How often the resource has become available for stored messages. */
