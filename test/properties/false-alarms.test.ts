@@ -609,3 +609,20 @@ test('the last login waits until a BOSH session whose client is gone has expired
   );
   expect(fault).toBeUndefined();
 });
+
+test('a login may be overrun by what another session has not acknowledged', async () => {
+  const fault = await faultOf(
+    { seed: 335921020, config: { 'limits.maxQueuedBytes': 65536 }, store: 'sqlite', isPushDiscreet: true },
+    {
+      [JULIET]: { management: 'resumption', presence: 0 },
+      [JULIET_DESK]: { login: 'sasl2', management: 'resumption', presence: 0 },
+    },
+    [
+      { do: 'burst', by: JULIET, to: ROMEO, isFull: false, count: 20, then: 'rest' },
+      { do: 'burst', by: ROMEO, to: ROMEO, isFull: false, count: 20, then: 'none' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 48, then: 'none' },
+      { do: 'close', by: JULIET_DESK, how: 'tag', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -18,15 +18,20 @@ function judgesOf(): (session: Session) => GoodbyeJudge {
 
 /** Why a connection whose client keeps reading has ended before its goodbyes. */
 function excuseOfBreak(
-  { conditions, config, failures, loop }: World,
+  { conditions, config, failures, loop, sessions }: World,
   { account, name, jid, stream, streams }: Session,
 ): Excuse | undefined {
   // A rest waits for a slow reader, so the server began to end this stream after the last one.
   const { restedAt, flooded } = conditions;
   const { wasSlow, bytesRead, releasedAt = loop.now } = stream;
-  // A resumption sends all that is unacknowledged in one step, and no client is fast enough for that.
+  // All that is unacknowledged goes out in one step, at a resumption or at a login beside a session that may resume.
+  // No client is fast enough for that.
+  const mayResume = (other: Session): boolean =>
+    other.account === account && other.counts?.id !== undefined && other.streams[0] !== streams[0];
   const isOverrun =
-    streams.length > 1 && stream.openedAt >= restedAt && bytesRead > (config.limits.maxQueuedBytes ?? 0);
+    (streams.length > 1 || sessions.some(mayResume))
+    && stream.openedAt >= restedAt
+    && bytesRead > (config.limits.maxQueuedBytes ?? 0);
   if (isOverrun || (wasSlow && (flooded.has(account) || releasedAt - restedAt >= lingerOf(config.limits))))
     return citing('slow-reader', { kind: 'connection', at: name, from: restedAt, until: releasedAt });
   return citing('in-memory', failures.find(['crash'], [jid], stream.openedAt, releasedAt + 1));
