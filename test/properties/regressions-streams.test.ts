@@ -159,3 +159,19 @@ test('a BOSH client that terminates behind more output than may wait reads the e
   );
   expect(fault).toBeUndefined();
 });
+
+test('a BOSH client that reads its last answer late finds its goodbyes in it', async () => {
+  const fault = await faultOf(
+    { seed: 1314300298 },
+    { [NURSE_DESK]: { transport: 'bosh', presence: -1, bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 } } },
+    [
+      { do: 'read', by: NURSE_DESK, speed: 'stopped', then: 'rest' },
+      { do: 'burst', by: NURSE_DESK, to: JULIET_DESK, isFull: true, count: 8, then: 'rest' },
+      { do: 'relogin', by: NURSE_DESK, resume: false, then: 'rest' },
+      { do: 'burst', by: ROMEO, to: ROMEO, isFull: true, count: 8, then: 'rest' },
+      { do: 'burst', by: NURSE, to: JULIET_DESK, isFull: false, count: 8, then: 10 },
+      { do: 'burst', by: ROMEO_DESK, to: JULIET_DESK, isFull: true, count: 32, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -263,8 +263,9 @@ export class BoshConnection extends Connection {
     this.askFlush();
   }
 
+  /** A client that comes back after its deadline still reads the last answer, so its goodbyes must be in it. */
   destroy(): void {
-    this.session.fail(this.#lastAnswer(''));
+    this.session.fail(this.#lastAnswer(goodbyesIn(this.#waiting)), goodbyesIn(this.#answered));
   }
 
   protected override get isDestroyed(): boolean {
@@ -279,6 +280,11 @@ export class BoshConnection extends Connection {
 }
 
 const isMessage = (frame: string): boolean => frame.startsWith('<message');
+
+const isGoodbye = (frame: string): boolean => /^<presence[^>]* type=['"]unavailable/.test(frame);
+
+const goodbyesIn = (batches: readonly Batch[]): string =>
+  batches.flatMap(({ frames }) => frames.filter(isGoodbye)).join('');
 
 const withoutMessages = (batches: readonly Batch[]): string =>
   batches.flatMap(({ frames }) => frames.filter((frame) => !isMessage(frame))).join('');

@@ -143,10 +143,12 @@ export class BoshSession {
     this.#lifecycle.advance({ type: 'stream.closed' });
   }
 
-  /** Ends the session at once. */
-  fail(last: string): void {
+  /** Ends the session at once.
+   *  @param remainder as for {@link close} */
+  fail(last: string, remainder = ''): void {
     if (this.hasEnded) return;
     this.#last = last;
+    this.#remainder = remainder;
     this.#lifecycle.advance({ type: 'session.failed' });
   }
 
