@@ -44,6 +44,8 @@ export class Messages {
   #step = 0;
   #decisions: Decision[] = [];
   #memory = new Memory();
+  /** The stream that has caused this step with something other than a message. */
+  #origin: string | undefined;
 
   constructor(sessions: Sessions) {
     this.#sessions = sessions;
@@ -81,7 +83,9 @@ export class Messages {
   }
 
   #take(input: Input | AnyOrder): void {
+    this.#origin = 'stream' in input ? input.stream : undefined;
     if (input.type === 'stream.element' && input.element.name === 'message') {
+      this.#origin = undefined;
       this.#noteSent(input.element, input.stream, this.#sessions.on(input.stream));
     } else if (input.type === 'errand.arrived' && input.errand.type === 'stanza.route') {
       const { stanza } = input.errand as ShardRequest<'stanza.route'>;
@@ -205,7 +209,9 @@ export class Messages {
     // A resumed stream gets again the errors that its client had not acknowledged (XEP-0198 §5).
     const isResent = message.bouncedOn !== undefined && message.bouncedOn !== stream;
     message.bouncedOn = stream;
-    if (isResent) return;
+    // What has waited for a link may be a repetition, or the error for an earlier attempt that came in unseen.
+    const hasWaited = stream === this.#origin && this.#sessions.on(stream) === undefined;
+    if (isResent || hasWaited) return;
     this.fate.premises += 1;
     // What a client or another server has not acknowledged may be bounced after all.
     for (const { stream, session } of message.readers) {

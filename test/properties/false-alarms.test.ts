@@ -626,3 +626,23 @@ test('a login may be overrun by what another session has not acknowledged', asyn
   );
   expect(fault).toBeUndefined();
 });
+
+test('the monitor does not count errors that have waited for a link', async () => {
+  const fault = await faultOf(
+    {
+      seed: 693733716,
+      servers: 2,
+      config: { 'offline.limit': 1, 'limits.maxQueuedBytes': 65540 },
+      store: 'sqlite',
+      storeLatencyMs: 40,
+      latencyMs: 30,
+    },
+    { [NURSE]: { management: 'resumption', roster: true } },
+    [
+      { do: 'join', by: JULIET_DESK, room: 1, nick: 'shared', then: 'rest' },
+      { do: 'flood', by: NURSE, to: JULIET, isFull: false, content: 'long', then: 'moment' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
