@@ -343,3 +343,19 @@ test('a clock that jumps does not shorten the queue of a sleeping device', async
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a stored message in its queue does not end the session of a sleeping device', async () => {
+  const fault = await faultOf(
+    { seed: 1588889100, servers: 2, isPushDiscreet: true },
+    { [JULIET]: { management: 'resumption' }, [JULIET_DESK]: { management: 'resumption' } },
+    [
+      { do: 'message', by: NURSE, to: JULIET_DESK, isFull: false, type: 'normal', content: 'text', then: 'rest' },
+      { do: 'doze', by: JULIET, room: 1, how: 'reset', then: 'rest' },
+      { do: 'message', by: JULIET_DESK, to: NURSE, isFull: false, type: 'chat', content: 'no-copy', then: 'rest' },
+      { do: 'request', by: JULIET, to: ROMEO, what: 'bind again', then: 'rest' },
+      { do: 'disk', server: 0, how: 'stall', forMs: 3000, step: 4, isAtStore: false, then: 'none' },
+      { do: 'doze', by: JULIET_DESK, room: 3, how: 'reset', then: 700 },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

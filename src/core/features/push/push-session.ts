@@ -19,9 +19,11 @@ const MOST_QUEUED = 262_144;
 /** What goes to nobody else when a session ends (XEP-0198 §5). A client gets it anew when it enters its rooms. */
 const isDiscardable = (xml: string): boolean => /^<(presence|message[^>]* type="(groupchat|headline)")/.test(xml);
 
-/** Whether a person waits for a queued message that no client has received. */
+/** Whether a person waits for a queued message that no client has received. One from the store has no receipt of its
+ *  own: it is still there for every other client. */
 const isOwed = ({ xml, receipt }: Parcel): boolean =>
   receipt !== undefined
+  && receipt.isCumulative !== true
   && receipt.message?.isReceived !== true
   && xml.startsWith('<message')
   && !isDiscardable(xml)
