@@ -432,3 +432,28 @@ describe('farewells: a room of this server (THEOREMS T2.c, DESIGN D5)', () => {
     expect(last).toBeLessThan(heard.indexOf('close'));
   });
 });
+
+describe('a room that shows a session in unasked (decision 0011)', () => {
+  async function readsAtClose(...words: string[]): Promise<readonly string[]> {
+    for (const word of words) service.say(word);
+    await net.settle();
+    juliet.close();
+    return rest(juliet);
+  }
+  const [entered, left] = [`${occupant('garden')} available 110`, `${occupant('garden')} unavailable 110`];
+
+  test('the server says its goodbye, and does not wait for it', async () => {
+    expect(await readsAtClose(welcome('garden'))).toEqual([entered, `${left} 333`, 'closed']);
+  });
+
+  test('a goodbye that it has said is not repeated', async () => {
+    expect(await readsAtClose(welcome('garden'), goodbye('garden'))).toEqual([entered, left, 'closed']);
+  });
+
+  test('nothing is said in the name of one that is blocked', async () => {
+    juliet.send(`<iq type="set" id="1"><block xmlns="urn:xmpp:blocking"><item jid="${rooms}"/></block></iq>`);
+    await net.settle();
+    expect((await element(juliet)).attrs.type).toBe('result');
+    expect(await readsAtClose(welcome('garden'))).toEqual(['closed']);
+  });
+});
