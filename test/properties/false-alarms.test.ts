@@ -646,3 +646,32 @@ test('the monitor does not count errors that have waited for a link', async () =
   );
   expect(fault).toBeUndefined();
 });
+
+test('a stored message may lie in a socket before acknowledgements are enabled', async () => {
+  const fault = await faultOf(
+    { seed: 1897412389, servers: 2, latencyMs: 2 },
+    {
+      [JULIET]: { management: 'resumption', presence: 0 },
+      [ROMEO]: { management: 'resumption', carbons: true },
+      [NURSE]: { login: 'scram', management: 'resumption', push: true },
+    },
+    [
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 8, then: 'rest' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 8, then: 'rest' },
+      { do: 'close', by: JULIET, how: 'bad frame', then: 'rest' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: true, type: 'normal', content: 'text', then: 'moment' },
+      { do: 'relogin', by: JULIET, resume: false, then: 'rest' },
+      { do: 'message', by: ROMEO, to: ROMEO, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'none' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'moment' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'normal', content: 'text', then: 'rest' },
+      { do: 'relogin', by: JULIET, resume: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -142,9 +142,12 @@ export class ClientStream {
     return (this.#unread ??= decode().flatMap((event) => (event.type === 'element' ? event.element : [])));
   }
 
-  /** Whether a text is among the bytes that the client has yet to make an element of. */
-  isPending(text: string): boolean {
-    return Buffer.concat([...this.#tail, this.#end.input.unread]).includes(text);
+  /** Whether a text is among the bytes that the client has yet to make an element of.
+   *  @param limit only the bytes before this text count */
+  isPending(text: string, limit?: string): boolean {
+    const bytes = Buffer.concat([...this.#tail, this.#end.input.unread]);
+    const end = limit === undefined ? -1 : bytes.indexOf(limit);
+    return (end === -1 ? bytes : bytes.subarray(0, end)).includes(text);
   }
 
   /** The next element.

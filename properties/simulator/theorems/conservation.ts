@@ -53,7 +53,9 @@ function isInSocket({ sessions, reports }: World, { id }: Message): boolean {
   const written = (reports.byId.get(id) ?? []).flatMap((report) => ('fate' in report && report.routes) || []);
   return sessions.some(({ jid, counts, stream }) => {
     const isOpen = stream.state !== 'over' || stream.releasedAt === undefined;
-    const isUncounted = counts === undefined || (!counts.isEnabled && written.includes(jid));
+    // A message from the store has no fate that names the route.
+    const isEarly = (): boolean => written.includes(jid) || stream.isPending(`id="${id}"`, '<enabled');
+    const isUncounted = counts === undefined || (!counts.isEnabled && isEarly());
     const isPaused = isUncounted && stream.deafSince !== undefined && isOpen;
     return isPaused && (stream.isPending(`id="${id}"`) || (written.includes(jid) && !stream.releasedAt));
   });
