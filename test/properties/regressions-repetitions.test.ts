@@ -187,3 +187,23 @@ test('stored messages that an available client had before a restart are not set 
   );
   expect(fault).toBeUndefined();
 });
+
+test('one notification stands for all that a dead socket gives back', async () => {
+  const fault = await faultOf(
+    { seed: 114558674, storeLatencyMs: 2, latencyMs: 2, bufferBytes: 4096 },
+    {
+      [JULIET]: { presence: -1, push: true },
+      [JULIET_DESK]: { login: 'scram', push: true },
+      [NURSE_DESK]: { transport: 'starttls', login: 'sasl2', presence: 0, push: true },
+    },
+    [
+      { do: 'foreign', by: JULIET, manner: 'hangs up without acknowledging', then: 'rest' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: true, count: 8, then: 'moment' },
+      { do: 'foreign', by: NURSE, manner: 'refuses every proof', then: 'moment' },
+      { do: 'burst', by: NURSE_DESK, to: JULIET, isFull: false, count: 20, then: 'none' },
+      { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+      { do: 'login', by: NURSE, then: 130 },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -164,7 +164,10 @@ export class Notifier implements Push {
     const notices = messages.map(({ xml }) => this.#noticeOf(jid, parse(xml), [resource]));
     // A call had its notification when it was written.
     const latest = notices.findLast((notice) => notice?.isCall === false);
-    if (latest !== undefined) this.#send(resource, [latest]);
+    if (latest === undefined) return;
+    // This notification stands for all of them, also when they are stored next.
+    for (const { notice } of messages) if (notice?.isCall === false) notice.settled.add(deviceOf(resource));
+    this.#send(resource, [latest]);
   }
 
   revoke(account: BareJid, spared: Resource | undefined): void {
