@@ -359,3 +359,20 @@ test('a stored message in its queue does not end the session of a sleeping devic
   );
   expect(fault).toBeUndefined();
 });
+
+test('a session that ends at the echo of its presence is not shown afterwards', async () => {
+  const fault = await faultOf(
+    { seed: 1272121837, contacts: 'both' },
+    { [JULIET_DESK]: { management: 'resumption' }, [NURSE]: { presence: -1 } },
+    [
+      { do: 'read', by: JULIET_DESK, speed: 'slow', then: 'rest' },
+      { do: 'flood', by: ROMEO, to: JULIET, isFull: false, content: 'long', then: 'moment' },
+      { do: 'read', by: JULIET, speed: 'slow', then: 'none' },
+      { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+      { do: 'read', by: NURSE, speed: 'crawling', then: 'rest' },
+      { do: 'presence', by: JULIET_DESK, priority: 0, content: 'picture', then: 'rest' },
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -38,6 +38,7 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
       case 'broadcastAvailable':
         resource.lastPresence = kept(said);
         broadcast(kernel, resource, said);
+        if (!resource.isShown) return;
         advanceAllDirected(kernel, resource, () => ({ type: 'resource.available' }), said);
         break;
       case 'broadcastUnavailable':
@@ -102,11 +103,15 @@ function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
   const { account } = resource;
   const isUnavailable = stanza.attrs.type === 'unavailable';
   const xmlTo = fanOut(stanza);
+  // A write that overflows a queue can end the session, and then everybody has been told that it has gone.
+  const isOutdated = (): boolean => !isUnavailable && !resource.isShown;
   echo(kernel, resource, stanza);
-  for (const other of account.listening()) if (other !== resource) put(kernel, other, xmlTo(account.jid));
+  for (const other of account.listening())
+    if (other !== resource && !isOutdated()) put(kernel, other, xmlTo(account.jid));
   let [told, subscribers] = [0, 0];
   const elsewhere: Jid[] = [];
   for (const contact of account.roster === undefined ? [] : subscribersOf(account.roster)) {
+    if (isOutdated()) break;
     const to = parseJid(contact);
     subscribers += 1;
     if (to === undefined || (isUnavailable && isWithdrawn(resource, contact)) || !isAllowed(kernel, resource, 'presence-out', to)) continue;
@@ -114,6 +119,7 @@ function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
     if (kernel.home?.has(to) === false) elsewhere.push(to);
     else deliverPresence(kernel, to, stanza, xmlTo);
   }
+  if (isOutdated()) return;
   if (kernel.home !== undefined) shareWithHomes(kernel.home, stanza, elsewhere);
   noteSeen(kernel, account, isUnavailable ? countSeers(kernel, account) > 0 : told > 0 || subscribers === 0, told, subscribers);
 }
