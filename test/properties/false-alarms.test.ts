@@ -675,3 +675,24 @@ test('a stored message may lie in a socket before acknowledgements are enabled',
   );
   expect(fault).toBeUndefined();
 });
+
+test('a BOSH client may read an answer that the server has taken back', async () => {
+  const fault = await faultOf(
+    { seed: 856555927 },
+    {
+      [JULIET]: { transport: 'bosh', presence: -1, bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 } },
+      [JULIET_DESK]: { bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 } },
+      [NURSE_DESK]: { bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 } },
+    },
+    [
+      { do: 'presence', by: JULIET_DESK, priority: 0, then: 'rest' },
+      { do: 'doze', by: JULIET, room: 1, how: 'frozen', then: 'rest' },
+      { do: 'visit', by: NURSE, room: 1, then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'groupchat', content: 'subject', then: 'rest' },
+      { do: 'dismiss', by: JULIET, then: 'rest' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'chat', content: 'encrypted', then: 10 },
+      { do: 'login', by: JULIET, then: 10 },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -30,9 +30,11 @@ export function brokenWriteOf(
   { config }: World,
   { session, at, offset }: Pick<Reading, 'session' | 'at' | 'offset'>,
 ): Failure | undefined {
-  const { hasClosingTag, releasedAt, bytesRead, wasDeaf, wasSlow, error } = session.stream;
+  const { hasClosingTag, releasedAt, bytesRead, wasDeaf, wasSlow, error, bosh } = session.stream;
   const isSaved = config.resumption?.acrossRestarts === true && error === 'system-shutdown';
-  const isBroken = (!hasClosingTag || isSaved) && releasedAt !== undefined && (wasDeaf || wasSlow);
+  // A BOSH session that the server has given up before the reading still answers with the end of its stream.
+  const isGivenUp = bosh !== undefined && (releasedAt ?? Infinity) <= at;
+  const isBroken = (!hasClosingTag || isSaved || isGivenUp) && releasedAt !== undefined && (wasDeaf || wasSlow);
   if (!isBroken || session.counts !== undefined || bytesRead - offset > batchLength) return undefined;
   return { kind: 'connection', at: session.name, from: Math.min(at, releasedAt), until: releasedAt };
 }
