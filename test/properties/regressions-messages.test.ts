@@ -339,3 +339,15 @@ test('what waits for a full socket comes before what is stored later', async () 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('messages follow the choice of resources when invisible mode ends', async () => {
+  const fault = await faultOf({ seed: 661918023 }, {}, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'invisible', by: JULIET, is: true, probe: true, then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 5, then: 'rest' },
+    { do: 'presence', by: JULIET_DESK, priority: 0, content: 'picture', then: 'rest' },
+    { do: 'invisible', by: JULIET, is: false, probe: false, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -67,7 +67,7 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
   }
   // What nobody has received follows the choice among the resources. The end of a session sees to that itself.
   const hasOtherRank = wasAvailable ? !resource.isAvailable || resource.priority !== priority : resource.hasOptedOut;
-  if (hasOtherRank && stanza !== undefined) offerUnreceived(kernel, resource.account);
+  if (hasOtherRank && event.type !== 'session.ended') offerUnreceived(kernel, resource.account);
   if (!wasShown && resource.isShown) kernel.reconciler?.watchContacts(resource.account);
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
