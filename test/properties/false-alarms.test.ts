@@ -696,3 +696,22 @@ test('a BOSH client may read an answer that the server has taken back', async ()
   );
   expect(fault).toBeUndefined();
 });
+
+test('a crash may leave a ghost where the two rosters disagree', async () => {
+  const fault = await faultOf(
+    { seed: 144674519, servers: 2, contacts: 'any', storeLatencyMs: 40 },
+    {
+      [JULIET]: { bosh: { usesAcks: true, mishaps: 0.2, retryMs: 1 } },
+      [ROMEO]: { bosh: { usesAcks: true, mishaps: 0.2, retryMs: 1 } },
+    },
+    [
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'presence', by: NURSE, priority: -1, content: 'idle', then: 'rest' },
+      { do: 'visit', by: ROMEO, room: 1, then: 'rest' },
+      { do: 'presence', by: JULIET_DESK, priority: 0, content: 'picture', then: 'moment' },
+      { do: 'burst', by: ROMEO, to: ROMEO, isFull: true, count: 20, then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 4, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

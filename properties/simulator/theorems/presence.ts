@@ -121,7 +121,13 @@ export const beliefs: Theorem = {
       }
       for (const jid of believed.filter((each) => !isOfRoom(each))) {
         const isThere = world.sessions.some((session) => session.jid === jid && !world.hasEnded(session));
-        if (!isThere && !unended.has(`${watcher.name} ${jid}`)) expect(jid, `believes in ${jid}, which has gone`);
+        const key = `${watcher.name} ${jid}`;
+        // After a crash the watcher's server probes only those to whom its own roster shows a subscription.
+        const isUnprobed = (): boolean =>
+          siteOf(jid) !== siteOf(watcher.jid)
+          && isSubscribed(world, watcher.account, bareOf(jid)) === undefined
+          && world.failures.find(['crash'], [jid], shownAfter.get(key) ?? Infinity) !== undefined;
+        if (!isThere && !unended.has(key) && !isUnprobed()) expect(jid, `believes in ${jid}, which has gone`);
       }
     };
     return {
