@@ -17,19 +17,21 @@ function judgesOf(): (session: Session) => GoodbyeJudge {
 }
 
 /** Why a connection whose client keeps reading has ended before its goodbyes. */
-function excuseOfBreak(
-  { conditions, config, failures, loop, sessions }: World,
-  { account, name, jid, stream, streams }: Session,
-): Excuse | undefined {
+function excuseOfBreak(world: World, { account, name, jid, stream, streams }: Session): Excuse | undefined {
+  const { conditions, config, failures, loop, sessions } = world;
   // A rest waits for a slow reader, so the server began to end this stream after the last one.
   const { restedAt, flooded } = conditions;
   const { wasSlow, bytesRead, releasedAt = loop.now } = stream;
-  // All that is unacknowledged goes out in one step, at a resumption or at a login beside a session that may resume.
-  // No client is fast enough for that.
-  const mayResume = (other: Session): boolean =>
-    other.account === account && other.counts?.id !== undefined && other.streams[0] !== streams[0];
+  // All that is unacknowledged goes out in one step, at a resumption or at a login beside a detached session. No client
+  // is fast enough for that.
+  const isDetached = (other: Session): boolean =>
+    other.account === account
+    && other.stream !== stream
+    && other.counts?.id !== undefined
+    && other.stream.releasedAt !== undefined
+    && !world.hasEnded(other);
   const isOverrun =
-    (streams.length > 1 || sessions.some(mayResume))
+    (streams.length > 1 || sessions.some(isDetached))
     && stream.openedAt >= restedAt
     && bytesRead > (config.limits.maxQueuedBytes ?? 0);
   if (isOverrun || (wasSlow && (flooded.has(account) || releasedAt - restedAt >= lingerOf(config.limits))))
