@@ -72,10 +72,11 @@ function noteUnrequestedVisit(kernel: Kernel, to: Jid, from: Jid, presence: Elem
   const resource = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
   if (resource === undefined || from.resource === undefined) return;
   const visits = resource.unrequestedVisits;
+  const isAwaited = farewell !== undefined && (farewell.state.context.visits > 0 || farewell.isSaid === true);
+  if (isAwaited && visits === undefined) return; // The usual case: presence of an occupant in a room that was joined.
   const { type } = eventOf(presence, from, { nick: visits?.get(from.bare) ?? '' }) ?? {};
   if (type !== 'room.entered' && type !== 'room.left') return;
   visits?.delete(from.bare);
-  const isAwaited = farewell !== undefined && (farewell.state.context.visits > 0 || farewell.isSaid === true);
   if (type === 'room.left' || isAwaited || (visits?.size ?? 0) >= kernel.config.directedLimit) return;
   (resource.unrequestedVisits ??= new Map()).set(detached(from.bare) as BareJid, detached(from.resource));
 }
