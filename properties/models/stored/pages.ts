@@ -138,7 +138,6 @@ class Paging {
     if (isRestart) {
       scene.site.restart('SIGTERM', () => run.say('the server restarts, and keeps the session'));
       await scene.awaitStart();
-      phone.wasAvailable = session.priority === 0;
     }
     run.check((await scene.logIn(device)) !== session && "the phone can't resume");
   }
