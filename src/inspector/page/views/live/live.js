@@ -122,9 +122,7 @@ export function showLive(main, part, tell) {
     demo.hidden = !hasServer || !(isDemo || isEmpty);
     setText(demoText, isDemo ? 'These people are simulated.' : 'Nobody is here yet.');
     setText(demoButton, isDemo ? 'Show your server' : 'Show simulated people');
-    // Only a program that has Waystate within it has actors of its own.
-    for (const button of buttons) if (button.dataset['kind'] === 'actor') button.hidden = list.counts.actor === 0 && asked.kind !== 'actor';
-    else button.hidden = !hasServer;
+    showTabs(list.counts.actor);
     const hasOnlyActors = isFirst && list.counts.session === 0 && list.counts.actor > 0;
     isFirst = false;
     if (hasOnlyActors) {
@@ -149,6 +147,14 @@ export function showLive(main, part, tell) {
     later.hidden = asked.offset + count >= list.matched;
     if (list.message !== undefined) showMessage(list.message);
     else if (open !== undefined) opened.show(open, at);
+  }
+
+  /** Hides the tabs that can list nothing: only a program that has Waystate within it has actors of its own.
+   *  @param {number} actors how many there are */
+  function showTabs(actors) {
+    for (const button of buttons) {
+      button.hidden = button.dataset['kind'] === 'actor' ? actors === 0 && asked.kind !== 'actor' : !hasServer;
+    }
   }
 
   /** @param {MessageRow | null} row */
@@ -216,6 +222,7 @@ export function showLive(main, part, tell) {
   addEventListener('keydown', onKey);
   choose(hasServer ? 'session' : 'actor');
   goTo(part);
+  showTabs(0);
   connect();
   return {
     leave: () => {
