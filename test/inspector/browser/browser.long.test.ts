@@ -125,7 +125,8 @@ describe.runIf(isInstalled)(isInstalled ? 'in a browser' : 'in a browser (skippe
     const juliet = await person(server, 'juliet', 'balcony');
     await opened();
     await page.getByText('juliet@localhost/balcony').click();
-    await page.locator('#status', { hasText: /^live$/ }).waitFor();
+    // Stanzas are recorded once the server knows that the session is open. The status is live for the list, too.
+    await page.locator('.opened h1', { hasText: 'juliet@localhost/balcony' }).waitFor();
     for (const id of ['one', 'two']) juliet.send(`<message to='romeo@localhost' type='chat' id='${id}'><body>o</body>${"<x xmlns='urn:example:long:enough'/>".repeat(12)}</message>`);
     await page.locator('.entry.stanza', { hasText: 'id="two"' }).first().waitFor();
     await page.locator('.opened .card').first().waitFor();
