@@ -453,3 +453,29 @@ test('an error survives a crash between <resumed/> and its repetition', async ()
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a message is not lost whose last copy is a carbon that a dead socket gives back', async () => {
+  const fault = await faultOf(
+    { seed: 266153842, store: 'sqlite', storeLatencyMs: 2, bufferBytes: 4096 },
+    {
+      [JULIET]: { login: 'token' },
+      [JULIET_DESK]: { carbons: true },
+      [ROMEO]: { login: 'scram', roster: true },
+      [NURSE]: { login: 'scram', management: 'acks', roster: true },
+    },
+    [
+      { do: 'relogin', by: JULIET, resume: true, then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET_DESK, isFull: true, type: 'chat', content: 'text', then: 'none' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'none' },
+      { do: 'abort', by: JULIET_DESK, after: 13, then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'reset', step: 0, isAtStore: true, then: 'rest' },
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'reset', step: 54, isAtStore: false, then: 'none' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 8, then: 'moment' },
+      { do: 'request', by: JULIET, to: ROMEO, what: 'list resources', then: 'none' },
+      { do: 'relogin', by: NURSE, resume: true, then: 'none' },
+      { do: 'cut', by: JULIET_DESK, how: 'silence', step: 0, isAtStore: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -58,13 +58,14 @@ export function settleCopy(kernel: Kernel, copy: Copy, isReceived: boolean): voi
 }
 
 /** A copy is in the socket of a client that doesn't acknowledge. The only copy leaves the inbox at once, and enters
- *  anew if the socket gives it back: a record of each would make chat much dearer. The note keeps its number. */
+ *  anew if the socket gives it back: a record of each would make chat much dearer. The note keeps its number. A
+ *  carbon always has a record, since its text does not tell whether another client has the message. */
 function noteWritten(kernel: Kernel, copy: Copy): void {
   const { entry, route, xml, wasAvailable } = copy;
   const written = (route.written ??= { copies: [], numbers: [], length: 0, isConfirming: false });
   const isNoted = entry.archived !== undefined && watchSocket(kernel, route);
   const isOnly = entry.copies.length === 1 && entry.siblings.length === 0 && entry.receivers.length === 0;
-  if (isOnly && wasAvailable === undefined && written.copies.length === 0) {
+  if (isOnly && xml === entry.xml && wasAvailable === undefined && written.copies.length === 0) {
     if (isNoted) written.numbers.push(entry.archived ?? 0);
     route.cursor.lastUnrecorded = entry.position;
     // The note must not pass the number as the message leaves.

@@ -73,3 +73,25 @@ test.each([
   await world.settle();
   expect(await atNextLogin()).toEqual(['1']);
 });
+
+test('a home does not move while the last copy of a message is a carbon in a socket', async () => {
+  const { world, chat, atNextLogin, edge } = await begin();
+  world.edge = edge;
+  const desktop = await world.connect('juliet', 'desktop');
+  await say(desktop, '<iq id="c" type="set"><enable xmlns="urn:xmpp:carbons:2"/></iq><presence/>');
+  const [message, carbon] = await chat('1');
+  const giveBack = async ({ stream, xml }) => {
+    world.feed({ type: 'stream.unsent', stream, stanzas: [xml] });
+    world.feed({ type: 'stream.lost', stream });
+    await world.settle();
+  };
+  expect(carbon.xml).toContain('carbons');
+  world.stuckStreams.add(carbon.stream);
+  await giveBack(message);
+  world.isLingering = true;
+  const shard = world.shardOf('juliet@localhost');
+  await expect(world.move(shard, edge)).rejects.toThrow('does not close');
+  await giveBack(carbon);
+  await world.move(shard, edge);
+  expect(await atNextLogin()).toEqual(['1']);
+});

@@ -240,6 +240,17 @@ describe('who has received it is recorded', () => {
     expect(await atNextLogin()).toEqual(['1']);
   });
 
+  test('so it is when the carbon is written only after the message itself has come back', async () => {
+    const [phone, desktop] = [await logIn('phone', priority(1)), await logIn('desktop', carbons + priority(0))];
+    for (const client of [phone, desktop]) client.stall();
+    desktop.congest();
+    await say(bare, '1');
+    await phone.die();
+    world.feed({ type: 'stream.relieved', stream: desktop.stream });
+    await desktop.die();
+    expect(await atNextLogin()).toEqual(['1']);
+  });
+
   test('records of messages that have left are forgotten, and those of later ones are not', async () => {
     const [phone, desktop] = [await logIn('phone'), await logIn('desktop')];
     const confirmations = () =>
