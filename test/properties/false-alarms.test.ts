@@ -715,3 +715,27 @@ test('a crash may leave a ghost where the two rosters disagree', async () => {
   );
   expect(fault).toBeUndefined();
 });
+
+test('the socket of a replaced client may hold a message as a carbon, too', async () => {
+  const fault = await faultOf(
+    { seed: 266153842, storeLatencyMs: 2, bufferBytes: 4096 },
+    {
+      [JULIET_DESK]: { presence: 0, carbons: true },
+      [ROMEO]: { management: 'resumption', presence: 0, roster: true },
+      [NURSE]: { login: 'scram', management: 'acks', presence: 0, roster: true },
+    },
+    [
+      { do: 'message', by: JULIET_DESK, to: NURSE, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'misaddress', by: JULIET, to: 'no such account', type: 'headline', then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'reset', step: 54, isAtStore: false, then: 'none' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 8, then: 'moment' },
+      { do: 'request', by: JULIET_DESK, to: ROMEO, what: 'write a vCard', then: 'moment' },
+      { do: 'request', by: JULIET, to: JULIET, what: 'ask an account', then: 'moment' },
+      { do: 'relogin', by: NURSE, resume: true, then: 'none' },
+      { do: 'cut', by: JULIET_DESK, how: 'silence', step: 0, isAtStore: true, then: 'rest' },
+      { do: 'relogin', by: JULIET_DESK, resume: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -48,10 +48,23 @@ function awaiterOf(world: World, { id, from, to, sentAt, acceptedAt }: Message):
   });
 }
 
+/** The sessions to which a server says it has written a message. A carbon counts only where it stands in for a copy
+ *  that a dead socket has given back: until then it may as well be held. */
+function writtenTo({ reports }: World, { id, to }: Message): string[] {
+  const all = reports.byId.get(id) ?? [];
+  const fates = all.filter((report) => 'fate' in report);
+  const isReplaced = all.some(
+    (each) => 'event' in each && each.event.code === 'returned' && !each.event.isFateWithdrawn,
+  );
+  const carbons = isReplaced ? fates.flatMap(({ copies = [] }) => copies) : [];
+  return [...fates.flatMap(({ routes = [] }) => routes), ...carbons.filter((jid) => bareOf(jid) === bareOf(to))];
+}
+
 /** Whether a message was written, without stream management, to a client that doesn't read and whose socket is open. */
-function isInSocket({ sessions, reports }: World, { id }: Message): boolean {
-  const written = (reports.byId.get(id) ?? []).flatMap((report) => ('fate' in report && report.routes) || []);
-  return sessions.some(({ jid, counts, stream }) => {
+function isInSocket(world: World, message: Message): boolean {
+  const { id } = message;
+  const written = writtenTo(world, message);
+  return world.sessions.some(({ jid, counts, stream }) => {
     const isOpen = stream.state !== 'over' || stream.releasedAt === undefined;
     // A message from the store has no fate that names the route.
     const isEarly = (): boolean => written.includes(jid) || stream.isPending(`id="${id}"`, '<enabled');
