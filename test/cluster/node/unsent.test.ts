@@ -80,13 +80,13 @@ test('a home does not move while the last copy of a message is a carbon in a soc
   const desktop = await world.connect('juliet', 'desktop');
   await say(desktop, '<iq id="c" type="set"><enable xmlns="urn:xmpp:carbons:2"/></iq><presence/>');
   const [message, carbon] = await chat('1');
-  const giveBack = async ({ stream, xml }) => {
+  const giveBack = async ({ stream, xml } = { stream: '', xml: '' }) => {
     world.feed({ type: 'stream.unsent', stream, stanzas: [xml] });
     world.feed({ type: 'stream.lost', stream });
     await world.settle();
   };
-  expect(carbon.xml).toContain('carbons');
-  world.stuckStreams.add(carbon.stream);
+  expect(carbon?.xml).toContain('carbons');
+  world.stuckStreams.add(carbon?.stream ?? '');
   await giveBack(message);
   world.isLingering = true;
   const shard = world.shardOf('juliet@localhost');
