@@ -479,3 +479,15 @@ test('a message is not lost whose last copy is a carbon that a dead socket gives
   );
   expect(fault).toBeUndefined();
 });
+
+test('a server does not acknowledge the messages that it drops because their domain was just blocked', async () => {
+  const fault = await faultOf({ seed: 2032316605, servers: 2, store: 'sqlite' }, {}, [
+    { do: 'join', by: JULIET_DESK, room: 1, nick: 'shared', then: 'rest' },
+    { do: 'assortment', by: NURSE, to: JULIET, isFull: false, type: 'normal', then: 'moment' },
+    { do: 'visit', by: ROMEO, room: 0, then: 'moment' },
+    { do: 'login', by: ROMEO, then: 'moment' },
+    { do: 'message', by: NURSE, to: NURSE, isFull: false, type: 'error', content: 'text', then: 'moment' },
+    { do: 'deny', server: 0, forMs: 8000, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -261,7 +261,8 @@ export class Inbound implements PeerStream, Resumable {
     else if (from === undefined || to === undefined) this.#fail('improper-addressing'); // §4.9.3.7
     else if (!this.#stream.proofs.maySpeak({ from: from.domain, to: to.domain })) this.#advance({ type: 'stanza.refused' });
     else if (!this.#host.isHosted(to.domain)) this.#fail('host-unknown'); // §4.9.3.6
-    else if (!isBlocked(this.#kernel, from.domain)) {
+    else if (isBlocked(this.#kernel, from.domain)) this.#dropBlocked();
+    else {
       const { counts, isBidirectional } = this.#management;
       const sign = isBidirectional && counts === undefined && this.isEstablished ? signOfLifeFor(stanza) : undefined;
       if (sign !== undefined) return void this.#stream.say(sign);
@@ -272,6 +273,12 @@ export class Inbound implements PeerStream, Resumable {
       return admit(this.#kernel, stanza, addresses.from, addresses.to);
     }
     return undefined;
+  }
+
+  /** A stanza whose domain was blocked while it waited must not be acknowledged: the stream ends before it, so that
+   *  the other server can tell the sender (XEP-0198 §4). */
+  #dropBlocked(): void {
+    if (this.#management.counts !== undefined) this.#fail('policy-violation');
   }
 
   /** The same for all streams that resume each other. */
