@@ -175,3 +175,11 @@ test('a BOSH client that reads its last answer late finds its goodbyes in it', a
   );
   expect(fault).toBeUndefined();
 });
+
+test('input that was read before an answer, and parsed after it, is no sign of life', async () => {
+  const fault = await faultOf({ seed: 1721751143 }, { [JULIET]: { carbons: true } }, [
+    { do: 'cut', by: JULIET, how: 'silence', step: 8, isAtStore: true, then: 'none' },
+    { do: 'burst', by: JULIET, to: JULIET, isFull: true, count: 20, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -133,7 +133,8 @@ export class BoshConnection extends Connection {
       // This is the last request, and its answer waits for the goodbyes (XEP-0124 §13).
       this.deferOutput();
     }
-    // A request counts as a stanza, so that empty ones obey the rates too.
+    // An empty request is a sign of life too. It counts as a stanza, so that it obeys the rates.
+    this.heard();
     this.spent(head.length, 1);
   }
 

@@ -277,6 +277,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
    *  @param isWhole it is parsed at once */
   protected arrived(bytes: Buffer, isWhole: boolean): void {
     if (this.#isDiscarding) return;
+    this.heard();
     this.#intake.push(bytes, isWhole);
     if (this.#intake.isBusy) this.suspendReading();
   }
@@ -376,7 +377,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   /** Counts what one read brought. A peer that is ahead of its rate is read from again when the rate
    *  has caught up; nothing is lost, TCP makes it wait (XEP-0205 §4.7). */
   spent(bytes: number, stanzas: number): void {
-    this.heard();
+    this.#pulse?.busy();
     const waitMs = this.#throttle.spend(bytes, stanzas, this.regime);
     if (waitMs <= 0 || !this.#mayHold) return;
     this.#holdIntake();

@@ -45,6 +45,12 @@ export class Pulse {
     this.#isOwed = false;
   }
 
+  /** What was read earlier is still being worked on. The peer can't be heard meanwhile, but that input is no answer
+   *  to what has been written since. */
+  busy(): void {
+    this.#wasHeard = true;
+  }
+
   /** Something was written. */
   spoke(): void {
     this.#hasSpoken = true;
