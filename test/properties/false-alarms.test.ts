@@ -739,3 +739,11 @@ test('the socket of a replaced client may hold a message as a carbon, too', asyn
   );
   expect(fault).toBeUndefined();
 });
+
+test('a request to a service that is switched off waits for a link, as one to another server does', async () => {
+  const fault = await faultOf({ seed: 520090490, config: { 'pubsub.enabled': false } }, {}, [
+    { do: 'link', how: 'unanswered', forMs: 120_000, step: 3, isAtStore: false, server: 0, then: 'rest' },
+    { do: 'request', by: JULIET, to: JULIET_DESK, what: 'ask a service wrongly', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -177,6 +177,11 @@ function isAnswerable(
   return !isOfClient && !blocks.mayPart(session.account, bareOf(to), sentAt);
 }
 
+/** Whether an address is of a service that is switched off: its server takes that domain for another server's. */
+const isUnserved = ({ config }: World, to = ''): boolean =>
+  (to.startsWith('upload.') && config.files?.enabled !== true)
+  || (to.startsWith('pubsub.') && config.pubsub?.enabled === false);
+
 export const answers: Theorem = {
   number: 'T3',
   name: 'every request is answered once',
@@ -189,9 +194,7 @@ export const answers: Theorem = {
       const { failures, loop } = world;
       for (const session of world.connected) {
         for (const [id, { to, sentAt, answers: count }] of session.requests) {
-          // Without its upload service a server takes that domain for another server's.
-          const isUnserved = to?.startsWith('upload.') === true && world.config.files?.enabled !== true;
-          const parties = [session.jid, isUnserved ? 'nowhere.test' : (to ?? session.jid)] as const;
+          const parties = [session.jid, isUnserved(world, to) ? 'nowhere.test' : (to ?? session.jid)] as const;
           if (count === 0 && !failures.isHealed(parties, loop.now)) continue;
           session.requests.delete(id);
           if (count === 0 && !isAnswerable(world, session, to, sentAt)) continue;
