@@ -747,3 +747,14 @@ test('a request to a service that is switched off waits for a link, as one to an
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a removal ends a push registration whose answer the client reads only afterwards', async () => {
+  const fault = await faultOf({ seed: 1666635416 }, { [JULIET]: { push: true } }, [
+    { do: 'login', by: ROMEO, then: 'moment' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'remove', by: JULIET, who: 'operator', then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'crawling', then: 'rest' },
+    { do: 'burst', by: NURSE, to: JULIET_DESK, isFull: false, count: 32, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -88,6 +88,8 @@ export class Registration {
   /** `unsure` while a request is under way, and after one has failed or raced with something. */
   state: 'on' | 'off' | 'unsure' = 'off';
   changedAt = -1;
+  /** When the last request was sent. A slow client reads its answer long after it has taken effect. */
+  requestedAt = -1;
   /** What the service wants with each notification; empty for nothing. */
   secret = '';
   readonly #service: string;
@@ -104,6 +106,7 @@ export class Registration {
     const isAlone = (this.#unanswered += 1) === 1;
     const { loop } = session.stream.line;
     const settle = this.doubt(loop.now);
+    this.requestedAt = loop.now;
     const start = `<${isOn ? 'enable' : 'disable'} xmlns="${NS.push}" jid="${this.#service}" node="${this.node}"`;
     const field = `<field var="secret"><value>${this.secret}</value></field>`;
     const form = `<x xmlns="${NS.dataForms}" type="submit">${field}</x>`;

@@ -54,7 +54,7 @@ function dueTo(world: World, device: Device, message: Message): Due | undefined 
   const session = device.sessions.at(-1);
   if (registration.state !== 'on' || registration.changedAt > restedAt || session === undefined) return undefined;
   // A removal or a new password ends a registration, also one that has raced with it.
-  if (conditions.happened(['removal', 'password'], account, registration.changedAt)) return undefined;
+  if (conditions.happened(['removal', 'password'], account, registration.requestedAt)) return undefined;
   const isAbsent = logins.every(({ stream }) => (stream.releasedAt ?? Infinity) <= restedAt);
   const isFrozen =
     session.counts?.isEnabled === true
