@@ -17,6 +17,8 @@ interface Phone {
   readonly session: Session;
   /** The stored messages of the pages that it was sent. */
   readonly passed: Set<string>;
+  /** Those of them that it has had while it was available. They are still stored only if their removal has failed. */
+  received: readonly string[];
   /** It has been available since the page at hand was asked for. */
   wasAvailable: boolean;
   /** What the store has refused, until that is tried again. */
@@ -47,7 +49,8 @@ class Paging {
   async logIn(random: Random): Promise<Phone> {
     const management = random.pick(['none', 'acks', 'resumption'] as const);
     const device = this.#scene.device(`${JULIET}/phone`, { management, roster: true });
-    return (this.phone = { device, session: await this.#scene.logIn(device), passed: new Set(), wasAvailable: false });
+    const session = await this.#scene.logIn(device);
+    return (this.phone = { device, session, passed: new Set(), received: [], wasAvailable: false });
   }
 
   async logOut({ session }: Phone): Promise<void> {
@@ -62,6 +65,7 @@ class Paging {
     const isNew = priority === 0 && phone.session.priority !== 0;
     this.#scene.broadcast(phone.session, priority);
     phone.wasAvailable ||= priority === 0;
+    if (isNew) phone.received = [...phone.passed];
     // A message does not go on waiting for a client that has opted out.
     for (let [next] = this.#held; next?.isArchiving === false && this.#isForStore(next.isBare); [next] = this.#held) {
       this.#held.shift();
@@ -106,6 +110,7 @@ class Paging {
     if (this.phone === undefined) return this.#judge(false);
     await scene.settle();
     for (const id of ids) passed.add(id);
+    if (phone.wasAvailable) phone.received = [...passed];
     if (planned === 'removal') {
       // Only a store that keeps messages aside can be read on behind a page that it has not removed.
       if (!more || !this.#keepsAside) phone.refused = 'removal';
@@ -138,6 +143,7 @@ class Paging {
     if (isRestart) {
       scene.site.restart('SIGTERM', () => run.say('the server restarts, and keeps the session'));
       await scene.awaitStart();
+      this.#stored = this.#stored.filter(({ id }) => !phone.received.includes(id));
     }
     run.check((await scene.logIn(device)) !== session && "the phone can't resume");
   }
