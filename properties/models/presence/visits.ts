@@ -80,13 +80,16 @@ class Visits {
       const room = random.pick(ready);
       // A request that has crossed the room's goodbye is answered behind the last one that is awaited.
       const isCrossed = room.occupant === undefined && room.queue[0]?.kind === 'again';
+      // A former session has come in by such a request: this one has no visit there, and reads no further welcome.
+      const isOfFormer = room.occupant?.isUnexpected === true && room.occupant.by !== session;
       const words = room.answer(random);
       room.isInDoubt ||= isCrossed;
       for (const word of words) await this.#stage.send('elsewhere', word);
       const read = presencesIn(run.take(session));
       if (this.#isExact) {
-        this.#believe(words);
-        const owed = [...words, ...(session.stream.hasClosingTag ? this.#goodbyesOf(session) : [])];
+        const passed = words.filter(({ type }) => !isOfFormer || type !== 'available');
+        this.#believe(passed);
+        const owed = [...passed, ...(session.stream.hasClosingTag ? this.#goodbyesOf(session) : [])];
         run.expect(`${session.name} reads`, read.map(wordsOf), owed.map(wordsOf));
       }
       this.#believe(read);
