@@ -92,7 +92,8 @@ export class Inbound implements PeerStream, Resumable {
       yield { domain, local, direction: 'incoming', state, waiting: this.#inbox.waiting };
   }
 
-  /** Ends the stream if it is of a blocked domain. Stanzas of its other domains that are on their way are taken. */
+  /** Ends the stream if it is of a blocked domain. Stanzas of its other domains that are on their way are taken, or
+   *  left unacknowledged for the other server to send again. */
   endIfBlocked(): void {
     const { header: { peer = '' }, proofs } = this.#stream;
     if ([peer, ...proofs.domains].some((domain) => isBlocked(this.#kernel, domain))) this.dismiss('policy-violation');
