@@ -14,6 +14,7 @@ import { Authorities } from './tls/authorities.ts';
 import type { KeyAndCertificate } from './tls/certificate.ts';
 import { createDriver } from './driver/driver.ts';
 import type { DriverOptions, StartableDriver } from './driver/driver.ts';
+import type { Connect } from './driver/performer.ts';
 import type { ConnectionStatus } from './driver/transport.ts';
 import { FileHandler } from './files/handler.ts';
 import type { FilesOptions } from './files/handler.ts';
@@ -141,7 +142,14 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   await authenticator.prepare?.(domain);
   const limits = { ...defaultLimits, ...options.limits };
   const identity = new Identity(tls, new Authorities(s2s.authorities));
-  const driver: StartableDriver = createDriver({ ...options, connect: (...args) => outgoing.connect(...args) });
+  // Links wait for the ports: the other server connects back to verify a dialback key (XEP-0220 §2.1.2), and a link
+  // that fails returns all that recovery has queued for it.
+  const listening = Promise.withResolvers<void>();
+  const connect: Connect = async (request, signal, explain) => {
+    await listening.promise;
+    return signal.aborted ? undefined : outgoing.connect(request, signal, explain);
+  };
+  const driver: StartableDriver = createDriver({ ...options, connect });
   options.onDriver?.(driver);
   const outgoing = new Outgoing({ ...s2s, driver, authenticator, log, limits, domain, identity });
   const fileDoor = options.files && new FileHandler(options.files, options);
@@ -159,6 +167,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     await stopFiles();
     throw error;
   });
+  listening.resolve();
   warnOfNoMechanism(options, listeners.addresses.map(({ kind }) => kind));
   if (options.sharedHttp === 'http') warnOfNoMechanism(options, ['http']);
   const removals = new Removals(options.core, driver);
