@@ -24,7 +24,7 @@ import { admit, sharedOf } from './entries.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
-import { resume, sendersOf } from './held.ts';
+import { releaseNext, sendersOf } from './held.ts';
 import { noteKept } from './offline.ts';
 import { noteLeft, watchOver } from './unreceived.ts';
 
@@ -118,7 +118,8 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string): Archi
     const last = account?.backlog.messagesFrom(sender).at(-1);
     return last !== undefined && last.entry?.state.value !== 'storing';
   };
-  if (sendersOf(message).some(isUndecided)) return entry;
+  const senders = sendersOf(message);
+  if (senders.some(isUndecided) || account?.inbox.awaitsAside(senders) === true) return entry;
   // Whoever comes while it is written had no part in this.
   kernel.onDecision?.(decisionOf(kernel, message, to, { reach }));
   const screened = account?.exists !== undefined;
@@ -197,12 +198,4 @@ function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, ent
   else return deliverMessage(kernel, message, to, entry, xml);
   noteRefused(kernel, entry);
   return untilErrorKept(kernel);
-}
-
-/** The backlog of a slow reader is long, so it is gone through only if a message has waited for just this one. */
-function releaseNext(kernel: Kernel, { account, senders, position }: Entry): void {
-  for (const sender of senders) {
-    const next = account.backlog.messagesFrom(sender)[0];
-    if (next?.decide !== undefined && next.position > position) return resume(kernel, account);
-  }
 }

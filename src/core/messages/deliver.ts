@@ -65,6 +65,9 @@ export function deliverMessage(
     noteRefused(kernel, entry);
     return isKept ? kernel.wiring.acceptAgain(message, to, entry.position) : undefined;
   }
+  // The store hands out messages in the order in which it got them (RFC 6120 §10.1).
+  if (reach.reach === 'store' && entry?.account.inbox.awaitsAside(entry.senders, entry.position) === true)
+    return wait(kernel, entry, message);
   kernel.onDecision?.(decisionOf(kernel, message, to, reach));
   if (reach.reach === 'store') return store(kernel, message, to, entry);
   invariant(entry !== undefined, 'an account with a session has an inbox');

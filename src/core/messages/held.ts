@@ -9,7 +9,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { screen, wake, write } from '../kernel/write.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Receipt } from '../state/outbox.ts';
-import type { Account, HeldMessage, HeldStanza, Resource } from '../state/resources.ts';
+import type { Account, Entry, HeldMessage, HeldStanza, Resource } from '../state/resources.ts';
 
 /** How much may be held back for an account of which a resource does not read what is stored for it; twice as
  *  much while it is the store that is awaited. */
@@ -115,6 +115,14 @@ export function resume(kernel: Kernel, account: Account): void {
   }
   if (backlog.awaitsSlice || kernel.heldLength > ALL_HELD_LENGTH / 2) return;
   for (const stream of kernel.reading.pausedFor('held')) kernel.effects.push(...kernel.reading.resume(stream, 'held'));
+}
+
+/** The backlog of a slow reader is long, so it is gone through only if a message has waited for just this one. */
+export function releaseNext(kernel: Kernel, { account, senders, position }: Entry): void {
+  for (const sender of senders) {
+    const next = account.backlog.messagesFrom(sender)[0];
+    if (next?.decide !== undefined && next.position > position) return resume(kernel, account);
+  }
 }
 
 /** Writes what is held for a resource and is older than the stored messages that it is about to read. */

@@ -7,7 +7,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { memoized } from '../kernel/memoized-step.ts';
 import type { Copy, Entry } from '../state/resources.ts';
 import { decideAgain } from './deliver.ts';
-import { hold, resume } from './held.ts';
+import { hold, releaseNext, resume } from './held.ts';
 import { offer } from './offer.ts';
 import { setAside } from './offline.ts';
 import { noteLeft } from './unreceived.ts';
@@ -25,6 +25,7 @@ export function advanceInbox(kernel: Kernel, entry: Entry, event: InboxEvent, co
     entry.state,
     event,
   );
+  const isAwaited = !account.backlog.isEmpty && entry.isAboutToBeAside;
   account.inbox.apply(entry, event, step, copy);
   for (const { type } of step.effects) {
     if (type === 'requeue') requeue(kernel, entry);
@@ -32,6 +33,7 @@ export function advanceInbox(kernel: Kernel, entry: Entry, event: InboxEvent, co
     else if (type === 'offer') offer(kernel, entry);
     else if (type === 'setAside') setAside(kernel, entry);
   }
+  if (isAwaited && !account.inbox.awaitsAside(entry.senders)) releaseNext(kernel, entry);
   if (step.state.status !== 'done') return;
   noteLeft(kernel, account.jid, entry.archived);
   letGo(kernel, account);

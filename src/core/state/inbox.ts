@@ -5,8 +5,8 @@
  *  2. It leaves only by a final state of its machine: a client has received it, the store has confirmed it, or it is
  *     returned. The end of a session removes nothing.
  *  3. An entry lists exactly the copies that its machine counts, and a session has at most one of them.
- *  4. No message is decided about while an earlier one of its sender waits in the backlog (backlog.ts). A sender's
- *     errors wait only for each other.
+ *  4. No message is decided about while an earlier one of its sender waits in the backlog (backlog.ts), and none is
+ *     stored while an earlier one is about to be set aside. A sender's errors wait only for each other.
  *  5. A session gets the stored part before any copy of an entry (messages/offer.ts), except an error that is not
  *     archived.
  *
@@ -23,6 +23,7 @@ interface Session {
   readonly account: unknown;
   readonly resourcepart: string;
   readonly isCongested: boolean;
+  readonly isDraining: boolean;
 }
 
 /** A message, or a carbon of it, on its way to one session. */
@@ -149,6 +150,13 @@ export class EntryOf<R extends Session> implements OwedMessage {
     return has(this) || this.siblings.some(has);
   }
 
+  /** Whether the next receipts may set it aside, and no session that stays has a copy (DESIGN D10). */
+  get isAboutToBeAside(): boolean {
+    const copies = this.#copies;
+    if (copies.length === 0 || !copies.every(({ route }) => route.isDraining)) return false;
+    return this.#state.value === 'seen' || copies.some((copy) => copy.wasAvailable?.() === false);
+  }
+
   /** Whether a session has a copy of the message, or has received one. */
   hasReached(route: R): boolean {
     const has = (entry: EntryOf<R>): boolean =>
@@ -179,6 +187,8 @@ export class InboxOf<R extends Session> {
   asideLength = 0;
   readonly #account: R['account'];
   #newest: EntryOf<R> | undefined;
+  /** The entries of which a client without available presence has had a copy; undefined while there are none. */
+  #forAside: Set<EntryOf<R>> | undefined;
   #last = 0;
   #lastStored = -Infinity;
   #version = 0;
@@ -223,12 +233,23 @@ export class InboxOf<R extends Session> {
     invariant(!entry.hasLeft && entry.account === this.#account, 'a message leaves its inbox once');
     entry.follow(event, step, copy);
     if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
+    if (event.type === 'copy.sent' && copy?.wasAvailable !== undefined) (this.#forAside ??= new Set()).add(entry);
     if (step.state.status !== 'done') return;
+    if (this.#forAside?.delete(entry) === true && this.#forAside.size === 0) this.#forAside = undefined;
     const { previous, next } = entry;
     if (previous !== undefined) previous.next = next;
     if (next === undefined) this.#newest = previous;
     else next.previous = previous;
     entry.previous = entry.next = undefined;
+  }
+
+  /** Whether a message of these senders, before a position, is about to be set aside. */
+  awaitsAside(senders: readonly string[], position = Infinity): boolean {
+    for (const entry of this.#forAside ?? NONE) {
+      const isEarlier = entry.position < position && entry.senders.some((sender) => senders.includes(sender));
+      if (isEarlier && entry.isAboutToBeAside) return true;
+    }
+    return false;
   }
 
   /** The messages in memory, by position. */
