@@ -7,6 +7,7 @@ import type { Authenticate, XmppClient } from '@xmpp/client';
 import type { Element } from 'ltx';
 import type { Archived, Commands, HistoryCommands, Session, Sight } from '../client.ts';
 import { obey, saw } from './obey.ts';
+import './read-after-write.ts';
 
 const rosterNs = 'jabber:iq:roster';
 const archiveNs = 'urn:xmpp:mam:2';
