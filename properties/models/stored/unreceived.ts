@@ -18,8 +18,9 @@ export const unreceivedMessages: Model = {
   name: 'what no client has received is stored',
   statement:
     'After the end of a session, a stop or a crash, the store has exactly the archived messages that no client has '
-    + 'received, in order and beyond its limit. A recovery that the store refuses is made up for. In a steady '
-    + 'chat, a crash repeats only the last seconds.',
+    + 'received, in order and beyond its limit. Only what a socket gives back after the end of its session comes '
+    + 'late. A recovery that the store refuses is made up for. In a steady chat, a crash repeats only the last '
+    + 'seconds.',
   spec: ['XEP-0198 §4', 'XEP-0359 §3'],
   histories: 75,
   async play(run) {
@@ -100,6 +101,14 @@ export const unreceivedMessages: Model = {
       [phone, isAsleep] = [undefined, false];
     }
 
+    /** The session is about to end before its socket dies. What waits behind a full socket is stored then, and what
+     *  the socket gives back is `late` (docs/explanation/failure-model.md). */
+    function expectLate(): void {
+      if (management !== 'none') return;
+      const isWritten = (id: string): boolean => world.reports.byId.get(id)?.some((each) => 'fate' in each) === true;
+      unreceived.sort((a, b) => Number(isWritten(a)) - Number(isWritten(b)));
+    }
+
     async function end({ stream }: Session): Promise<void> {
       if (management === 'none' && isAsleep) run.say('the phone loses its connection');
       else await scene.logOut(device.sessions.at(-1) as Session);
@@ -109,6 +118,7 @@ export const unreceivedMessages: Model = {
 
     async function stop(): Promise<void> {
       const isSaved = acrossRestarts && management === 'resumption' && phone !== undefined;
+      expectLate();
       if (management === 'none') phone?.stream.cut(isAsleep ? 'reset' : 'hang-up');
       site.restart('SIGTERM', () => run.say('the server stops'));
       await run.rest();
@@ -122,7 +132,10 @@ export const unreceivedMessages: Model = {
       const leaving =
         phone?.stream.state === 'open' && random.chance(management === 'none' ? 0.5 : 0.1) ? phone : undefined;
       if (leaving !== undefined && !isAsleep) await fallAsleep(random, leaving, false);
-      if (leaving !== undefined) await scene.logOut(leaving);
+      if (leaving !== undefined) {
+        expectLate();
+        await scene.logOut(leaving);
+      }
       judgeReads();
       const refused = random.chance(0.5) ? random.pick(RECOVERY) : undefined;
       const isPrompt = refused !== undefined && leaving === undefined && stored.length === 0;
