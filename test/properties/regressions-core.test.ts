@@ -1,6 +1,7 @@
 /** Reduced histories of the core alone that once broke a theorem. @module */
 import { describe, expect, test } from 'vitest';
 import { inOrder, inOrderArchived } from '../../properties/message.property.ts';
+import { noGhosts } from '../../properties/presence.property.ts';
 import { judge } from '../../properties/theorem.ts';
 
 const clientOf = (name: string, resource: string) => ({ name, resource });
@@ -39,4 +40,18 @@ describe('a message for the store does not overtake one that is about to be set 
     ];
     expect(judge(theorem, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
   });
+});
+
+test("directed presence that waits for a client's first presence is void once the user's other client has gone", () => {
+  const [phone, desk] = [clientOf('romeo', 'a'), clientOf('romeo', 'b')];
+  const history = [
+    { by: desk, deed: { do: 'roster' } },
+    { by: phone, deed: { do: 'roster' } },
+    { by: desk, deed: { do: 'hold' } },
+    { by: desk, deed: { do: 'available', priority: 0 } },
+    { by: phone, deed: { do: 'available', priority: 0 } },
+    { by: desk, deed: { do: 'directed', to: 'romeo@localhost', isAvailable: true } },
+    { by: desk, deed: { do: 'unavailable' } },
+  ];
+  expect(judge(noGhosts, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
 });

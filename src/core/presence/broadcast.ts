@@ -8,6 +8,7 @@ import { detached } from '../xml/detached.ts';
 import { storedRecord, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { outdate } from '../messages/coming.ts';
 import { put, releasePresence } from '../messages/held.ts';
 import { offerUnreceived, takeOver } from '../messages/offer.ts';
 import { write } from '../kernel/write.ts';
@@ -106,8 +107,11 @@ function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
   // A write that overflows a queue can end the session, and then everybody has been told that it has gone.
   const isOutdated = (): boolean => !isUnavailable && !resource.isShown;
   echo(kernel, resource, stanza);
-  for (const other of account.listening())
-    if (other !== resource && !isOutdated()) put(kernel, other, xmlTo(account.jid));
+  for (const other of account.resources.values()) {
+    if (other === resource || isOutdated()) continue;
+    if (other.hearsPresence) put(kernel, other, xmlTo(account.jid));
+    else outdate(other, resource.jid);
+  }
   let [told, subscribers] = [0, 0];
   const elsewhere: Jid[] = [];
   for (const contact of account.roster === undefined ? [] : subscribersOf(account.roster)) {
