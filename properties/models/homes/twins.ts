@@ -174,7 +174,10 @@ async function interrupt(run: ModelRun, world: World, step: Interruption, isReal
   const nurse = deviceOf(world, NURSE);
   const isConcerned = ({ account, session }: Device): boolean => session !== undefined && step.concerns(account);
   const devices = world.devices.filter(isConcerned);
-  const sessions = devices.flatMap(({ session }) => session ?? []);
+  // A core ends its streams oldest first, and offers what one has not read to those that are still connected.
+  const sessions = devices
+    .flatMap(({ session }) => session ?? [])
+    .sort((a, b) => a.stream.openedAt - b.stream.openedAt);
   run.say(isReal ? step.words : `the connections end as if ${step.words}`);
   if (isReal) await step.happen(world);
   else for (const { stream } of step.isAtomic === true ? readersFirst(sessions) : sessions) stream.cut('reset');
