@@ -28,19 +28,24 @@ export function judgeReach(message: Message, sessions: Sessions, memory: Memory,
   if (fault === undefined) return;
   sessions.adopt();
   if (readers.length === 0 && mayWait(message, sessions, memory)) return;
+  // A message is not stored before an earlier one that is still in the socket of an ended session.
+  if (!isDue && sessions.isSocketAwaited(account)) return judgeLater(message, memory);
   message.isExcused = true;
   if (isDue) note(reach, fault, message.to);
   else note(fate, `message ${name} ${fault}`, from);
 }
 
 /** Whether a session of the recipient is awaited; the message is then judged when that session changes. */
-function mayWait(message: Message, sessions: Sessions, { waiting }: Memory): boolean {
-  const { account } = message;
-  if (!sessions.of(account).some(({ isAwaited }) => isAwaited)) return false;
-  const list = waiting.get(account) ?? [];
-  if (list.length < MOST_WAITING) list.push(message);
-  waiting.set(account, list);
+function mayWait(message: Message, sessions: Sessions, memory: Memory): boolean {
+  if (!sessions.of(message.account).some(({ isAwaited }) => isAwaited)) return false;
+  judgeLater(message, memory);
   return true;
+}
+
+function judgeLater(message: Message, { waiting }: Memory): void {
+  const list = waiting.get(message.account) ?? [];
+  if (list.length < MOST_WAITING) list.push(message);
+  waiting.set(message.account, list);
 }
 
 /** A message that nobody had to read is stored or bounced. Only a sender who is still here shows a bounce. */

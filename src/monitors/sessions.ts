@@ -35,6 +35,8 @@ export class Session {
   acknowledgements = 0;
   /** Requests to the store that wait until its socket has drained. */
   requests = 0;
+  /** One of these is open or has failed, so the core doesn't know whether its messages have left the socket. */
+  isUnconfirmed = false;
 
   constructor(jid: string) {
     this.jid = jid;
@@ -96,9 +98,16 @@ export class Sessions {
     return this.#byJid.size;
   }
 
-  /** Whether any session is awaited. This may visit all of them. */
+  /** Whether any session is awaited, or the socket of one that has ended. This may visit all of them. */
   isAnyAwaited(): boolean {
     for (const { isAwaited } of this.#byJid.values()) if (isAwaited) return true;
+    for (const { isGone, isUnconfirmed } of this.#byStream.values()) if (isGone && isUnconfirmed) return true;
+    return false;
+  }
+
+  /** Whether the socket of an ended session of an account is awaited. This visits all sockets that are. */
+  isSocketAwaited(account: string): boolean {
+    for (const session of this.#afterOutput.values()) if (session.isGone && session.account === account) return true;
     return false;
   }
 
@@ -154,6 +163,7 @@ export class Sessions {
       if (session === undefined) return;
       this.#afterOutput.delete(input.request);
       session.requests -= 1;
+      session.isUnconfirmed = session.requests > 0 || input.type === 'store.failed';
       this.#changing.push(session);
     } else if ('stream' in input) {
       const session = this.#byStream.get(input.stream);
@@ -182,6 +192,7 @@ export class Sessions {
       if (session === undefined) return void this.#requests.add(request);
       this.#afterOutput.set(request, session);
       session.requests += 1;
+      session.isUnconfirmed = true;
     }
   }
 
