@@ -758,3 +758,28 @@ test('a removal ends a push registration whose answer the client reads only afte
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a slow reader confirms nothing on a stream that was ended for too much output', async () => {
+  const fault = await faultOf(
+    { seed: 409612192, config: { 'limits.maxQueuedBytes': 65537 }, bufferBytes: 16384 },
+    { [JULIET]: { management: 'resumption', presence: 5 }, [JULIET_DESK]: { presence: 5 } },
+    [
+      { do: 'doze', by: JULIET, room: 0, how: 'reset', then: 'rest' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: true, count: 48, then: 'rest' },
+      { do: 'cut', by: NURSE, how: 'reset', step: 37, isAtStore: false, then: 'none' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'rest' },
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('messages are not stranded while the socket of an ended session has earlier ones', async () => {
+  const fault = await faultOf({ seed: 1 }, {}, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

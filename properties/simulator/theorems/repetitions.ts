@@ -1,6 +1,7 @@
 /** T3: a message has one end, and comes to it once. @module */
 import { batchLength } from '../../../src/runtime/connection/output.ts';
-import type { Message } from '../client/session.ts';
+import { lingerOf } from '../../../src/runtime/limits.ts';
+import type { Message, Session } from '../client/session.ts';
 import { citing } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
 import { RESTARTS, siteOf } from '../failures.ts';
@@ -40,10 +41,15 @@ export function brokenWriteOf(
 }
 
 /** The rest by which a client that reads has told its server that it has a message. */
-function confirmedAt({ failures }: World, { session, at }: Reading): number {
+function confirmedAt({ config, failures }: World, { session, at }: Reading): number {
+  // A slow reader may be reading the rest of a stream that the server has ended, where no acknowledgement is heard.
+  const heardUntil = ({ wasSlow, hasClosingTag, error, releasedAt = Infinity }: Session['stream']): number => {
+    const isEnded = session.counts !== undefined && wasSlow && (!hasClosingTag || error === 'resource-constraint');
+    return isEnded ? releasedAt - lingerOf(config.limits) - config.limits.closeTimeoutMs : releasedAt;
+  };
   const isConnectedAt = (rest: number): boolean =>
     session.streams.some((stream) => {
-      return stream.openedAt < rest && (stream.releasedAt ?? Infinity) > rest && !stream.wasDeafAt(rest);
+      return stream.openedAt < rest && heardUntil(stream) > rest && !stream.wasDeafAt(rest);
     });
   return failures.rests.find((rest) => rest > at && isConnectedAt(rest)) ?? Infinity;
 }
