@@ -351,3 +351,21 @@ test('messages follow the choice of resources when invisible mode ends', async (
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a new session gets the message that is stuck in the socket of the one that it replaces', async () => {
+  const bosh = { usesAcks: false, mishaps: 0.2, retryMs: 1 };
+  const fault = await faultOf(
+    { seed: 1104055473, storeLatencyMs: 2, bufferBytes: 16384 },
+    { [JULIET]: { management: 'resumption' }, [NURSE]: { transport: 'bosh', login: 'token', presence: 5, bosh } },
+    [
+      { do: 'doze', by: JULIET, room: 1, how: 'frozen', then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'login', by: JULIET, then: 700 },
+      { do: 'message', by: JULIET, to: NURSE, isFull: false, type: 'normal', content: 'text', then: 'rest' },
+      { do: 'abort', by: NURSE, after: 11, then: 'rest' },
+      { do: 'request', by: JULIET, to: NURSE, what: 'ask a client that is not there', then: 'rest' },
+      { do: 'message', by: NURSE, to: NURSE, isFull: false, type: 'normal', content: 'long', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -47,7 +47,9 @@ export function offerUnreceived(kernel: Kernel, account: Account): void {
   // At a stop the sessions end one after the other, and none is to get what the one before is still acknowledging.
   if (kernel.shutdown.value === 'stopping') return;
   withoutReleasing(kernel, account, () => {
-    if (account.resources.size > 1) for (const entry of account.inbox.entries()) noteTakers(kernel, entry);
+    // A single session has every copy, unless one is still in the socket of a session that has ended.
+    const { resources, inbox } = account;
+    for (const entry of resources.size > 1 ? inbox.entries() : inbox.entriesAboutToBeAside()) noteTakers(kernel, entry);
     resume(kernel, account);
   });
 }

@@ -252,6 +252,12 @@ export class InboxOf<R extends Session> {
     return false;
   }
 
+  /** The messages that are about to be set aside, by position. */
+  entriesAboutToBeAside(): readonly EntryOf<R>[] {
+    if (this.#forAside === undefined) return NONE;
+    return [...this.#forAside].filter((entry) => entry.isAboutToBeAside).sort((a, b) => a.position - b.position);
+  }
+
   /** The messages in memory, by position. */
   entries(): readonly EntryOf<R>[] {
     const entries = [];
