@@ -783,3 +783,21 @@ test('messages are not stranded while the socket of an ended session has earlier
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a limit may end a session, and wake its device, while the client does not read', async () => {
+  const fault = await faultOf(
+    { seed: 1831793163, config: { 'resumption.queueBytes': 10004 }, bufferBytes: 4096 },
+    { [JULIET]: { management: 'resumption' }, [NURSE]: { management: 'acks' } },
+    [
+      { do: 'doze', by: JULIET, room: 0, how: 'reset', then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'normal', content: 'correction', then: 'none' },
+      { do: 'burst', by: ROMEO, to: ROMEO, isFull: true, count: 20, then: 'none' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 48, then: 'none' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'silence', step: 1, isAtStore: true, then: 'none' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 32, then: 'moment' },
+      { do: 'read', by: JULIET, speed: 'full', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

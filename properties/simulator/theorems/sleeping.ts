@@ -91,7 +91,7 @@ export const wokenAtEnd: Theorem = {
             || loginsOf(world, device).at(-1)?.stream !== stream;
           if (isChanged || stream.closedAt !== undefined || stream.hasClosingTag) continue;
           // A crash or a limit can end the session before the device goes. After a limit, the stream still drains.
-          const restedAt = world.failures.rests.findLast((rest) => rest <= awakeAt) ?? 0;
+          const restedAt = world.failures.rests.findLast((rest) => rest <= awakeAt && !stream.wasDeafAt(rest)) ?? 0;
           const mayEndEarly = world.conditions.mayReachLimit('anything', account);
           const limitAt = mayEndEarly ? Math.max(restedAt, stream.openedAt) : Infinity;
           const since = Math.min(awakeAt, limitAt, stream.releasedAt ?? Infinity);
