@@ -376,3 +376,14 @@ test('a session that ends at the echo of its presence is not shown afterwards', 
   );
   expect(fault).toBeUndefined();
 });
+
+test('directed presence to the bare JID is shown at the bare JID again when its sender is unblocked', async () => {
+  const fault = await faultOf({ seed: 1151414494 }, { [JULIET_DESK]: { presence: 1 } }, [
+    { do: 'block', by: JULIET_DESK, to: NURSE, is: true, how: 'command', then: 'rest' },
+    { do: 'directed', by: JULIET, to: NURSE, isReversed: true, isFull: false, type: 'available', then: 'rest' },
+    { do: 'block', by: JULIET_DESK, to: JULIET_DESK, is: true, how: 'list', then: 'rest' },
+    { do: 'unavailable', by: JULIET_DESK, then: 'rest' },
+    { do: 'block', by: NURSE, to: NURSE, is: true, how: 'command', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

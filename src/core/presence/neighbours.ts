@@ -13,7 +13,7 @@ import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
 import { deliverPresence, writerOf } from './deliver.ts';
 import { isShownTo } from './subscribers.ts';
-import { isTold } from './told.ts';
+import { addressTold, isTold } from './told.ts';
 import { isLocal } from '../kernel/destination.ts';
 import { outdate } from '../messages/coming.ts';
 import { put } from '../messages/held.ts';
@@ -92,7 +92,7 @@ export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'pre
       if (other.lastPresence !== undefined && isShownTo(kernel, other, seer.bare))
         stanzas.push(pack(other.lastPresence));
       else if (full !== undefined && isTold(kernel, other, seer))
-        stanzas.push(pack(presence({ from: full, to: from })));
+        stanzas.push(pack(presence({ from: full, to: addressTold(other, from, seer.bare) })));
     }
   }
   const { home } = kernel;

@@ -12,7 +12,7 @@ import type { Concerned } from '../kernel/wiring.ts';
 import { dropDenied, put } from '../messages/held.ts';
 import { endDirected } from './directed.ts';
 import { countSeers, isShownTo, noteSeen, probe, sendToSubscriber, show } from './subscribers.ts';
-import { hasToldResource, noteShown } from './told.ts';
+import { addressTold, hasToldResource, noteShown } from './told.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import { presence } from '../stanzas/stanza.ts';
@@ -164,6 +164,8 @@ function speakFor(kernel: Kernel, resource: Resource, address: string): void {
 /** As a subscriber, or as one who was told directly, of whom no more is known than that it is available. */
 function tellAgain(kernel: Kernel, resource: Resource, from: Jid): void {
   const other = kernel.accounts.get(from.bare)?.resources.get(from.resource ?? '');
-  if (other !== undefined && isShownTo(kernel, other, resource.account.jid)) show(kernel, other, resource);
-  else put(kernel, resource, serialize(presence({ from: from.full ?? from.bare, to: resource.jid })));
+  const { jid, account } = resource;
+  if (other !== undefined && isShownTo(kernel, other, account.jid)) return show(kernel, other, resource);
+  const to = other === undefined ? jid : addressTold(other, jid, account.jid);
+  put(kernel, resource, serialize(presence({ from: from.full ?? from.bare, to })));
 }

@@ -106,6 +106,11 @@ export function hasToldResource({ directed }: Resource, { jid, account, hearsPre
   return directed?.get(jid)?.value === 'told' || (hearsPresence && directed?.get(account.jid)?.value === 'told');
 }
 
+/** The address at which a resource has told another of itself: its full JID, or else its bare JID. Presence that is
+ *  shown again goes there, since only available resources hear the goodbye to a bare JID (RFC 6121 §8.5.2.1.2). */
+export const addressTold = ({ directed }: Resource, fullJid: string, bareJid: string): string =>
+  directed?.get(fullJid)?.value === 'told' ? fullJid : bareJid;
+
 /** Notes that a recipient of directed presence has left: it no longer counts against the limit, and is forgotten later
  *  (directed.ts). A stanza that crosses its goodbye, such as another join, may make it see the resource again.
  *  @param isKnown it knows that the resource is not there for it: a room that has put it out */
