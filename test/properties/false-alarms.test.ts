@@ -801,3 +801,14 @@ test('a limit may end a session, and wake its device, while the client does not 
   );
   expect(fault).toBeUndefined();
 });
+
+test('a device that the server has given another resource is absent until it enables push again', async () => {
+  const fault = await faultOf({ seed: 1564531358 }, {}, [
+    { do: 'remove', by: JULIET_DESK, who: 'operator', then: 'rest' },
+    { do: 'doze', by: JULIET, room: 1, how: 'frozen', then: 'rest' },
+    { do: 'close', by: JULIET, how: 'bad XML', then: 'rest' },
+    { do: 'remove', by: JULIET, who: 'user', then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -90,6 +90,8 @@ export class Registration {
   changedAt = -1;
   /** When the last request was sent. A slow client reads its answer long after it has taken effect. */
   requestedAt = -1;
+  /** The full JID of the session that sent it. */
+  requestedBy: string | undefined;
   /** What the service wants with each notification; empty for nothing. */
   secret = '';
   readonly #service: string;
@@ -107,6 +109,7 @@ export class Registration {
     const { loop } = session.stream.line;
     const settle = this.doubt(loop.now);
     this.requestedAt = loop.now;
+    this.requestedBy = session.jid;
     const start = `<${isOn ? 'enable' : 'disable'} xmlns="${NS.push}" jid="${this.#service}" node="${this.node}"`;
     const field = `<field var="secret"><value>${this.secret}</value></field>`;
     const form = `<x xmlns="${NS.dataForms}" type="submit">${field}</x>`;

@@ -18,6 +18,8 @@ function isAwake(world: World, device: Device, message: Message): boolean {
   const { session } = device;
   const login = loginsOf(world, device).at(-1);
   if (session === undefined || login?.stream !== session.stream || !world.connected.includes(session)) return false;
+  // The server knows a device by its resource, and gives out other resources for a while after a removal.
+  if (device.registration.requestedBy !== session.jid) return false;
   const { wasDeaf, wasSlow } = session.stream;
   // A device that opts in while a message is being stored is woken, like one that logs in meanwhile.
   const cameAt = Math.max(login.begunAt, session.hasOptedOutEver ? (session.presenceAt ?? 0) : 0);
