@@ -254,8 +254,10 @@ export class Messages {
       if (session === former) this.#memory.ledger.unread(stream, message.name);
     }
     message.readers = message.readers.filter(({ session }) => session !== former);
+    // The core decides again only about a message that no other session has.
+    if (message.readers.length > 0) return;
     message.since = Math.max(message.since, former.leftAt);
-    if (message.readers.length === 0 && this.#memory.due.length < MOST_MESSAGES) this.#memory.due.push(message);
+    if (this.#memory.due.length < MOST_MESSAGES) this.#memory.due.push(message);
   }
 }
 

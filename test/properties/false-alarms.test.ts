@@ -812,3 +812,26 @@ test('a device that the server has given another resource is absent until it ena
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a message that two sessions have is not decided about again when one of them ends', async () => {
+  const fault = await faultOf(
+    { seed: 1203674750, servers: 2, contacts: 'both', storeLatencyMs: 2, bufferBytes: 16384 },
+    {
+      [JULIET]: { login: 'sasl2', management: 'resumption', presence: 0 },
+      [JULIET_DESK]: { login: 'token', presence: 0 },
+      [ROMEO]: { carbons: true },
+      [NURSE]: { login: 'scram', management: 'acks', carbons: true },
+    },
+    [
+      { do: 'join', by: NURSE, room: 1, nick: 'own', then: 'rest' },
+      { do: 'join', by: JULIET_DESK, room: 1, nick: 'shared', then: 'rest' },
+      { do: 'say', by: ROMEO, room: 0, then: 'rest' },
+      { do: 'unavailable', by: JULIET, then: 'none' },
+      { do: 'burst', by: NURSE, to: NURSE_DESK, isFull: false, count: 48, then: 'none' },
+      { do: 'relogin', by: JULIET_DESK, resume: true, then: 'none' },
+      { do: 'relogin', by: JULIET, resume: false, then: 'moment' },
+      { do: 'burst', by: ROMEO, to: JULIET_DESK, isFull: true, count: 48, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
