@@ -49,7 +49,8 @@ export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly str
     for (const owed of sole) reportReturn(kernel, owed, resource, true);
     for (const { entry } of copies) reportReturn(kernel, entry, resource, !entry.isDelivered);
     kernel.push?.returned(resource, lost);
-    if (unsent.length > 0) congest(kernel, resource);
+    // Anything written from now on would not be given back, and would pass for sent.
+    congest(kernel, resource);
     // The last message takes its former position. A reloaded inbox numbers from 1 again, so there they all go first.
     const last = account === resource.account ? resource.cursor.lastUnrecorded : 0;
     for (const [at, owed] of sole.entries()) readmit(kernel, owed, last - (sole.length - 1 - at) / 1e6);

@@ -89,6 +89,18 @@ test('what another client of the user has had is not decided about once more', a
   expect(await heard(other)).toEqual(['1']);
 });
 
+test('a dead socket that gives back no message is not written to either', async () => {
+  juliet.send('<enable xmlns="urn:xmpp:sm:3"/>');
+  romeo.send(message('1', 'juliet@localhost'));
+  await world.settle();
+  await world.connect('juliet', 'garden');
+  const dead = world.core.standing().find(({ jid }) => jid === 'juliet@localhost/garden')?.stream ?? '';
+  world.feed({ type: 'stream.unsent', stream: dead, stanzas: ['<iq type="result" id="bind"/>'] });
+  await world.settle();
+  const written = world.effects.filter((effect) => effect.type === 'send' && effect.xml.startsWith('<message'));
+  expect(written.map((effect) => 'stream' in effect && effect.stream)).toEqual([stream]);
+});
+
 test('stored messages that have not left the process are still stored, and come once (XEP-0160 §2)', async () => {
   world.feed({ type: 'stream.lost', stream });
   await world.settle();
