@@ -835,3 +835,14 @@ test('a message that two sessions have is not decided about again when one of th
   );
   expect(fault).toBeUndefined();
 });
+
+test("a program's message that wakes no device shortens its sleep like any other", async () => {
+  const content = 'no-permanent-store';
+  const fault = await faultOf({ seed: 554412793 }, { [JULIET]: { management: 'resumption' } }, [
+    { do: 'doze', by: JULIET, room: 0, how: 'frozen', then: 'rest' },
+    { do: 'announce', to: JULIET, isFull: false, type: 'normal', content, sender: 'the domain', then: 'rest' },
+    { do: 'visit', by: NURSE, room: 0, then: 700 },
+    { do: 'presence', by: JULIET, priority: 1, content: 'capabilities', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -38,6 +38,7 @@ export const lasting: Theorem = {
       sent({ to, target }) {
         if (target === 'account') writtenAt.set(bareOf(to), world.loop.now);
       },
+      submitted: ({ to }) => void writtenAt.set(bareOf(to), world.loop.now),
       notified({ node, text, at }) {
         if (text !== '' && world.messages.get(text.split(' ')[0] ?? '')?.target !== 'room')
           writtenAt.set(bareOf(node), at);
