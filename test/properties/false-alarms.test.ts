@@ -843,6 +843,7 @@ test("a program's message that wakes no device shortens its sleep like any other
     { do: 'announce', to: JULIET, isFull: false, type: 'normal', content, sender: 'the domain', then: 'rest' },
     { do: 'visit', by: NURSE, room: 0, then: 700 },
     { do: 'presence', by: JULIET, priority: 1, content: 'capabilities', then: 'rest' },
+    { do: 'request', by: JULIET, to: NURSE, what: 'enable push', then: 'rest' },
   ]);
   expect(fault).toBeUndefined();
 });
