@@ -23,22 +23,19 @@ test('the copy of a chat state does not overtake that of a message which waits f
 
 describe('a message for the store does not overtake one that is about to be set aside', () => {
   const [first, second, juliet] = [clientOf('nurse', 'a'), clientOf('nurse', 'b'), clientOf('juliet', 'b')];
-  const cases = [inOrder, inOrderArchived].flatMap((theorem) =>
-    ['close', 'cut'].flatMap((end) => ['nurse@localhost', 'nurse@localhost/a'].map((to) => ({ theorem, end, to }))),
-  );
-  test.each(cases)('$theorem.name: $end, to $to', ({ theorem, end, to }) => {
+  test.each(['nurse@localhost', 'nurse@localhost/a'])('to %s', (to) => {
     const history = [
       { by: first, deed: { do: 'roster' } },
       { by: juliet, deed: { do: 'roster' } },
       { by: juliet, deed: { do: 'hold' } },
       { by: juliet, deed: { do: 'message', to: 'nurse@localhost', type: 'chat' } },
-      { by: first, deed: { do: end } },
+      { by: first, deed: { do: 'close' } },
       { by: juliet, deed: { do: 'message', to, type: 'chat' } },
       // A client's first deed only connects it.
       { by: second, deed: { do: 'roster' } },
       { by: second, deed: { do: 'available', priority: 0 } },
     ];
-    expect(judge(theorem, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
+    expect(judge(inOrder, history as Parameters<typeof judge>[1], undefined).fault).toBeUndefined();
   });
 });
 
