@@ -207,3 +207,12 @@ test('one notification stands for all that a dead socket gives back', async () =
   );
   expect(fault).toBeUndefined();
 });
+
+test('a dropped chat state that another server sends again is not read behind later messages', async () => {
+  const fault = await faultOf({ seed: 1336689823, servers: 2, links: 'mixed', bufferBytes: 16384 }, {}, [
+    { do: 'assortment', by: ROMEO, to: NURSE_DESK, isFull: false, type: 'normal', then: 'none' },
+    { do: 'link', how: 'reset', forMs: 8000, step: 10, isAtStore: false, server: 1, then: 'rest' },
+    { do: 'login', by: NURSE, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

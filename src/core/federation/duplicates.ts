@@ -28,7 +28,9 @@ interface Received {
 /** The recent messages of other servers. No server repeats a message on the stream that has carried it, so equal
  *  messages on one stream are distinct. */
 export class Duplicates {
-  readonly #received = new Recent<Received>(MOST_MESSAGES);
+  readonly #lasting = new Recent<Received>(MOST_MESSAGES);
+  /** Chat states outnumber texts, so they have a table of their own and displace none. */
+  readonly #transient = new Recent<Received>(MOST_MESSAGES);
   readonly #refused = new Recent<true>(MOST_MESSAGES);
   readonly #closed = new Recent<true>(MOST_STREAMS);
 
@@ -43,7 +45,8 @@ export class Duplicates {
     const { from, to, id, type } = stanza.attrs;
     const name = nameOf(from, to, id);
     const key = `${name}${type}${content.map((child) => serialize(child)).join('')}`;
-    const last = this.#refused.take(name) ? undefined : this.#received.get(key);
+    const received = isLasting(stanza) ? this.#lasting : this.#transient;
+    const last = this.#refused.take(name) ? undefined : received.get(key);
     // A server that has closed its stream has read the last acknowledgement, unless it says that the message is old.
     const isInDoubt =
       last !== undefined
@@ -53,7 +56,7 @@ export class Duplicates {
     const count = isSameStream ? last.count + 1 : 1;
     const earlier = !isInDoubt ? 0 : Math.max(last.earlier, isSameStream ? 0 : last.count);
     const isDuplicate = isInDoubt && count <= earlier;
-    this.#received.set(key, { at: isDuplicate ? last.at : at, stream, count, earlier });
+    received.set(key, { at: isDuplicate ? last.at : at, stream, count, earlier });
     return isDuplicate;
   }
 
@@ -72,9 +75,11 @@ const nameOf = (from = '', to = '', id = ''): string => JSON.stringify([from, to
 
 /** A room's subject, what a node announces, and the error for a second attempt are rightly said again. */
 function isRecognizable(stanza: Element): boolean {
-  const { id, type } = stanza.attrs;
-  if (stanza.name !== 'message' || id === undefined || type === 'headline' || type === 'error') return false;
-  return isLasting(stanza) && (type !== 'groupchat' || childElements(stanza).some(isText));
+  const { from = '', id, type } = stanza.attrs;
+  if (stanza.name !== 'message' || id === undefined || type === 'error') return false;
+  if (type === 'groupchat') return isLasting(stanza) && childElements(stanza).some(isText);
+  const isFromClient = from.includes('/');
+  return isFromClient || (type !== 'headline' && isLasting(stanza));
 }
 
 /** A server may stamp what it sends again (XEP-0203). A room's own stamp marks its history, which is no repetition. */

@@ -24,6 +24,10 @@ const delay = (from: string): string => `<delay xmlns="urn:xmpp:delay" from="${f
 const ofRoom = 'from="garden@mantua.test/romeo" type="groupchat"';
 const subject = `<message ${ofRoom} to="juliet@verona.test/balcony" id="1"><subject>Roses</subject></message>`;
 const error = message('Yes', '', 'from="romeo@mantua.test" type="error"');
+const noStore = '<no-store xmlns="urn:xmpp:hints"/>';
+const transient = message('Yes', noStore);
+const headline = message('Yes', '', 'from="romeo@mantua.test/orchard" type="headline"');
+const notification = message('Yes', '', 'from="romeo@mantua.test" type="headline"');
 
 let world: InProcess;
 let juliet: Client;
@@ -80,6 +84,9 @@ describe.each([
     { what: 'unless it is stamped', streams: [yes + end, message('Yes', delay('mantua.test'))], reads: [1, 0] },
     { what: 'without an id all arrive', streams: [yes, yes].map((xml) => xml.replace(' id="1"', '')), reads: [1, 1] },
     { what: 'a second attempt gets its error too', streams: [error, error], reads: [1, 1] },
+    { what: 'a repetition of what is never stored is dropped', streams: [transient, transient], reads: [1, 0] },
+    { what: "so is one of a client's headline", streams: [headline, headline], reads: [1, 0] },
+    { what: "an account's notification comes again", streams: [notification, notification], reads: [1, 1] },
     { what: "a room's subject comes again", streams: [subject, subject], reads: [1, 1] },
     {
       what: "a room's history is no repetition",
