@@ -37,8 +37,8 @@ export class Conditions {
   readonly approvals = new Set<string>();
   /** The operator has put people into shared groups, which are in no stored roster. */
   hasGroups = false;
-  /** The sender and the recipient of a flood, which is more than the default limits take. */
-  readonly flooded = new Set<string>();
+  /** The sender and the recipient of a flood, which is more than the default limits take; and when it began. */
+  readonly flooded = new Map<string, number>();
   /** Somebody has said more in a room than is kept for a sleeping device. */
   hasChatter = false;
   /** The accounts of which a client has asked for push notifications, to any service. */

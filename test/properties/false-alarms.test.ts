@@ -847,3 +847,16 @@ test("a program's message that wakes no device shortens its sleep like any other
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a flood may overrun the output limit of a prompt client while it closes its stream', async () => {
+  const fault = await faultOf(
+    { seed: 1018500409, config: { 'limits.maxQueuedBytes': 65537 }, bufferBytes: 16384 },
+    { [ROMEO]: { management: 'resumption' } },
+    [
+      { do: 'presence', by: ROMEO, priority: 0, content: 'plain', then: 'rest' },
+      { do: 'flood', by: JULIET, to: ROMEO, isFull: true, content: 'long', then: 'moment' },
+      { do: 'close', by: ROMEO, how: 'unavailable first', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -86,7 +86,8 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
   },
   flood: (world, act, id) => {
     if (world.conditions.isFlooded) return;
-    world.conditions.flooded.add(deviceOf(world, act.by).account).add(otherOf(world, act).account);
+    for (const { account } of [deviceOf(world, act.by), otherOf(world, act)])
+      world.conditions.flooded.set(account, world.loop.now);
     burst(world, { ...act, count: act.content === 'long' ? 760 : 1_050 }, id);
     // A link takes less than a flood, and whatever else needs it meanwhile may find it full.
     const { failures, loop } = world;

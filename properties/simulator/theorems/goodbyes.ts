@@ -17,7 +17,7 @@ function judgesOf(): (session: Session) => GoodbyeJudge {
 }
 
 /** Why a connection whose client keeps reading has ended before its goodbyes. */
-function excuseOfBreak(world: World, { account, name, jid, stream, streams }: Session): Excuse | undefined {
+function excuseOfBreak(world: World, { account, counts, name, jid, stream, streams }: Session): Excuse | undefined {
   const { conditions, config, failures, loop, sessions } = world;
   // A rest waits for a slow reader, so the server began to end this stream after the last one.
   const { restedAt, flooded } = conditions;
@@ -30,10 +30,10 @@ function excuseOfBreak(world: World, { account, name, jid, stream, streams }: Se
     && other.counts?.id !== undefined
     && other.stream.releasedAt !== undefined
     && !world.hasEnded(other);
-  const isOverrun =
-    (streams.length > 1 || sessions.some(isDetached))
-    && stream.openedAt >= restedAt
-    && bytesRead > (config.limits.maxQueuedBytes ?? 0);
+  const isCatchingUp = (streams.length > 1 || sessions.some(isDetached)) && stream.openedAt >= restedAt;
+  // A flood can come faster than a small socket buffer lets a prompt client read.
+  const isFlooded = (flooded.get(account) ?? -Infinity) >= restedAt && counts?.id !== undefined;
+  const isOverrun = (isCatchingUp || isFlooded) && bytesRead > (config.limits.maxQueuedBytes ?? 0);
   if (isOverrun || (wasSlow && (flooded.has(account) || releasedAt - restedAt >= lingerOf(config.limits))))
     return citing('slow-reader', { kind: 'connection', at: name, from: restedAt, until: releasedAt });
   return citing('in-memory', failures.find(['crash'], [jid], stream.openedAt, releasedAt + 1));
