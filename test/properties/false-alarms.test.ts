@@ -860,3 +860,18 @@ test('a flood may overrun the output limit of a prompt client while it closes it
   );
   expect(fault).toBeUndefined();
 });
+
+test('a message may wait in the BOSH session of a login that its client has given up', async () => {
+  const bosh = { usesAcks: false, mishaps: 0.2, retryMs: 1 };
+  const fault = await faultOf(
+    { seed: 596210198, bufferBytes: 16384 },
+    { [JULIET]: { transport: 'bosh', login: 'token', bosh }, [JULIET_DESK]: { presence: 0 } },
+    [
+      { do: 'keepalive', by: JULIET, then: 'rest' },
+      { do: 'abort', by: JULIET, after: 10, then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'subject', then: 'rest' },
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

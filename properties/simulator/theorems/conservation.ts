@@ -11,6 +11,7 @@ import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
 import { MESSAGE_LOSSES, deadSocketOf, excuseOfLoss, isSettled, isWaived } from './losses.ts';
 import { describe, isArchived, isDurable, partiesOf, readingsOf } from './messages.ts';
+import { loginsOf } from './push-causes.ts';
 
 export const conservation: Theorem = {
   number: 'T3',
@@ -60,10 +61,24 @@ function writtenTo({ reports }: World, { id, to }: Message): string[] {
   return [...fates.flatMap(({ routes = [] }) => routes), ...carbons.filter((jid) => bareOf(jid) === bareOf(to))];
 }
 
+/** Whether a full JID belongs to a login without stream management that its client gave up before it read the outcome,
+ *  and whose connection the server still has. Over BOSH, the server learns of that only by a timeout. */
+function isAbortedLogin(world: World, jid: string): boolean {
+  const device = world.devices.find(({ account, name }) => jid.startsWith(`${account}/${name}`));
+  if (device === undefined) return false;
+  const { login, management } = device.profile;
+  if (management !== 'none' && (login === 'sasl2' || login === 'token')) return false;
+  return loginsOf(world, device).some(({ stream }) => {
+    const isKnown = world.sessions.some(({ streams }) => streams.includes(stream));
+    return !isKnown && stream.state === 'over' && stream.releasedAt === undefined;
+  });
+}
+
 /** Whether a message was written, without stream management, to a client that doesn't read and whose socket is open. */
 function isInSocket(world: World, message: Message): boolean {
   const { id } = message;
   const written = writtenTo(world, message);
+  if (written.some((jid) => isAbortedLogin(world, jid))) return true;
   return world.sessions.some(({ jid, counts, stream }) => {
     const isOpen = stream.state !== 'over' || stream.releasedAt === undefined;
     // A message from the store has no fate that names the route.
