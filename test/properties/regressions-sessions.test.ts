@@ -387,3 +387,29 @@ test('directed presence to the bare JID is shown at the bare JID again when its 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('presence that an abandoned stream delivers after a partition leaves no ghost', async () => {
+  const config = { streamManagement: false };
+  const fault = await faultOf(
+    { seed: 470525421, servers: 2, config, contacts: 'both', storeLatencyMs: 40, latencyMs: 30, bufferBytes: 16384 },
+    {
+      [JULIET]: { login: 'scram', presence: 0 },
+      [JULIET_DESK]: { login: 'sasl2', presence: 0, push: true },
+      [NURSE_DESK]: { transport: 'websocket', login: 'scram', presence: 0, push: true },
+    },
+    [
+      { do: 'join', by: NURSE, room: 1, nick: 'own', then: 'rest' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'rest' },
+      { do: 'join', by: JULIET_DESK, room: 1, nick: 'shared', then: 'rest' },
+      { do: 'moderate', by: NURSE, room: 1, to: JULIET, what: 'private', then: 'rest' },
+      { do: 'request', by: JULIET, to: NURSE, what: 'ask a service wrongly', then: 'none' },
+      { do: 'link', how: 'unanswered', forMs: 120000, step: 3, isAtStore: false, server: 0, then: 'none' },
+      { do: 'abort', by: JULIET, after: 3, then: 'none' },
+      { do: 'presence', by: JULIET_DESK, priority: 127, content: 'busy', then: 'none' },
+      { do: 'cut', by: NURSE_DESK, how: 'silence', step: 11, isAtStore: true, then: 'none' },
+      { do: 'login', by: NURSE_DESK, then: 'rest' },
+      { do: 'unavailable', by: JULIET, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -10,7 +10,7 @@ import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import type { QueueState } from '../ordered-queue.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
 import { messageNameOf } from '../messages/report.ts';
-import { parseJid } from '../stanzas/jid.ts';
+import { domainOf, parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import type { Lanes } from './lanes.ts';
 
@@ -53,11 +53,20 @@ export class Inbox implements QueueState<Turn> {
   readonly #kernel: Kernel;
   readonly #stream: StreamId;
   readonly #lanes: Lanes;
+  readonly #openedAt: number;
+  #isOvertaken = false;
 
   constructor(kernel: Kernel, stream: StreamId, lanes: Lanes) {
     this.#lanes = lanes;
     this.#kernel = kernel;
     this.#stream = stream;
+    this.#openedAt = lanes.presenceCount;
+  }
+
+  /** Whether presence on this stream may have been older than presence that another stream had brought. A stream that
+   *  its server has given up during a partition delivers its rest when the network is back. */
+  get isOvertaken(): boolean {
+    return this.#isOvertaken;
   }
 
   /** How much waits. */
@@ -75,7 +84,12 @@ export class Inbox implements QueueState<Turn> {
 
   /** Processes something now, or once what came before is done with. */
   take(turn: Turn): void {
-    if (turn.domain !== undefined) this.#lanes.enter(turn.domain, this);
+    const { domain, stanza } = turn;
+    if (domain !== undefined) this.#lanes.enter(domain, this);
+    if (domain !== undefined && stanza?.name === 'presence') {
+      const pair = `${domain} ${domainOf(stanza.attrs.to ?? '')?.domain}`;
+      if (this.#lanes.notePresence(pair, this.#stream, this.#openedAt)) this.#isOvertaken = true;
+    }
     Inbox.#turns.add(this.#kernel, this, turn);
   }
 

@@ -1,6 +1,11 @@
 /** The order between streams: what one domain says to this server may come over several of them, one after the other or by
  *  both kinds (XEP-0288), and is processed in the order in which it came. Only what a stream has proved that it may say counts.
  *  Spec: RFC 6120 §10.1, THEOREMS T4. Not here: the order of one stream (inbox.ts). @module */
+import type { StreamId } from '../input.ts';
+import { Recent } from '../recent.ts';
+
+/** For how many pairs of domains the last presence is remembered. */
+const MOST_PAIRS = 10_000;
 
 /** A stream's inbox, as far as it waits for others. */
 export interface Waiting {
@@ -18,6 +23,22 @@ interface Run {
 /** By domain, whose turn it is. There is as much of it as waits in the inboxes. */
 export class Lanes {
   readonly #runs = new Map<string, Run[]>();
+  readonly #lastPresence = new Recent<{ readonly stream: StreamId; readonly number: number }>(MOST_PAIRS);
+  #presenceCount = 0;
+
+  /** How many presence stanzas have come over all streams. */
+  get presenceCount(): number {
+    return this.#presenceCount;
+  }
+
+  /** Notes presence from one domain to another.
+   *  @param since the {@link presenceCount} at which its stream was opened
+   *  @returns whether another stream has carried the previous one meanwhile, so that this one may be the older */
+  notePresence(pair: string, stream: StreamId, since: number): boolean {
+    const last = this.#lastPresence.get(pair);
+    this.#lastPresence.set(pair, { stream, number: (this.#presenceCount += 1) });
+    return last !== undefined && last.stream !== stream && last.number > since;
+  }
 
   /** A stanza of a domain has come. */
   enter(domain: string, inbox: Waiting): void {

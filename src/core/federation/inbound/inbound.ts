@@ -185,6 +185,7 @@ export class Inbound implements PeerStream, Resumable {
   #noteClosed(): void {
     this.#management.counts?.settle();
     this.#host.duplicates.noteClosed(this.#name);
+    if (this.#inbox.isOvertaken) this.#noteBroken();
   }
 
   /** The peer may have lost stanzas on their way here, or have stopped. */
