@@ -129,6 +129,7 @@ export const once: Theorem = {
     'No session reads a message or its error twice, also across a resumption. A message that an available client has '
     + 'confirmed does not come to a later session. A message that is bounced is not read. A stop waits for the '
     + 'confirmation of a client that could resume its session.',
+  unless: 'a slow reader confirms it in the last `limits.lingerMs` of a stream that the server has broken off',
   excuses: ['repeated'],
   spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
   judge: (world, ledger) => ({
