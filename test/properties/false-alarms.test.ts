@@ -875,3 +875,25 @@ test('a message may wait in the BOSH session of a login that its client has give
   );
   expect(fault).toBeUndefined();
 });
+
+test('a late copy may be read before the client that has had the message first reads it', async () => {
+  const bosh = { usesAcks: true, mishaps: 0.2, retryMs: 1 };
+  const fault = await faultOf(
+    { seed: 33009952, storeLatencyMs: 2, latencyMs: 2, bufferBytes: 16384 },
+    {
+      [JULIET]: { transport: 'bosh', management: 'resumption', presence: 0, bosh },
+      [JULIET_DESK]: { login: 'scram', management: 'acks' },
+      [ROMEO]: { presence: 1 },
+    },
+    [
+      { do: 'join', by: JULIET_DESK, room: 0, nick: 'other', then: 'none' },
+      { do: 'doze', by: JULIET, room: 0, how: 'silence', then: 'moment' },
+      { do: 'unavailable', by: JULIET_DESK, then: 'moment' },
+      { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'moment' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'normal', content: 'correction', then: 'none' },
+      { do: 'message', by: ROMEO, to: JULIET_DESK, isFull: true, type: 'chat', content: 'chat state', then: 'none' },
+      { do: 'unavailable', by: JULIET, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

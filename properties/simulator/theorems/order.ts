@@ -8,6 +8,7 @@ import type { Message, Session } from '../client/session.ts';
 import { citing } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
 import type { Failure } from '../failures.ts';
+import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { partiesOf, readingsOf } from './messages.ts';
@@ -31,19 +32,25 @@ function mayHaveHad(world: World, session: Session, message: Message): boolean {
   return hasLeft || readingsOf(world, message).some((reading) => reading.session === session);
 }
 
-/** Why a message that says since when it has waited comes after a later one: another session has had it or has left it,
- *  a server has had to recover it, or the store could not be read. */
-function excuseOfDelay(world: World, message: Message, reader: Session): Excuse | undefined {
-  const { failures, loop } = world;
-  const { sentAt } = message;
-  const other = world.sessions.find(
-    (each) => each !== reader && each.account === reader.account && mayHaveHad(world, each, message),
-  );
-  const elsewhere =
-    other
-    && ({ kind: 'connection', at: other.name, from: sentAt, until: other.stream.releasedAt ?? loop.now } as const);
-  const onItsWay = failures.during(['connection', 'crash', 'store'], partiesOf(message), sentAt);
-  return citing('late', onItsWay ?? elsewhere ?? refusalAtOvertaking(world, message, reader));
+/** The connection of the first of these sessions that has had a message, or has left it. */
+function holderOf(world: World, message: Message, sessions: readonly Session[]): Failure | undefined {
+  const holder = sessions.find((each) => mayHaveHad(world, each, message));
+  const until = holder?.stream.releasedAt ?? world.loop.now;
+  return holder && { kind: 'connection', at: holder.name, from: message.sentAt, until };
+}
+
+/** Judges a message that says since when it has waited, and comes after a later one: another session has had it or has
+ *  left it, a server has had to recover it, or the store could not be read. */
+function judgeDelay(world: World, ledger: Obligations, fault: string, message: Message, reader: Session): void {
+  const others = world.sessions.filter((each) => each !== reader && each.account === reader.account);
+  const failure =
+    world.failures.during(['connection', 'crash', 'store'], partiesOf(message), message.sentAt)
+    ?? holderOf(world, message, others)
+    ?? refusalAtOvertaking(world, message, reader);
+  const excuse = excuseOfResending(world, message, reader) ?? citing('late', failure);
+  if (excuse !== undefined) return ledger.check(fault, () => excuse);
+  // The first copy may still be on its way to the other session, which has read it by the next rest.
+  ledger.owe({ parties: [], fault: () => fault, excuse: () => citing('late', holderOf(world, message, others)) });
 }
 
 /** Why a link may bring a message behind later ones. It is sent again, and another session of the reader's account has
@@ -90,13 +97,8 @@ export const order: Theorem = {
         if (readings.filter((each) => each.session === session && each.how === 'live').length > 1) return;
         const isDelayed = heard.getChild('delay', NS.delay) !== undefined;
         const fault = judge.read(session.name, message.id);
-        if (fault === undefined || !isDelayed || !session.hasOptedOutEver)
-          ledger.check(
-            fault,
-            () =>
-              excuseOfResending(world, message, session)
-              ?? (isDelayed ? excuseOfDelay(world, message, session) : undefined),
-          );
+        if (fault === undefined || !isDelayed) ledger.check(fault, () => excuseOfResending(world, message, session));
+        else if (!session.hasOptedOutEver) judgeDelay(world, ledger, fault, message, session);
         const run = reversed.get(session) ?? [];
         const last = run.at(-1);
         const isEarlier = last?.from === message.from && (numbers.get(message) ?? 0) < (numbers.get(last) ?? 0);
