@@ -491,3 +491,13 @@ test('a server does not acknowledge the messages that it drops because their dom
   ]);
   expect(fault).toBeUndefined();
 });
+
+test("another server's error is kept though its message is more than a page back in the archive", async () => {
+  const fault = await faultOf({ seed: 502416925, servers: 2, bufferBytes: 16384, isPushDiscreet: true }, {}, [
+    { do: 'burst', by: NURSE, to: NURSE, isFull: false, count: 20, then: 'moment' },
+    { do: 'disk', server: 0, how: 'flaky', forMs: 8000, step: 32, isAtStore: true, then: 'none' },
+    { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 48, then: 'none' },
+    { do: 'close', by: NURSE, how: 'tag', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -4,6 +4,7 @@
  *  @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { archivesAccounts, pageLengthOf } from '../config.ts';
 import { isOfDomain, isRemote } from '../kernel/destination.ts';
@@ -11,13 +12,16 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { returnsRoomMessage } from '../kernel/room-messages.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import type { ArchiveQuery } from '../store/archive-operations.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { isArchived, isLasting } from './content.ts';
 
-/** How many messages of a conversation are searched for the one that another server returns. */
-const SEARCHED = 100;
+/** How many messages and characters of a conversation are searched for the one that another server returns. */
+const SEARCHED_MESSAGES = 1_000;
+const SEARCHED_LENGTH = 2_000_000;
+const PAGE_MESSAGES = 100;
 
 const keepsErrors = ({ notes, config }: Kernel): boolean => notes !== undefined && archivesAccounts(config);
 
@@ -67,12 +71,33 @@ export function needsArchive(kernel: Kernel, error: Element, to: Jid): boolean {
 export const untilErrorKept = (kernel: Kernel): Task | undefined =>
   keepsErrors(kernel) ? kernel.untilStored() : undefined;
 
+/** The sender of the newest archived message with the `id` of an error, in the conversation with its sender. */
+function* lastSenderOf(kernel: Kernel, { attrs: { from = '', id } }: Element, owner: BareJid): Task<Jid | undefined> {
+  const conversation = { owner, with: parseJid(from)?.bare ?? '' };
+  let range: ArchiveQuery = {
+    ...conversation,
+    isLast: true,
+    limit: PAGE_MESSAGES,
+    maxLength: pageLengthOf(kernel.config),
+  };
+  for (let count = 0, length = 0; count < SEARCHED_MESSAGES && length < SEARCHED_LENGTH;) {
+    const page = yield* ask({ op: 'archive.read', ...range });
+    const oldest = page?.messages[0];
+    if (page === null || oldest === undefined) break;
+    for (const { xml } of page.messages.toReversed()) {
+      const { attrs } = parse(xml);
+      if (attrs.id === id) return parseJid(attrs.from ?? '');
+      length += xml.length;
+    }
+    if (!page.more) break;
+    count += page.messages.length;
+    range = { ...range, before: oldest.id };
+  }
+  return undefined;
+}
+
 /** Whether an account has lately sent the message that another server returns. Anybody can send an error. */
 export function* hasSent(kernel: Kernel, error: Element, { bare }: Jid): Task<boolean> {
-  const conversation = { owner: bare, with: parseJid(error.attrs.from ?? '')?.bare ?? '' };
-  const range = { isLast: true, limit: SEARCHED, maxLength: pageLengthOf(kernel.config) };
-  const page = yield* ask({ op: 'archive.read', ...conversation, ...range });
-  const sameId = (page?.messages ?? []).map(({ xml }) => parse(xml).attrs).filter(({ id }) => id === error.attrs.id);
   // An error that the archive has already is not kept twice.
-  return parseJid(sameId.at(-1)?.from ?? '')?.bare === bare || (yield* returnsRoomMessage(kernel, error));
+  return (yield* lastSenderOf(kernel, error, bare))?.bare === bare || (yield* returnsRoomMessage(kernel, error));
 }
