@@ -897,3 +897,12 @@ test('a late copy may be read before the client that has had the message first r
   );
   expect(fault).toBeUndefined();
 });
+
+test('the store may refuse an item whose node has gone with its account', async () => {
+  const fault = await faultOf({ seed: 1115889428, storeLatencyMs: 40, bufferBytes: 16384 }, {}, [
+    { do: 'remove', by: JULIET, who: 'operator', then: 'rest' },
+    { do: 'request', by: JULIET, to: NURSE, what: 'publish', then: 'moment' },
+    { do: 'remove', by: JULIET, who: 'operator', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

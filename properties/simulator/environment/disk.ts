@@ -36,6 +36,8 @@ export class Disk {
   readonly direct: FullStore;
   /** Told of each request that is refused because the disk fails. */
   onRefusal: ((request: AnyRequest) => void) | undefined;
+  /** The accounts that a process has asked to remove. */
+  readonly removed = new Set<string>();
   readonly #loop: EventLoop;
   readonly #random: Random;
   readonly #latencyMs: number;
@@ -75,6 +77,7 @@ export class Disk {
     this.#processes.push(process);
     const perform: Perform = (request) => {
       const answer = (store.perform as Perform)(request);
+      if (request.op === 'account.remove') this.removed.add(request.account);
       process.underWay += 1;
       answer.then(onAnswer, onAnswer);
       return answer;

@@ -121,7 +121,7 @@ export class Server {
     const { loop, random, config, connect, credentials, onError } = parts;
     const now = (): number => EPOCH + Math.floor(loop.now) + parts.clockSkewMs();
     const entropy = (length: number): Uint8Array => Uint8Array.from({ length }, () => random.next());
-    const log = logTo(onError);
+    const log = logTo(onError, parts.disk);
     const secret = `the secret of ${config.domain}`.padEnd(32, '.');
     const components = config.components.map(({ domain, secret: own = '' }) => ({ domain, secret: own }));
     const files = Files.of(config, log)?.core;
@@ -245,10 +245,12 @@ function inThreadsOf(loop: EventLoop, authenticator: Authenticator): Authenticat
   };
 }
 
-function logTo(onError: ServerParts['onError']): Log {
+function logTo(onError: ServerParts['onError'], { removed }: Disk): Log {
   const error: Log['error'] = ({ err }, sentence) => {
     // A request for an account that has just been removed is refused by the store, and the core expects that.
-    const isExpected = err instanceof DiskFailure || String(err).includes('the store has no account');
+    const owner = /^Error: (\S+) has no node /.exec(String(err))?.[1] ?? '';
+    const isRemoved = String(err).includes('the store has no account') || removed.has(owner);
+    const isExpected = err instanceof DiskFailure || isRemoved;
     if (!isExpected) onError('log', `${sentence}: ${err instanceof Error ? err.stack : String(err)}`);
   };
   return { debug: () => {}, info: () => {}, warn: () => {}, error };
