@@ -906,3 +906,27 @@ test('the store may refuse an item whose node has gone with its account', async 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a message may wait for the last answer to a BOSH client whose route drains', async () => {
+  const bosh = { usesAcks: true, mishaps: 0.2, retryMs: 1 };
+  const fault = await faultOf(
+    { seed: 1844530614, servers: 2, store: 'sqlite', latencyMs: 2, bufferBytes: 16384, links: 'mixed' },
+    {
+      [JULIET]: { transport: 'bosh', management: 'resumption', presence: 5, bosh },
+      [JULIET_DESK]: { transport: 'bosh', presence: 5, bosh: { ...bosh, usesAcks: false } },
+      [ROMEO]: { login: 'scram' },
+    },
+    [
+      { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'moment' },
+      { do: 'relogin', by: JULIET, resume: false, then: 'none' },
+      { do: 'close', by: JULIET_DESK, how: 'half-close', then: 'moment' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'moment' },
+      { do: 'join', by: ROMEO, room: 1, nick: 'own', then: 'none' },
+      { do: 'link', how: 'partition', forMs: 120000, step: 4, isAtStore: true, server: 0, then: 'none' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'long', then: 'moment' },
+      { do: 'close', by: JULIET, how: 'bad XML', then: 'rest' },
+      { do: 'close', by: JULIET_DESK, how: 'unavailable first', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -84,7 +84,9 @@ function isInSocket(world: World, message: Message): boolean {
     // A message from the store has no fate that names the route.
     const isEarly = (): boolean => written.includes(jid) || stream.isPending(`id="${id}"`, '<enabled');
     const isUncounted = counts === undefined || (!counts.isEnabled && isEarly());
-    const isPaused = isUncounted && stream.deafSince !== undefined && isOpen;
+    // A BOSH client that has ended its stream has one answer left, which comes when its route has drained.
+    const isEnding = stream.bosh !== undefined && stream.state === 'closing';
+    const isPaused = isUncounted && (stream.deafSince !== undefined || isEnding) && isOpen;
     return isPaused && (stream.isPending(`id="${id}"`) || (written.includes(jid) && !stream.releasedAt));
   });
 }
