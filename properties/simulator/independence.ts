@@ -54,10 +54,9 @@ export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
   const keys = new Map<Message, string>();
   const keyOf = ({ id, to }: Message): string => {
     const connected = world.connected.filter(({ account }) => account === bareOf(to));
-    return `${id} ${to} ${connected
-      .map(({ jid }) => jid)
-      .sort()
-      .join()}`;
+    // A device that has had to log in again has repeated its first presence, which may opt out.
+    const clients = connected.map(({ jid, priority = 0 }) => `${jid} ${priority < 0}`);
+    return `${id} ${to} ${clients.sort().join()}`;
   };
   const note = (when: string, message: Message, isRead: boolean): void => {
     keys.set(message, keys.get(message) ?? keyOf(message));

@@ -930,3 +930,23 @@ test('a message may wait for the last answer to a BOSH client whose route drains
   );
   expect(fault).toBeUndefined();
 });
+
+test('with other presence a device may keep its session, and not opt out by a new login', async () => {
+  const config = { 'resumption.longestSeconds': 1, 's2s.queueLimit': 1 };
+  const fault = await faultOf(
+    { seed: 704864571, servers: 2, config, contacts: 'both', bufferBytes: 16384 },
+    { [JULIET]: { presence: -1 }, [JULIET_DESK]: { management: 'resumption', presence: 0 }, [ROMEO]: { presence: 0 } },
+    [
+      { do: 'unavailable', by: JULIET, then: 10 },
+      { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'slow', then: 130 },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 10 },
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'brisk', then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'correction', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
