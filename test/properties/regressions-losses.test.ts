@@ -501,3 +501,33 @@ test("another server's error is kept though its message is more than a page back
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a closing tag that a partition has delayed acknowledges nothing', async () => {
+  const fault = await faultOf(
+    { seed: 776926575, servers: 2, contacts: 'both', latencyMs: 30, bufferBytes: 16384, links: 'mixed' },
+    { [JULIET_DESK]: { presence: 0 }, [ROMEO_DESK]: { management: 'resumption', presence: 3 } },
+    [
+      { do: 'message', by: ROMEO_DESK, to: ROMEO, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 5, then: 'rest' },
+      { do: 'presence', by: JULIET_DESK, priority: -1, content: 'idle', then: 'rest' },
+      { do: 'presence', by: JULIET_DESK, priority: 127, content: 'long', then: 'rest' },
+      { do: 'join', by: ROMEO_DESK, room: 1, nick: 'other', then: 'rest' },
+      { do: 'foreign', by: JULIET, manner: 'closes at once', then: 10 },
+      { do: 'say', by: ROMEO_DESK, room: 1, then: 130 },
+      { do: 'foreign', by: ROMEO_DESK, manner: 'refuses the certificate, without dialback', then: 130 },
+      { do: 'presence', by: JULIET, priority: 5, then: 'rest' },
+      { do: 'close', by: JULIET, how: 'unavailable first', then: 'rest' },
+      { do: 'foreign', by: ROMEO_DESK, manner: 'closes at once', then: 'rest' },
+      { do: 'status', by: ROMEO_DESK, room: 1, then: 'rest' },
+      { do: 'foreign', by: ROMEO_DESK, manner: 'sends an error, and waits', then: 130 },
+      { do: 'join', by: NURSE, room: 1, nick: 'own', then: 'rest' },
+      { do: 'foreign', by: NURSE_DESK, manner: 'writes to a third domain', then: 'rest' },
+      { do: 'join', by: JULIET_DESK, room: 1, nick: 'own', then: 'rest' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 10 },
+      { do: 'link', how: 'unanswered', forMs: 120000, step: 4, isAtStore: true, server: 1, then: 'rest' },
+      { do: 'foreign', by: JULIET, manner: 'refuses to acknowledge', then: 'rest' },
+      { do: 'close', by: JULIET, how: 'unavailable first', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -181,9 +181,9 @@ export class Inbound implements PeerStream, Resumable {
     }
   }
 
-  /** The peer has closed its stream in order, and so reads all that it has been sent. */
+  /** The peer has closed its stream in order. */
   #noteClosed(): void {
-    this.#management.counts?.settle();
+    this.#management.counts?.settleIfRecent();
     this.#host.duplicates.noteClosed(this.#name);
     if (this.#inbox.isOvertaken) this.#noteBroken();
   }

@@ -197,7 +197,8 @@ export class LinkStream implements CountedStream {
         return isFault ? this.#failure(streamErrorXml('unsupported-stanza-type')) : event;
       }
       case 'stream.ended':
-        if (this.isHeard) this.management.counts?.settle();
+        if (this.isHeard && this.isEnded) this.management.counts?.settle();
+        else if (this.isHeard) this.management.counts?.settleIfRecent();
         if (this.isHeard) this.#host.duplicates.noteClosed(this.management.counts?.name ?? this.id);
         return { type: 'stream.ended' };
       case 'stream.broken':
