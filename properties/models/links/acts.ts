@@ -3,6 +3,7 @@ import type { ConnectFailure } from '../../../src/core/input.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../world/random.ts';
 import type { Counts, LinkedStream } from './expected-link.ts';
+import { CLOSE_MS } from './expected-link.ts';
 import { turnsOf } from './negotiation.ts';
 import { xmlOf } from './outbox.ts';
 import type { Stanza } from './outbox.ts';
@@ -12,8 +13,7 @@ import { CLOSING_TAG, OURS, STREAM_ERROR, THEIRS, managementXml } from './wire.t
 export const JULIET = `juliet@${OURS}`;
 export const TYBALT = `tybalt@${THEIRS}/desk`;
 
-/** How long the server waits for the other one's closing tag, and for its return to a stream that it has opened. */
-const CLOSE_MS = 2_000;
+/** How long the server waits for the other one's return to a stream that it has opened. */
 const RETURN_MS = 10_000;
 /** A ping follows a stanza within so long. */
 const PING_MS = 210;
@@ -177,7 +177,12 @@ export function resets({ run, link }: Scene): void {
   link.break();
 }
 
+/** The model's clock is a few milliseconds ahead of the server's, so it can't tell the outcome right at the limit. */
+const isAtCloseLimit = ({ link }: Scene): boolean =>
+  link.state === 'up' && Math.abs(link.unacknowledgedMs - CLOSE_MS) < 100;
+
 export function closes(scene: Scene): void {
+  if (isAtCloseLimit(scene)) return;
   scene.say(CLOSING_TAG);
   scene.link.hearClosingTag();
   scene.link.rest();
@@ -185,6 +190,7 @@ export function closes(scene: Scene): void {
 
 /** Its connection outlasts its closing tag. What is sent meanwhile waits for the next stream. */
 export async function closesSlowly(scene: Scene, random: Random): Promise<void> {
+  if (isAtCloseLimit(scene)) return;
   const { link } = scene;
   const { wire } = link.stream as LinkedStream;
   wire.lingers = true;

@@ -6,6 +6,9 @@ import type { Outbox, Stanza } from './outbox.ts';
 import { THEIRS } from './wire.ts';
 import type { Wire } from './wire.ts';
 
+/** How long a server waits for the other one's closing tag. */
+export const CLOSE_MS = 2_000;
+
 /** The counts of stream management, which outlive a stream that has an `id`. */
 export interface Counts {
   /** Stanzas that the other server has acknowledged, and that this one has handled. */
@@ -48,6 +51,11 @@ export class ExpectedLink {
 
   get isOpening(): boolean {
     return this.state.startsWith('opening.');
+  }
+
+  /** How long the oldest unacknowledged stanza has been on its way. */
+  get unacknowledgedMs(): number {
+    return this.clock.now - (this.outbox.unacknowledged[0]?.writtenAt ?? this.clock.now);
   }
 
   /** The other server is to read this. */
@@ -136,10 +144,10 @@ export class ExpectedLink {
     for (const { claimant } of this.keys.splice(0)) claimant.due.push(`result error ${condition}`);
   }
 
-  /** The other server has sent its closing tag. If it is not at fault, it reads everything; without stream management
-   *  that is certain only where this server has closed first. */
+  /** The other server has sent its closing tag. If it is not at fault, it reads everything. That is certain where
+   *  this server has closed first, and is assumed with stream management if no stanza has waited long. */
   hearClosingTag(): void {
-    const isRead = this.stream?.counts !== undefined || this.state === 'closing';
+    const isRead = this.state === 'closing' || (this.stream?.counts !== undefined && this.unacknowledgedMs < CLOSE_MS);
     if (this.state !== 'closing') this.close('stream.ended');
     if (this.stream?.isHeard === true && isRead) this.outbox.acknowledge(Infinity);
     this.send('hang-up');
@@ -178,6 +186,7 @@ export class ExpectedLink {
     this.usedAt = this.clock.now;
     this.send(wordsOf(stanza));
     // Pings are not answered with pings.
-    if (this.stream?.counts !== undefined || stanza.to !== THEIRS) this.outbox.write(stanza);
+    if (this.stream?.counts !== undefined || stanza.to !== THEIRS)
+      this.outbox.write({ ...stanza, writtenAt: this.clock.now });
   }
 }

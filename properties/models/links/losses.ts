@@ -33,7 +33,7 @@ export const lostStreams: Model = {
   name: 'what a link has not had acknowledged is resumed, repeated once or returned',
   statement:
     'A stanza for another server is kept until that server acknowledges it, answers a ping behind it, or closes in '
-    + 'order. After a resumption the '
+    + 'order: in answer to this server, or within two seconds of the oldest such stanza. After a resumption the '
     + 'rest is sent again. Otherwise a request bounces, replaced presence is left out, and all else is sent once more, '
     + 'and bounces when it is lost again. A goodbye that bounces is kept for the next stream. '
     + 'A request gets one answer. A wrong count, an answer that was not asked for, '

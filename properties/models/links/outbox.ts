@@ -31,6 +31,8 @@ export interface Stanza {
   readonly isRepeated?: boolean;
   /** It is a goodbye that has bounced already. */
   readonly isKept?: boolean;
+  /** When it was written to the stream on which it is unacknowledged. */
+  readonly writtenAt?: number;
 }
 
 const nameOf = ({ kind }: Stanza): string => kinds[kind][0];

@@ -157,7 +157,10 @@ export class Scene {
       (wait: object) =>
       ({ id }: { id: string }) => ({ id, wait: { ...wait, domain: THEIRS } });
     const inQueue = waitingAs({ code: 'link', state });
-    const unacknowledged = link.isOpening && !link.lost ? inQueue : waitingAs({ code: 'server-acknowledgement' });
+    // The counts of an adopted stream end with its closing tag, and hand their stanzas back to the link.
+    const isHandedBack = state === 'leaving' && link.stream?.isAdopted === true && link.stream.counts !== undefined;
+    const isQueued = isHandedBack || (link.isOpening && !link.lost);
+    const unacknowledged = isQueued ? inQueue : waitingAs({ code: 'server-acknowledgement' });
     const waiting = [...(server.core.waitingMessages?.() ?? [])].map(({ id, wait }): object => ({ id, wait }));
     run.expect('these messages wait', waiting, [
       ...outbox.unacknowledged.filter(isMessage).map(unacknowledged),
