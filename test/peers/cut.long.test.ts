@@ -14,6 +14,13 @@ const { prosody: lacks } = installedPeers();
 const started: { stop(): Promise<void> }[] = [];
 const keep = <T extends { stop(): Promise<void> }>(each: T): T => (started.push(each), each);
 
+/** The streams that Prosody has opened and uses, and on which it has not asked for acknowledgements yet. */
+const uncountedStreams = (log: string): string[] =>
+  [...log.matchAll(/(s2sout\w+)\s+info\s+Outgoing s2s connection \S+ complete/g)].flatMap(({ 1: stream, index }) => {
+    const end = new RegExp(`${stream}\\s+debug\\s+(Sending\\[s2sout\\]: <enable |Destroying)`);
+    return end.test(log.slice(index)) ? [] : [String(stream)];
+  });
+
 afterEach(async () => {
   for (const each of started.splice(0).reverse()) await each.stop();
 });
@@ -51,7 +58,9 @@ describe.skipIf(lacks !== undefined)(
       const people = await Promise.all([settle(waystate, 'juliet'), settle(prosody, 'romeo')]);
       keep({ stop: () => Promise.resolve(people.forEach((person) => person.leave())) });
       const [juliet, romeo] = [new Writer(people[0]), new Writer(people[1])];
-      await correspond(juliet, romeo, () => wires.forEach((wire) => wire.cut()));
+      // Prosody uses a new stream before it enables acknowledgements, and loses what a cut takes of those stanzas.
+      const ready = () => expect.poll(() => uncountedStreams(prosody.log()), { timeout: 10_000 }).toEqual([]);
+      await correspond(juliet, romeo, () => wires.forEach((wire) => wire.cut()), ready);
       for (const [from, to] of [
         [juliet, romeo],
         [romeo, juliet],

@@ -46,10 +46,17 @@ export class Writer {
 }
 
 /** Has two people write to each other. In each round but the last the wires are cut while messages are on their way;
- *  the next round begins when the servers have found each other again. */
-export async function correspond(one: Writer, other: Writer, cut: () => void): Promise<void> {
+ *  the next round begins when the servers have found each other again.
+ *  @param ready is awaited before each round */
+export async function correspond(
+  one: Writer,
+  other: Writer,
+  cut: () => void,
+  ready?: () => Promise<void>,
+): Promise<void> {
   await Promise.all([one.reach(other), other.reach(one)]);
   for (let round = 0; round < rounds; round += 1) {
+    await ready?.();
     for (const number of numbers.slice(round * perRound, (round + 1) * perRound)) {
       one.write(other, number);
       other.write(one, number);
