@@ -3,11 +3,12 @@
 import { hash, randomBytes } from 'node:crypto';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
+import type { Grant } from '../core/accounts/grant.ts';
+import { issuerNodes } from '../core/accounts/issuer.ts';
 import type { ItemRecord } from '../core/store/node-operations.ts';
 import { ServerList } from '../core/store/server-list.ts';
 import type { Store } from '../core/store/store.ts';
 import { serialize } from '../core/xml/writer.ts';
-import type { Grant } from './grant.ts';
 
 export const maxTokens = 200;
 
@@ -24,7 +25,7 @@ export interface ApiToken {
   readonly grant: Grant | undefined;
 }
 
-const node = 'urn:waystate:api-tokens';
+const node = issuerNodes.token;
 /** Writes may overlap, so the node has room beyond the limit: the store would drop the oldest token. */
 const most = 10 * maxTokens;
 
@@ -51,9 +52,14 @@ export class ApiTokens {
   async create({ name, by, grant }: Pick<ApiToken, 'name' | 'by' | 'grant'>): Promise<{ id: string; token: string }> {
     const token = `waystate_${randomBytes(32).toString('base64url')}`;
     const { id, digest } = hashesOf(token);
-    const xml = serialize(new Element('token', { xmlns: node, digest, name, by, ...grant }));
-    await this.#items.write({ id, at: Date.now(), xml });
+    await this.write({ id, digest, name, by, at: Date.now(), grant });
     return { id, token };
+  }
+
+  /** Stores a token, or replaces the one with its id. */
+  async write({ id, digest, name, by, at, grant }: ApiToken): Promise<void> {
+    const xml = serialize(new Element('token', { xmlns: node, digest, name, by, ...grant }));
+    await this.#items.write({ id, at, xml });
   }
 
   async list(): Promise<readonly ApiToken[]> {
@@ -72,7 +78,7 @@ export class ApiTokens {
 }
 
 function tokenIn({ id, at, xml }: ItemRecord): ApiToken {
-  const { digest = '', name = '', by = '', account, password = '', lockout = '' } = parse(xml).attrs;
-  const grant = account === undefined ? undefined : { account: account as BareJid, password, lockout };
+  const { digest = '', name = '', by = '', account, password = '', lockout = '', generation } = parse(xml).attrs;
+  const grant = account === undefined ? undefined : { account: account as BareJid, password, lockout, generation };
   return { id, digest, name, by, at, grant };
 }

@@ -44,10 +44,10 @@ export class ConsoleApp {
       return { request, address, body, query: new URLSearchParams(query) };
     };
     if (route.isPublic) return route.answer(await visitWithin(maxBodyBytes.public));
-    const by = await this.callers.identify(request, address);
+    const caller = await this.callers.identify(request, address);
     const visit = await visitWithin(maxBodyBytes.administrator);
     // A client that holds its body back must not act after its session has ended.
-    return route.answer(visit, route.method === 'GET' ? by : await this.callers.identify(request, address));
+    return route.answer(visit, route.method === 'GET' ? caller : await this.callers.identify(request, address));
   }
 
   #routeOf(method: string | undefined, path: string): Route {

@@ -1,9 +1,10 @@
 /** Who has made a request: a browser with the cookie of a session, or a program with a bearer token. Spec: RFC 6265,
  *  RFC 6750 §2.1. Not here: how a session is earned (routes.ts). @module */
 import type { IncomingMessage } from 'node:http';
+import { isInForce, type Grant } from '../core/accounts/grant.ts';
+import { runTask } from '../core/store/run-task.ts';
 import { ApiTokens } from './api-tokens.ts';
-import { isInForce, type Grant } from './grant.ts';
-import type { ConsoleHost } from './host.ts';
+import type { Caller, ConsoleHost } from './host.ts';
 import { Refusal } from './http.ts';
 import { Sessions } from './sessions.ts';
 
@@ -26,9 +27,8 @@ export class Callers {
   }
 
   /** @param address the client's IP address
-   *  @returns the caller, as the log names it
    *  @throws (rejects) Refusal for anybody but an administrator */
-  identify(request: IncomingMessage, address: string): Promise<string> {
+  identify(request: IncomingMessage, address: string): Promise<Caller> {
     // Another scheme may be meant for a proxy in front.
     const [, token] = /^Bearer +(.*)$/i.exec(request.headers.authorization ?? '') ?? [];
     return token === undefined ? this.#byCookie(request) : this.#byToken(token, address);
@@ -53,25 +53,27 @@ export class Callers {
     this.#sessions.closeWhere(({ grant }) => grant !== undefined && accounts.includes(grant.account));
   }
 
-  async #byCookie(request: IncomingMessage): Promise<string> {
+  async #byCookie(request: IncomingMessage): Promise<Caller> {
     for (const secret of this.#secretsIn(request)) {
       const session = this.#sessions.use(secret);
-      if (session !== undefined && (await this.#isInForce(session.grant))) return nameOf(session.grant);
+      if (session !== undefined && (await this.#isInForce(session.grant)))
+        return { by: nameOf(session.grant), account: session.grant?.account, grant: session.grant };
       this.#sessions.close(secret);
     }
     throw new Refusal('not-authorized', 'Log in first.');
   }
 
-  async #byToken(token: string, address: string): Promise<string> {
+  async #byToken(token: string, address: string): Promise<Caller> {
     const found = await this.#tokens?.find(token);
-    if (found !== undefined && (await this.#isInForce(found.grant))) return `token ${found.name}`;
+    if (found !== undefined && (await this.#isInForce(found.grant)))
+      return { by: `token ${found.name}`, tokenId: found.id, grant: found.grant };
     // A token can't be guessed, so the failure is logged like any other, but delays nothing.
     this.#host.log.info({ address, mechanism: 'Bearer', condition: 'not-authorized' }, 'login failed');
     throw new Refusal('not-authorized', 'The token is unknown, or no longer valid.');
   }
 
   async #isInForce(grant: Grant | undefined): Promise<boolean> {
-    return grant === undefined || isInForce(grant, this.#host.store, this.#host.admins());
+    return grant === undefined || runTask(this.#host.store, isInForce(grant, this.#host.admins()));
   }
 
   /** All values of the name: a page on another port can add one of its own, which must not hide ours. */

@@ -1,6 +1,7 @@
 /** What the console needs of the server that it administers. Not here: how a server provides it
  *  (src/server/start-console.ts). @module */
-import type { StanzaErrorCondition } from '../../machines/vocabulary.ts';
+import type { BareJid, StanzaErrorCondition } from '../../machines/vocabulary.ts';
+import type { Grant } from '../core/accounts/grant.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
 import type { Log } from '../runtime/log.ts';
@@ -29,6 +30,18 @@ export interface DescribedOperation {
 export type Performed =
   { readonly output: unknown } | { readonly condition: StanzaErrorCondition; readonly message: string };
 
+/** Who asks for an operation. The operator has only `by`. */
+export interface Caller {
+  /** As the log names the caller: an administrator's address, `command line`, `program` or `token NAME`. */
+  readonly by: string;
+  /** The account of an administrator who calls in person. */
+  readonly account?: BareJid | undefined;
+  /** The ID of the API token that calls. */
+  readonly tokenId?: string;
+  /** The grant of the console session or of the token. */
+  readonly grant?: Grant | undefined;
+}
+
 export interface ConsoleHost {
   readonly domain: string;
   readonly store: Store;
@@ -41,7 +54,6 @@ export interface ConsoleHost {
   readonly operations: ReadonlyMap<string, DescribedOperation>;
   /** The accounts in the key `admins` now. */
   admins(): readonly string[];
-  /** @param by who asks, for the log
-   *  @param address the caller's IP address, for the log */
-  perform(by: string, name: string, input: unknown, address: string): Promise<Performed>;
+  /** @param address the caller's IP address, for the log */
+  perform(caller: Caller, name: string, input: unknown, address: string): Promise<Performed>;
 }

@@ -1,13 +1,14 @@
 /** An administrator's login with her password. It goes through the server's authenticator and through the guard of
  *  other logins, so it has their delays and their lines in the log. @module */
 import type { SaslFailureCondition } from '../../machines/vocabulary.ts';
+import { grantFor, isInForce, type Grant } from '../core/accounts/grant.ts';
+import { runTask } from '../core/store/run-task.ts';
 import { networkOf } from '../runtime/address.ts';
 import type { InTurn, SaslChannel, SaslExchange, SaslOutcome } from '../runtime/authenticator.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { FairQueue } from '../runtime/driver/fair-queue.ts';
 import { LoginGuard } from '../runtime/logins/guard.ts';
 import { accountOf } from '../runtime/sasl/identity.ts';
-import { grantFor, isInForce, type Grant } from './grant.ts';
 import type { ConsoleHost } from './host.ts';
 import { Refusal } from './http.ts';
 import { authenticate, passwordMechanisms } from './sasl-client.ts';
@@ -50,13 +51,14 @@ export class PasswordLogin {
     const username = localpart !== undefined && domainpart.toLowerCase() === domain ? localpart : request.account;
     // Read before the check: a password that changes meanwhile must end this login too.
     const claimed = accountOf(username, this.#channel);
-    const before = claimed === undefined ? undefined : await grantFor(store, claimed);
+    const isAdmin = claimed !== undefined && this.#host.admins().includes(claimed);
+    const before = isAdmin ? await runTask(store, grantFor(claimed, Date.now())) : undefined;
     const outcome = await this.#authenticate(username, request);
     if (outcome.type !== 'success') throw refusalOf(outcome);
     // With a directory, the first login creates the account.
-    const isKnown = before?.account === outcome.account && before.password !== '';
-    const grant = isKnown ? before : await grantFor(store, outcome.account);
-    if (await isInForce(grant, store, this.#host.admins())) return grant;
+    const isKnown = before?.account === outcome.account && (before.password !== '' || before.generation !== undefined);
+    const grant = isKnown ? before : await runTask(store, grantFor(outcome.account, Date.now()));
+    if (await runTask(store, isInForce(grant, this.#host.admins()))) return grant;
     throw new Refusal('not-authorized', wrong);
   }
 

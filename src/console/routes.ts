@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Gate } from '../inspector/http/gate.ts';
 import { nameOf, type Callers } from './callers.ts';
 import { consoleFiles } from './files.ts';
-import type { ConsoleHost } from './host.ts';
+import type { Caller, ConsoleHost } from './host.ts';
 import { jsonReply, Refusal, type Reply } from './http.ts';
 import { apiRoot, openApiOf, pathOf } from './openapi.ts';
 import { PasswordLogin } from './password-login.ts';
@@ -22,7 +22,7 @@ export interface Visit {
 /** A route is for administrators, unless it says that it is public. */
 export type Route = { readonly method: 'GET' | 'POST' | 'DELETE'; readonly path: string } & (
   | { readonly isPublic: true; answer(visit: Visit): Reply | Promise<Reply> }
-  | { readonly isPublic?: never; answer(visit: Visit, by: string): Reply | Promise<Reply> }
+  | { readonly isPublic?: never; answer(visit: Visit, caller: Caller): Reply | Promise<Reply> }
 );
 
 /** @param link the gate of the printed link; a public console has none */
@@ -65,7 +65,7 @@ function sessionRoutes(host: ConsoleHost, callers: Callers): readonly Route[] {
   const logOut = ({ request }: Visit): Reply => jsonReply({}, { 'Set-Cookie': callers.closeSession(request) });
   return [
     { method: 'POST', path: '/session', isPublic: true, answer: logIn },
-    { method: 'GET', path: '/session', answer: (_: Visit, by: string) => jsonReply({ domain, by }) },
+    { method: 'GET', path: '/session', answer: (_: Visit, { by }: Caller) => jsonReply({ domain, by }) },
     { method: 'DELETE', path: '/session', answer: logOut },
   ];
 }
@@ -74,8 +74,8 @@ function apiRoutes(host: ConsoleHost): readonly Route[] {
   const operationRoute = (name: string): Route => ({
     method: 'POST',
     path: `${apiRoot}${pathOf(name)}`,
-    async answer({ body, address }: Visit, by: string) {
-      const result = await host.perform(by, name, body, address);
+    async answer({ body, address }: Visit, caller: Caller) {
+      const result = await host.perform(caller, name, body, address);
       if ('output' in result) return jsonReply(result.output);
       // The caller is logged in, and the page takes 401 for the end of its session.
       throw new Refusal(result.condition, result.message, result.condition === 'not-authorized' ? { status: 403 } : {});

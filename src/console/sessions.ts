@@ -1,7 +1,7 @@
 /** The sessions of browsers. They are in the memory of one process, and end with it. Not here: the cookie
  *  (callers.ts). @module */
 import { hash, randomBytes } from 'node:crypto';
-import type { Grant } from './grant.ts';
+import type { Grant } from '../core/accounts/grant.ts';
 
 export const sessionLimits = { idleMs: 3_600_000, lifetimeMs: 12 * 3_600_000, perAccount: 20 } as const;
 

@@ -754,7 +754,7 @@ export interface ServerAdmin {
       /** The value of "after" for the next page. The last page has none. */
       readonly next?: string | undefined;
     }>;
-    /** Revokes a token. It stops working at once, on every node. */
+    /** Revokes a token with its invitations and password links, at once and on every node. */
     readonly revoke: (input: {
       /** The ID of the token. It is no secret. */
       readonly id: string;

@@ -11,7 +11,7 @@ export function serverAdmin(server: OperatedServer): ServerAdmin {
   const method =
     (name: string) =>
     async (input: unknown = {}): Promise<unknown> =>
-      (await (loading ??= load())).perform(server, 'program', name, input);
+      (await (loading ??= load())).perform(server, { by: 'program' }, name, input);
   const subjects = Object.entries(verbsBySubject).map(([subject, verbs]) => [
     subject,
     Object.fromEntries(verbs.map((verb) => [verb, method(`${subject}.${verb}`)])),

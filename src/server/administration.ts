@@ -8,6 +8,7 @@ import type { ServerOptions } from '../runtime/server.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import { BlockedDomains, BlockList } from './blocked-domains.ts';
 import type { Certificates } from './certificates.ts';
+import { revokeFormerAdmins } from './control/former-admins.ts';
 import { LastLogins } from './control/last-logins.ts';
 import { reportKeeper } from './control/reports.ts';
 import type { OpenedStore } from './data/store.ts';
@@ -90,6 +91,13 @@ export class Administration {
     this.#operated.resolve(server);
   }
 
+  /** Revokes the tokens and links of former administrators. A failure is logged: they are refused in any case. */
+  async revokeFormerAdmins(by: 'start' | 'reload'): Promise<void> {
+    await revokeFormerAdmins(await this.#operated.promise, by).catch((error: unknown) =>
+      this.#parts.log.warn({ err: error }, 'the tokens and links of former administrators could not be revoked'),
+    );
+  }
+
   /** Opens the console, if the configuration has one.
    *  @returns its address
    *  @throws (rejects) when its port can't be opened */
@@ -111,5 +119,6 @@ export class Administration {
     const before = this.#config;
     this.#config = changed;
     await this.#console?.reconfigure(before, changed);
+    if (before.admins?.some((admin) => !changed.admins?.includes(admin))) await this.revokeFormerAdmins('reload');
   }
 }

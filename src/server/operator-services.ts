@@ -69,7 +69,7 @@ export async function startOperatorServices(
       ...(external !== undefined && { changePassword: () => Promise.reject(new Error(external)) }),
       // Loaded only here: most servers never perform an operation.
       perform: async (name, input) =>
-        (await import('./operations/perform.ts')).perform(operated, 'command line', name, input),
+        (await import('./operations/perform.ts')).perform(operated, { by: 'command line' }, name, input),
       status: async () => ({ ...(await engine.status()), ...(await keyStatus(store, config)) }),
     },
     data,

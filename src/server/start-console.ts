@@ -13,7 +13,7 @@ export type SharedWithConsole = Pick<ConsoleHost, 'authenticator' | 'loginProtec
   & Pick<ServerOptions, 'addressMapping'> & { readonly tls: KeyAndCertificate };
 
 export interface RunningConsole extends Pick<ConsoleListener, 'address' | 'renew' | 'stop'> {
-  /** Ends the sessions and tokens of the accounts that a reload has removed from `admins`. */
+  /** Ends the sessions of the accounts that a reload has removed from `admins`. */
   reconfigure(before: Config, after: Config): Promise<void>;
 }
 
@@ -30,19 +30,11 @@ export async function startConsole(
   const listener = await openConsole({ exposure, certificate: shared.tls, log, loadHost });
   if (settings.url !== undefined && (server.config().admins ?? []).length === 0)
     log.warn({}, 'nobody can log in to the console, because the key admins names no account');
-  // Such tokens are refused in any case, but would work again if their account returned to `admins`.
-  const revokeFormerTokens = (admins: readonly string[], by: string): Promise<void> =>
-    revokeTokensExcept(server, admins, by).catch((error: unknown) =>
-      log.warn({ err: error }, 'the tokens of a former administrator could not be deleted'),
-    );
-  await revokeFormerTokens(server.config().admins ?? [], 'start');
   return {
     ...listener,
     async reconfigure({ admins: before = [] }, { admins = [] }) {
       const removed = before.filter((account) => !admins.includes(account));
-      if (removed.length === 0) return;
-      await listener.closeSessionsOf(removed);
-      await revokeFormerTokens(admins, 'reload');
+      if (removed.length > 0) await listener.closeSessionsOf(removed);
     },
   };
 }
@@ -61,22 +53,13 @@ async function hostOf(server: OperatedServer, shared: SharedWithConsole): Promis
     log: server.log,
     operations: operationsByName,
     admins: () => server.config().admins ?? [],
-    async perform(by, name, input, address) {
+    async perform(caller, name, input, address) {
       try {
-        return { output: await perform(server, by, name, input, address) };
+        return { output: await perform(server, caller, name, input, address) };
       } catch (error) {
         if (error instanceof BackendError) return { condition: error.condition, message: error.message };
         throw error;
       }
     },
   };
-}
-
-async function revokeTokensExcept(server: OperatedServer, admins: readonly string[], by: string): Promise<void> {
-  const { store, config, log } = server;
-  const tokens = (await import('../console/api-tokens.ts')).ApiTokens.of(store, config().domain);
-  for (const { id, grant } of (await tokens?.list()) ?? []) {
-    if (grant !== undefined && !admins.includes(grant.account) && (await tokens?.revoke(id)) === true)
-      log.info({ by, action: 'revoke-token', targets: [id] }, 'administrative action');
-  }
 }

@@ -165,6 +165,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   if (ldap?.sync) atStop(ldap.sync.keep(server));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
   administration.begin(operated);
+  if (servesOperators) await administration.revokeFormerAdmins('start');
 
   const addresses = addressesOf(server.addresses);
   // The commands know only the stores that a configuration can name.

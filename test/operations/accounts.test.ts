@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { externalPasswords } from '../../src/core/accounts/external-passwords.ts';
 import type { Store } from '../../src/core/store/store.ts';
 import type { OperatedServer } from '../../src/server/operations/operation.ts';
+import { parseJid } from '../../src/core/stanzas/jid.ts';
 import { perform } from '../../src/server/operations/perform.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { run } from '../core/features/commanding.ts';
@@ -69,7 +70,9 @@ test('bad input is refused with its cause', async () => {
 test('an administrator cannot lock herself out, and nobody sets the password of a directory', async () => {
   const server = { calls: { requireRunning() {} }, config: () => ({ domain: 'localhost', ldap: {} }) };
   const refusal = (by: string, name: string, input: object) =>
-    refusalOf(perform(server as unknown as OperatedServer, by, `accounts.${name}`, input));
+    refusalOf(
+      perform(server as unknown as OperatedServer, { by, account: parseJid(by)?.bare }, `accounts.${name}`, input),
+    );
   expect([
     await refusal('prince@localhost', 'disable', { account: 'Prince' }),
     await refusal('prince@localhost/phone', 'remove', { account: 'prince@localhost' }),

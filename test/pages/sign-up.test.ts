@@ -6,7 +6,7 @@ import { find, idOf, isReserved, issue } from '../../src/core/features/invitatio
 import { signUp } from '../../src/core/features/invitations/sign-up.ts';
 import { ask, type Task } from '../../src/core/store/task.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
-import { runTask, type TaskPerformer } from '../../src/server/run-task.ts';
+import { runTask, type TaskPerformer } from '../../src/core/store/run-task.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 
 const domain = 'localhost';
@@ -52,7 +52,7 @@ test('an invitation creates one account in any schedule, and after any crash it 
     }
     const created = (await accounts()).length;
     if (plans.every(({ crashesAfter }) => crashesAfter === null)) expect(created).toBe(1);
-    expect((await run(find(domain, 'token', 0))) === undefined).toBe(created === 1);
+    expect((await run(find(config, 'token', 0))) === undefined).toBe(created === 1);
     seen.add(`${created} at first`);
     await run(attempt('later', 60_000));
     expect(await accounts()).toHaveLength(1);

@@ -4,6 +4,7 @@ import { parse } from 'ltx';
 import { operationNodePrefix } from '../../core/operation.ts';
 import type { OfferedOperation, OperationReply, OperationRequest } from '../../core/operation.ts';
 import { formElement, type FormField } from '../../core/stanzas/forms.ts';
+import { parseJid } from '../../core/stanzas/jid.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { networkText } from '../../runtime/address.ts';
 import { operationsByName } from '../operations/all.ts';
@@ -46,7 +47,8 @@ function fieldOf({ name, schema, isRequired }: Member): OfferedOperation['fields
 export async function performCommand(server: OperatedServer, request: OperationRequest): Promise<OperationReply> {
   const { name, by, origin } = request;
   try {
-    const performing = perform(server, by, name, inputOf(request), origin && networkText(origin));
+    const caller = { by, account: parseJid(by)?.bare };
+    const performing = perform(server, caller, name, inputOf(request), origin && networkText(origin));
     const fields = entriesOf(await within(timeoutMs, performing, late)).map(resultFieldOf);
     return { xml: serialize(formElement('result', operationNodePrefix + name, fields, { isTyped: true })) };
   } catch (error) {

@@ -5,8 +5,8 @@ import type { Config } from '../../config/config.ts';
 import { idOf, issue, spend } from '../../core/features/invitations/records.ts';
 import type { Invitation } from '../../core/features/invitations/records.ts';
 import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
+import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
-import { runTask } from '../run-task.ts';
 import { storedSpellingOf } from '../start-nodeprep.ts';
 
 /** The invitations of a data directory. */

@@ -158,7 +158,7 @@ async function describe(context: Context, account: BareJid): Promise<ValueOf<typ
 /** An administrator who has locked herself out may have no other way in. */
 function otherAccountIn(context: Context, name: string, verb: string): BareJid {
   const account = accountIn(context, name);
-  if (context.by.split('/', 1)[0] !== account) return account;
+  if (context.account !== account) return account;
   throw new BackendError('not-allowed', `You can't ${verb} your own account.`);
 }
 

@@ -1,12 +1,13 @@
 /** Operations on invitations. Not here: how they are stored (src/core/features/invitations), the landing page
  *  (../pages). @module */
 import { landingUrlOf, uriOf } from '../../core/features/invitations/link.ts';
-import { issue, spend, unexpired, type Invitation } from '../../core/features/invitations/records.ts';
+import { issue, listOpen, spend, type Invitation } from '../../core/features/invitations/records.ts';
+import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { draftInvitation } from '../control/invitations.ts';
 import { pagesOriginOf } from '../pages/origin.ts';
-import { runTask } from '../run-task.ts';
 import { BackendError } from './backend-error.ts';
+import { issuerOf } from './issuer.ts';
 import { operation, type OperatedServer } from './operation.ts';
 import { cutPage, pageOf, paging } from './page.ts';
 import { boolean, integer, object, text, time } from './schema.ts';
@@ -20,7 +21,7 @@ const shortIdOf = (invitation: Invitation): string => invitation.id.replace('inv
 /** A server without invitations may have a store that can't keep any. */
 async function openInvitations(server: OperatedServer): Promise<readonly Invitation[]> {
   const { domain, invitations } = server.config();
-  return invitations?.enabled === true ? runTask(server.store, unexpired(domain, Date.now())) : [];
+  return invitations?.enabled === true ? runTask(server.store, listOpen(domain, Date.now())) : [];
 }
 
 export const invitationOperations = {
@@ -51,7 +52,8 @@ export const invitationOperations = {
       if (typeof draft === 'string')
         throw new BackendError(config.invitations?.enabled === true ? 'bad-request' : 'not-allowed', draft);
       const { token, invitation } = draft;
-      const refusal = await runTask(server.store, issue(config.domain, invitation));
+      const issuer = await issuerOf(server);
+      const refusal = await runTask(server.store, issue(config.domain, { ...invitation, issuer }));
       if (refusal !== undefined) throw new BackendError(refusal.condition, refusal.text ?? refusal.condition);
       const uri = uriOf(config.domain, token, invitation);
       const origin = pagesOriginOf(config, server.runtime.addresses);

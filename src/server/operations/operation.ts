@@ -3,6 +3,7 @@
  *  @module */
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { Config } from '../../config/config.ts';
+import type { Caller } from '../../console/host.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { LastLogins } from '../control/last-logins.ts';
 import type { NodeQueries } from '../monitoring/queries.ts';
@@ -22,10 +23,7 @@ export interface OperatedServer extends ServerParts {
 }
 
 /** The server, and who asks. */
-export interface Context extends OperatedServer {
-  /** As the log names the caller: an administrator's address, `command line`, `program` or `token NAME`. */
-  readonly by: string;
-}
+export interface Context extends OperatedServer, Caller {}
 
 /** An operation. Its input and its output are JSON objects. The members of the input are texts, numbers, booleans or
  *  lists of texts, so that each can be a flag and a field of a form. */

@@ -5,6 +5,7 @@ import { pagesOriginOf } from '../pages/origin.ts';
 import { issuePasswordLink } from '../pages/password-links.ts';
 import { accountIn, accountName, noAccount } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
+import { issuerOf } from './issuer.ts';
 import { operation } from './operation.ts';
 import { integer, object, text, time } from './schema.ts';
 
@@ -39,7 +40,7 @@ export const passwordLinkOperations = {
       if (isDisabledMark(await store.perform(readDisabled(account))))
         throw new BackendError('not-allowed', `The account ${account} is disabled. Enable it first.`);
       const expires = Date.now() + hours * 3_600_000;
-      const path = await issuePasswordLink(store, account, expires);
+      const path = await issuePasswordLink(store, account, expires, await issuerOf(server));
       if (path === undefined) throw noAccount(account);
       return { account, url: `${origin}${path}`, expires: new Date(expires).toISOString() };
     },

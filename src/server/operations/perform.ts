@@ -1,6 +1,7 @@
 /** Calls an operation by its name: validates the input, runs it, and logs a change. Every interface goes through
  *  here. @module */
 import { faultsOf, type Fault } from '../../config/schema-check.ts';
+import type { Caller } from '../../console/host.ts';
 import { operationsByName } from './all.ts';
 import { BackendError } from './backend-error.ts';
 import type { OperatedServer, Operation } from './operation.ts';
@@ -10,17 +11,17 @@ const mostCharacters = 10_000;
 /** What XML can't carry (XML 1.0 §2.2). In an announcement or a room's name it would end the streams of clients. */
 const forbiddenCharacter = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;
 
-/** @param by who asks, for the log
- *  @param address the IP address that the request has come from, for the log
+/** @param address the IP address that the request has come from, for the log
  *  @throws (rejects) BackendError: `item-not-found` for an unknown name, `bad-request` for an invalid input,
  *    `internal-server-error` for a failure, which is logged, or what the operation refuses */
 export async function perform(
   server: OperatedServer,
-  by: string,
+  caller: Caller,
   name: string,
   input: unknown,
   address?: string,
 ): Promise<unknown> {
+  const { by } = caller;
   const operation = operationsByName.get(name);
   if (operation === undefined) throw new BackendError('item-not-found', `There is no operation ${name}.`);
   server.calls.requireRunning();
@@ -28,7 +29,7 @@ export async function perform(
   if (complaint !== undefined) throw new BackendError('bad-request', complaint);
   let output: unknown;
   try {
-    output = await operation.run({ ...server, by }, input as never);
+    output = await operation.run({ ...server, ...caller }, input as never);
   } catch (error) {
     if (error instanceof BackendError) throw error;
     server.log.error({ err: error, by, operation: name }, 'an operation has failed');

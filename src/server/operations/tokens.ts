@@ -1,9 +1,10 @@
 /** Operations on the tokens with which programs use the HTTP API. Not here: how they are stored
  *  (src/console/api-tokens.ts). @module */
 import { ApiTokens, maxTokens } from '../../console/api-tokens.ts';
-import { grantFor, isInForce } from '../../console/grant.ts';
-import { parseJid } from '../../core/stanzas/jid.ts';
+import { isInForce } from '../../core/accounts/grant.ts';
+import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from './backend-error.ts';
+import { grantOf } from './issuer.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, pageOf, paging } from './page.ts';
 import { boolean, object, text, time } from './schema.ts';
@@ -32,9 +33,9 @@ export const tokenOperations = {
     output: object({ id, token: text('The secret for "Authorization: Bearer". It is shown only this once.') }),
     audit: { action: 'create-token', targets: (input) => [input.name] },
     async run(context, input) {
-      const { by, store } = context;
+      const { by, tokenId } = context;
       // The new token would outlive the revocation of its maker, and the removal of that token's administrator.
-      if (by.startsWith('token ')) throw new BackendError('forbidden', "A token can't create another token.");
+      if (tokenId !== undefined) throw new BackendError('forbidden', "A token can't create another token.");
       if (!/^[\p{L}\p{M}\p{N}\p{P} ]{1,64}$/u.test(input.name) || input.name.trim() === '')
         throw new BackendError('bad-request', 'A name has up to 64 letters, digits, spaces and punctuation marks.');
       const tokens = tokensOf(context);
@@ -43,8 +44,7 @@ export const tokenOperations = {
         throw new BackendError('conflict', `There is already a token named ${input.name}.`);
       if (all.length >= maxTokens)
         throw new BackendError('resource-constraint', `There are ${maxTokens} tokens already. Revoke one first.`);
-      const account = by.includes('@') ? parseJid(by)?.bare : undefined;
-      return tokens.create({ name: input.name, by, grant: account && (await grantFor(store, account)) });
+      return tokens.create({ name: input.name, by, grant: await grantOf(context) });
     },
   }),
   /** Lists the tokens by name, without their secrets. */
@@ -69,7 +69,7 @@ export const tokenOperations = {
         name: token.name,
         by: token.by,
         created: new Date(token.at).toISOString(),
-        isValid: token.grant === undefined || (await isInForce(token.grant, context.store, admins)),
+        isValid: token.grant === undefined || (await runTask(context.store, isInForce(token.grant, admins))),
       }));
       return { ...page, items: await Promise.all(items) };
     },
@@ -77,7 +77,7 @@ export const tokenOperations = {
   /** Revokes a token. Rejects with `item-not-found` when there is none with this ID. */
   revoke: operation({
     title: 'Revoke an API token',
-    description: 'Revokes a token. It stops working at once, on every node.',
+    description: 'Revokes a token with its invitations and password links, at once and on every node.',
     input: object({ id }),
     output: object({}),
     audit: { action: 'revoke-token', targets: (input) => [input.id] },

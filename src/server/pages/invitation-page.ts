@@ -5,11 +5,11 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { tokenIn } from '../../core/features/invitations/link.ts';
 import { accountAt, find, type Invitation } from '../../core/features/invitations/records.ts';
 import { signUp, type SignUpRefusal } from '../../core/features/invitations/sign-up.ts';
+import { runTask, type TaskPerformer } from '../../core/store/run-task.ts';
 import { ask } from '../../core/store/task.ts';
 import { accountsOf } from '../control/accounts.ts';
 import { nameIn } from '../control/invitations.ts';
 import type { OperatedServer } from '../operations/operation.ts';
-import { runTask, type TaskPerformer } from '../run-task.ts';
 import { coreConfigWith } from '../start-core.ts';
 import { storedSpellingOf } from '../start-nodeprep.ts';
 import { createdView, invalidView, landingView, type InvitationLink } from './invitation-views.ts';
@@ -30,10 +30,10 @@ const errorsByRefusal: Readonly<Record<Exclude<SignUpRefusal, 'spent'>, FormErro
 
 export const invitationPage: LinkPage<InvitationLink> = {
   async find({ server, path }) {
-    const { domain, invitations } = server.config();
+    const config = server.config();
     const token = tokenIn(path);
-    if (token === undefined || invitations?.enabled !== true) return undefined;
-    const invitation = await runTask(server.store, find(domain, token, Date.now()));
+    if (token === undefined || config.invitations?.enabled !== true) return undefined;
+    const invitation = await runTask(server.store, find(config, token, Date.now()));
     return invitation && { token, invitation };
   },
 

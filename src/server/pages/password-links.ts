@@ -2,12 +2,16 @@
  *  document has one hash of the token and the account's keys together. So any new password makes the link void, and
  *  the link is used up by the very write that it allows. Not here: the page (password-page.ts). @module */
 import { createHash, randomBytes } from 'node:crypto';
-import { parse } from 'ltx';
+import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Config } from '../../config/config.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
+import { hasAuthority, issuerIn, withIssuer, type Issuer } from '../../core/accounts/issuer.ts';
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { scramFamilies } from '../../core/store/keys.ts';
+import { runTask } from '../../core/store/run-task.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
+import { serialize } from '../../core/xml/writer.ts';
 
 /** The path of the page, before the account's name and the token. */
 export const passwordPath = '/password/';
@@ -22,11 +26,17 @@ const hashOf = (token: string, credentials: Credentials): string =>
 /** Stores a new link, in the place of the account's former one.
  *  @param expires in milliseconds since the epoch
  *  @returns its path; undefined if there is no such account */
-export async function issuePasswordLink(store: Store, account: BareJid, expires: number): Promise<string | undefined> {
+export async function issuePasswordLink(
+  store: Store,
+  account: BareJid,
+  expires: number,
+  issuer: Issuer | undefined,
+): Promise<string | undefined> {
   const credentials = await store.perform({ op: 'credentials.read', account });
   if (credentials === null) return undefined;
   const token = randomBytes(16).toString('hex');
-  const xml = `<link xmlns="${document.space}" hash="${hashOf(token, credentials)}" expires="${expires}"/>`;
+  const attributes = { xmlns: document.space, hash: hashOf(token, credentials), expires: String(expires) };
+  const xml = serialize(withIssuer(new Element('link', attributes), issuer));
   await store.perform({ op: 'document.write', account, ...document, xml });
   // In base64url, since a name may be `..`, or have characters at which a messenger ends a link.
   const name = Buffer.from(account.slice(0, account.indexOf('@'))).toString('base64url');
@@ -40,18 +50,20 @@ export interface PasswordLink {
   readonly previous: Credentials;
 }
 
-/** The link of a path, if it is valid now and its account is not disabled. */
-export async function findPasswordLink(store: Store, domain: string, path: string): Promise<PasswordLink | undefined> {
+/** The link of a path, if it is valid now, its account is not disabled, and its issuer still has the authority. */
+export async function findPasswordLink(store: Store, config: Config, path: string): Promise<PasswordLink | undefined> {
   const [, encoded = '', token = ''] = /^([\w-]+)\/([0-9a-f]{32})\b/.exec(path.slice(passwordPath.length)) ?? [];
   const name = prepareLocalpart(Buffer.from(encoded, 'base64url').toString());
   if (name === undefined) return undefined;
-  const account = `${name}@${domain}` as BareJid;
+  const account = `${name}@${config.domain}` as BareJid;
   const [xml, previous, mark] = await Promise.all([
     store.perform({ op: 'document.read', account, ...document }),
     store.perform({ op: 'credentials.read', account }),
     store.perform(readDisabled(account)),
   ]);
   if (xml === null || previous === null || isDisabledMark(mark)) return undefined;
-  const { hash, expires } = parse(xml).attrs;
-  return hash === hashOf(token, previous) && Date.now() < Number(expires) ? { account, previous } : undefined;
+  const record = parse(xml);
+  const { hash, expires } = record.attrs;
+  const isValid = hash === hashOf(token, previous) && Date.now() < Number(expires);
+  return isValid && (await runTask(store, hasAuthority(config, issuerIn(record)))) ? { account, previous } : undefined;
 }

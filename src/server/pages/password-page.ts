@@ -9,7 +9,7 @@ import { findPasswordLink, type PasswordLink } from './password-links.ts';
 export const passwordPage: LinkPage<PasswordLink> = {
   async find({ server, path }) {
     const config = server.config();
-    return externalPasswordsOf(config) === undefined ? findPasswordLink(server.store, config.domain, path) : undefined;
+    return externalPasswordsOf(config) === undefined ? findPasswordLink(server.store, config, path) : undefined;
   },
 
   show: (_visit, { account }) => formPage(account),
@@ -19,6 +19,8 @@ export const passwordPage: LinkPage<PasswordLink> = {
     const password = passwordIn(form);
     if (typeof password !== 'string') return formPage(account, password);
     const credentials = await deriveCredentials(password);
+    // The link may have ended while the keys were derived.
+    if ((await this.find(visit)) === undefined) return this.invalid(visit, form);
     if (!(await store.perform({ op: 'credentials.write', account, credentials, previous })))
       return this.invalid(visit, form);
     log.info({ address: visit.client, account }, 'password set by a link');

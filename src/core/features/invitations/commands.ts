@@ -3,6 +3,8 @@
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { grantFor } from '../../accounts/grant.ts';
+import { registerAdmin, type Issuer } from '../../accounts/issuer.ts';
 import type { CoreConfig } from '../../config.ts';
 import type { Command, CommandResult, Host } from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
@@ -33,8 +35,11 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
     const { config, at } = host;
     const unique = `invitation ${from.bare} ${at} ${(made += 1)}`;
     const token = bytesToHex(hmac(sha256, utf8ToBytes(secret), utf8ToBytes(unique))).slice(0, 32);
-    const invitation = { ...terms, id: idOf(token), at, expires: at + time };
-    const refusal = yield* issue(config.domain, invitation, isAdmin(host, from) ? Infinity : invitationLimits.perUser);
+    const asAdmin = isAdmin(host, from);
+    const grant = yield* grantFor(from.bare, at);
+    const issuer: Issuer = asAdmin ? yield* registerAdmin(config.domain, grant, at) : { type: 'user', grant };
+    const invitation = { ...terms, issuer, id: idOf(token), at, expires: at + time };
+    const refusal = yield* issue(config.domain, invitation, asAdmin ? Infinity : invitationLimits.perUser);
     if (refusal !== undefined) return refusal;
     const uri = uriOf(config.domain, token, invitation);
     const url = landingUrlOf(pages, token, uri);

@@ -36,9 +36,10 @@ export function preauthenticated(host: Host, request: SubscriptionRequest, handl
 }
 
 /** Spends a token, if it is an invitation of this account. When the store fails, the user decides by hand. */
-function* redeem({ config: { domain }, at }: Host, account: BareJid, token: string): Task<boolean> {
+function* redeem({ config, at }: Host, account: BareJid, token: string): Task<boolean> {
+  const { domain } = config;
   try {
-    const invitation = yield* find(domain, token, at);
+    const invitation = yield* find(config, token, at);
     if (invitation?.contact === undefined || invitation.name !== undefined) return false;
     return accountAt(domain, invitation.contact) === account && (yield* spend(domain, invitation.id));
   } catch (failure) {

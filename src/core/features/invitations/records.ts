@@ -5,6 +5,8 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../accounts/disabled.ts';
+import { hasAuthority, isRevoked, issuerIn, withIssuer, type Issuer } from '../../accounts/issuer.ts';
+import type { CoreConfig } from '../../config.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { ItemRecord } from '../../store/node-operations.ts';
 import { ask } from '../../store/task.ts';
@@ -26,6 +28,13 @@ export interface Invitation {
   readonly name?: string | undefined;
   /** The account that becomes the invitee's contact. */
   readonly contact?: string | undefined;
+  /** Who has made it, unless the operator has. */
+  readonly issuer?: Issuer | undefined;
+}
+
+/** The part of the configuration that says who may invite. */
+interface Policy extends Pick<CoreConfig, 'domain' | 'admins'> {
+  readonly invitations?: Pick<NonNullable<CoreConfig['invitations']>, 'users'>;
 }
 
 /** The most invitations that may be open, in all and of one user who is no administrator. */
@@ -44,7 +53,8 @@ export const idOf = (token: string): string => `invitation-${bytesToHex(sha256(u
 /** The account of a localpart. */
 export const accountAt = (domain: string, name: string): BareJid => `${name}@${domain}` as BareJid;
 
-/** Stores an invitation. It replaces one for the same name, and expired ones are deleted.
+/** Stores an invitation. It replaces one for the same name, and expired ones are deleted. Revoked ones are deleted
+ *  only at a limit, since it takes several requests to recognize them.
  *  @param limit how many open invitations may name its contact */
 export function* issue(domain: string, invitation: Invitation, limit = Infinity): Task<StanzaError | undefined> {
   const { at, name, contact } = invitation;
@@ -55,15 +65,18 @@ export function* issue(domain: string, invitation: Invitation, limit = Infinity)
     return new StanzaError('item-not-found', `There is no account ${contact}@${domain}.`);
   const isOver = (other: Invitation): boolean => other.expires <= at || (name !== undefined && other.name === name);
   const all = yield* read(domain);
-  const open = all.filter((other) => !isOver(other));
+  const current = all.filter((other) => !isOver(other));
+  const own = current.filter((other) => other.contact === contact);
+  const atLimit = current.length >= invitationLimits.total ? current : own.length >= limit ? own : [];
+  const ended = new Set([...all.filter(isOver), ...(yield* revokedAmong(domain, atLimit))]);
+  const open = all.filter((other) => !ended.has(other));
   if (open.length >= invitationLimits.total)
     return new StanzaError('resource-constraint', `The server has ${invitationLimits.total} open invitations already.`);
   if (open.filter((other) => other.contact === contact).length >= limit)
     return new StanzaError('resource-constraint', `You have ${limit} open invitations already.`);
   yield* ask({ op: 'node.write', owner, node, record: { options: { access_model: ['whitelist'] } }, most });
   yield* keep(domain, invitation);
-  if (open.length < all.length)
-    yield* ask({ op: 'item.remove', owner, node, ids: all.filter(isOver).map(({ id }) => id) });
+  if (ended.size > 0) yield* ask({ op: 'item.remove', owner, node, ids: [...ended].map(({ id }) => id) });
   yield* withdraw(
     domain,
     (yield* allClaims(domain)).filter(({ expires }) => expires + claimGraceMs <= at),
@@ -71,19 +84,42 @@ export function* issue(domain: string, invitation: Invitation, limit = Infinity)
   return undefined;
 }
 
-/** The invitation of a token, if it is open at this time and its contact is neither removed nor disabled. */
-export function* find(domain: string, token: string, at: number): Task<Invitation | undefined> {
+/** The invitation of a token, if it is open at this time and still authorized. */
+export function* find(policy: Policy, token: string, at: number): Task<Invitation | undefined> {
+  const { domain } = policy;
   const [invitation] = yield* read(domain, idOf(token));
   if (invitation === undefined || invitation.expires <= at) return undefined;
   if (yield* isFulfilled(domain, yield* claimsOn(domain, invitation))) return undefined;
-  if (invitation.contact === undefined) return invitation;
-  const contact = accountAt(domain, invitation.contact);
-  const isSame = ((yield* inviterSince(contact)) ?? Infinity) <= invitation.at;
-  return isSame && !isDisabledMark(yield* ask(readDisabled(contact))) ? invitation : undefined;
+  return (yield* isAuthorized(policy, invitation)) ? invitation : undefined;
 }
 
-/** The invitations that have not expired at this time. */
-export function* unexpired(domain: string, at: number): Task<readonly Invitation[]> {
+/** Whether the issuer could still make this invitation, and its contact is neither removed nor disabled. */
+export function* isAuthorized(policy: Policy, { issuer, mayRegister, contact, at }: Invitation): Task<boolean> {
+  const users = policy.invitations?.users;
+  const isOpenToUsers = users === 'accounts' || (users === 'contacts' && !mayRegister);
+  if ((issuer?.type === 'user' && !isOpenToUsers) || !(yield* hasAuthority(policy, issuer))) return false;
+  if (contact === undefined) return true;
+  const account = accountAt(policy.domain, contact);
+  const isSame = ((yield* inviterSince(account)) ?? Infinity) <= at;
+  return isSame && !isDisabledMark(yield* ask(readDisabled(account)));
+}
+
+/** The invitations that have neither expired at this time nor been revoked with their issuer. */
+export function* listOpen(domain: string, at: number): Task<readonly Invitation[]> {
+  const current = yield* unexpired(domain, at);
+  const revoked = new Set(yield* revokedAmong(domain, current));
+  return current.filter((invitation) => !revoked.has(invitation));
+}
+
+/** The invitations whose issuers are revoked. The store is asked once for each issuer. */
+function* revokedAmong(domain: string, invitations: readonly Invitation[]): Task<readonly Invitation[]> {
+  const revoked: Invitation[] = [];
+  for (const group of Map.groupBy(invitations, ({ issuer }) => JSON.stringify(issuer)).values())
+    if (yield* isRevoked(domain, group[0]?.issuer)) revoked.push(...group);
+  return revoked;
+}
+
+function* unexpired(domain: string, at: number): Task<readonly Invitation[]> {
   return (yield* read(domain)).filter(({ expires }) => expires > at);
 }
 
@@ -97,20 +133,21 @@ export function* spend(domain: string, id: string): Task<boolean> {
   return (yield* ask({ op: 'item.remove', owner: domain as BareJid, node, ids: [id] })) > 0;
 }
 
-function* keep(domain: string, { id, at, expires, mayRegister, name, contact }: Invitation): Task {
+function* keep(domain: string, { id, at, expires, mayRegister, name, contact, issuer }: Invitation): Task {
   const owner = domain as BareJid;
   const attributes = { xmlns: NS.invite, expires: String(expires), register: String(mayRegister) };
   const element = new Element('invitation', { ...attributes, ...(name && { name }), ...(contact && { contact }) });
-  yield* ask({ op: 'item.write', owner, node, most, item: { id, at, publisher: owner, xml: serialize(element) } });
+  const xml = serialize(withIssuer(element, issuer));
+  yield* ask({ op: 'item.write', owner, node, most, item: { id, at, publisher: owner, xml } });
 }
 
 /** Whether an open invitation is for this name (XEP-0445 §5), or is claimed for it. */
 export function* isReserved(domain: string, name: string, at: number): Task<boolean> {
   const open = yield* unexpired(domain, at);
   if (open.length === 0) return false;
-  if (open.some((invitation) => invitation.name === name)) return true;
   const claims = (yield* allClaims(domain)).filter((claim) => claim.name === name);
-  return claims.some((claim) => open.some((invitation) => isClaimOn(claim, invitation)));
+  const holders = open.filter((each) => each.name === name || claims.some((claim) => isClaimOn(claim, each)));
+  return (yield* revokedAmong(domain, holders)).length < holders.length;
 }
 
 function* read(domain: string, id?: string): Task<readonly Invitation[]> {
@@ -127,8 +164,17 @@ function* read(domain: string, id?: string): Task<readonly Invitation[]> {
 }
 
 function invitationIn({ id, at, xml }: ItemRecord): Invitation {
-  const { expires, register, name, contact } = parse(xml).attrs;
-  return { id, at, expires: Number(expires), mayRegister: register === 'true', name, contact };
+  const record = parse(xml);
+  const { expires, register, name, contact } = record.attrs;
+  return {
+    id,
+    at,
+    expires: Number(expires),
+    mayRegister: register === 'true',
+    name,
+    contact,
+    issuer: issuerIn(record),
+  };
 }
 
 /** Notes in an account when its first invitation was made. The note is deleted with the account, so that its

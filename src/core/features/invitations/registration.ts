@@ -27,7 +27,7 @@ export function invitedRegistration(isOpen: boolean): NonNullable<Feature['befor
   function* accept({ config, at }: Host, iq: Element, token: string, stream: object): Task<IqAnswer> {
     if (iq.attrs.type !== 'set') return new StanzaError('bad-request');
     // Only here is the expiry checked (XEP-0445 §4).
-    const invitation = yield* find(config.domain, token, at);
+    const invitation = yield* find(config, token, at);
     if (invitation?.mayRegister !== true) return invalid;
     accepted.set(stream, invitation);
     return null;

@@ -11,7 +11,7 @@ import type { Task } from '../../store/task.ts';
 import { isNameReserved } from '../register.ts';
 import { claimsOn, isFulfilled, withdraw, writeClaim } from './claims.ts';
 import type { Claim } from './claims.ts';
-import { accountAt, isStored, spend } from './records.ts';
+import { accountAt, isAuthorized, isStored, spend } from './records.ts';
 import type { Invitation } from './records.ts';
 
 /** Why no account was created. `in-use`: a registration of another name is under way, or has just failed. */
@@ -41,6 +41,8 @@ export function* signUp(
   if (rivalsAmong(earlier, { name, at: host.at }).length > 0) return 'in-use';
   const credentials = yield* credentialsOf(password);
   if (credentials instanceof StanzaError) return 'unusable-password';
+  // A stream may have presented the token long before it registers.
+  if (!(yield* isAuthorized(host.config, invitation))) return 'spent';
 
   // The salt is the only random value at hand.
   const id = `${invitation.id}.${credentials['SCRAM-SHA-256'].salt}`;

@@ -1,6 +1,6 @@
 /** Runs a task of the core directly on a store, so that a rule of the core also holds where no core runs. @module */
-import type { Credentials, Store, StoreReply, StoreRequest } from '../core/store/store.ts';
-import { StoreFailure, type Derivation, type Task } from '../core/store/task.ts';
+import type { Credentials, Store, StoreReply, StoreRequest } from './store.ts';
+import { StoreFailure, type Derivation, type Task } from './task.ts';
 
 /** What answers the requests of a task. */
 export interface TaskPerformer {

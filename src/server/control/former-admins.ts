@@ -1,0 +1,30 @@
+/** Revokes the tokens and links of accounts that have left `admins`. They are refused in any case, but would work again
+ *  if the account returned. Not here: their console sessions (../start-console.ts). @module */
+import { ApiTokens } from '../../console/api-tokens.ts';
+import { grantFor } from '../../core/accounts/grant.ts';
+import { revokeAdminsExcept } from '../../core/accounts/issuer.ts';
+import { runTask } from '../../core/store/run-task.ts';
+import type { OperatedServer } from '../operations/operation.ts';
+
+/** @param by the occasion, for the log
+ *  @throws (rejects) when the store fails */
+export async function revokeFormerAdmins({ store, config, log }: OperatedServer, by: string): Promise<void> {
+  const { domain, admins = [], ldap } = config();
+  const tokens = ApiTokens.of(store, domain);
+  if (tokens === undefined) return;
+  const revoke = async (id: string): Promise<void> => {
+    if (await tokens.revoke(id)) log.info({ by, action: 'revoke-token', targets: [id] }, 'administrative action');
+  };
+  await runTask(store, revokeAdminsExcept(domain, admins));
+  for (const token of await tokens.list()) {
+    const { id, grant } = token;
+    if (grant === undefined) continue;
+    if (!admins.includes(grant.account)) await revoke(id);
+    else if (grant.password === '' && grant.generation === undefined) {
+      // A token of an earlier release lacks the generation, and so would outlast the removal of its account.
+      const { generation } = await runTask(store, grantFor(grant.account, Date.now()));
+      if (generation !== undefined) await tokens.write({ ...token, grant: { ...grant, generation } });
+      else if (ldap !== undefined) await revoke(id);
+    }
+  }
+}
