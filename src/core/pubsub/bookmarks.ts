@@ -50,15 +50,16 @@ export const othersIn = (storage: Element): readonly Element[] =>
   childElements(storage).filter((child) => child.name !== 'conference');
 
 /** Compares a list with the items. An unchanged room is not published again, or clients would leave and rejoin it.
- *  Extensions of an item, such as pins, are kept. */
+ *  Extensions of an item, such as pins, are kept. Of two entries for a room the later counts, since clients append. */
 export function changesIn(storage: Element, items: readonly Bookmark[]): BookmarkChanges {
   const before = new Map(items.map((item) => [item.id, item]));
   const published: Bookmark[] = [];
-  const listed = new Set<string>();
+  const listed = new Map<string, Element>();
   for (const old of ownChildren(storage, 'conference')) {
     const room = parseJid(old.attrs.jid ?? '')?.bare;
-    if (room === undefined || listed.has(room)) continue;
-    listed.add(room);
+    if (room !== undefined) listed.set(room, old);
+  }
+  for (const [room, old] of listed) {
     const item = before.get(room);
     const known = item && conferenceIn(item);
     const content = contentOf(old);

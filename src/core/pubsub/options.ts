@@ -39,6 +39,7 @@ const all: Readonly<Record<string, Option>> = {
   title: { type: 'text-single', label: 'Name of the node', usual: [] },
   description: { type: 'text-single', label: 'What it is about', usual: [] },
   type: { type: 'text-single', label: 'Namespace of its payloads', usual: [] },
+  node_type: { type: 'list-single', label: 'Kind of node', usual: ['leaf'], choices: [['leaf', 'A node with items']] },
   access_model: {
     type: 'list-single',
     label: 'Who may read it',

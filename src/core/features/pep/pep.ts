@@ -64,9 +64,11 @@ const nodeFeatures = [
     'subscribe',
   ].map(feature),
 ];
-/** The features that clients look for at the domain: Smack before it uses PEP or OMEMO, others for XEP-0223. */
+/** The features that clients look for at the domain: Smack before it uses PEP or OMEMO or stores a secret key, others
+ *  for XEP-0223. */
 const serverFeatures = [
   NS.pubsub,
+  ...['access-open', 'access-presence', 'access-roster', 'access-whitelist'].map(feature),
   ...['auto-create', 'auto-subscribe', 'filtered-notifications', 'publish-options'].map(feature),
 ];
 const bookmarkFeatures = [`${NS.bookmarks}#compat`, `${NS.bookmarks}#compat-pep`, 'urn:xmpp:bookmarks-conversion:0'];
