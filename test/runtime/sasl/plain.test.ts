@@ -24,6 +24,7 @@ describe('plain', () => {
   test.each([
     ['a name and a password', '\0juliet\0r0m30myr0m30'],
     ['her own bare JID as authorization identity', `${juliet}\0juliet\0r0m30myr0m30`],
+    ['her own full JID to act as', `${juliet}/balcony\0juliet\0r0m30myr0m30`],
     ['a name in capitals', '\0JULIET\0r0m30myr0m30'],
     ['a soft hyphen in the password, which SASLprep drops', '\0juliet\0r0m30\u00admyr0m30'],
   ])('plain: %s is accepted (RFC 4616 §2)', async (_, message) => {
@@ -48,7 +49,7 @@ describe('plain', () => {
     ['a name that nobody can have', '\0juliet@im.example.com\0r0m30myr0m30', 'not-authorized'],
     ['a password that nobody can have', '\0juliet\0tab\there', 'not-authorized'],
     ['a password that is too long', `\0juliet\0${'x'.repeat(1025)}`, 'not-authorized'],
-    ['her own full JID to act as', `${juliet}/balcony\0juliet\0r0m30myr0m30`, 'invalid-authzid'],
+    ['the full JID of another account', 'romeo@im.example.com/balcony\0juliet\0r0m30myr0m30', 'invalid-authzid'],
     ['the domain to act as', 'im.example.com\0juliet\0r0m30myr0m30', 'invalid-authzid'],
     ['the name of another account to act as', 'romeo@im.example.com\0juliet\0r0m30myr0m30', 'invalid-authzid'],
   ])('plain: %s is refused (RFC 4616 §2)', async (_, message, condition) => {

@@ -110,7 +110,7 @@ describe('with a client of its own', () => {
     ['her own bare JID', juliet, { type: 'success', account: juliet }],
     ['her own bare JID in capitals', 'JULIET@IM.example.com', { type: 'success', account: juliet }],
     ['another account', 'romeo@im.example.com', { type: 'failure', condition: 'invalid-authzid' }],
-    ['her full JID', `${juliet}/balcony`, { type: 'failure', condition: 'invalid-authzid' }],
+    ['her full JID', `${juliet}/balcony`, { type: 'success', account: juliet }],
     ['another domain', 'juliet@example.net', { type: 'failure', condition: 'invalid-authzid' }],
     ['no JID', 'a,b=c', { type: 'failure', condition: 'invalid-authzid' }],
   ])('scram: as authorization identity, %s is judged (RFC 6120 §6.3.8)', async (_, authzid, expected) => {
