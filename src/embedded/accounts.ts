@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Config } from '../config/config.ts';
-import { accountsOf, audited } from '../server/control/accounts.ts';
+import { accountsOf, audited, removalWarningOf } from '../server/control/accounts.ts';
 import type { ServerParts } from '../server/server-parts.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';
@@ -29,7 +29,8 @@ export interface ServerAccounts {
   /** Allows logins again.
    *  @returns false when there is no such account */
   enable(account: string): Promise<boolean>;
-  /** Removes an account with all its data, ends its sessions, and tells its contacts and rooms.
+  /** Removes an account with all its data, ends its sessions, and tells its contacts and rooms. A user whom the key
+   *  `ldap` or your own authenticator still accepts can log in again, even if the account was disabled.
    *  @returns false when there is no such account */
   remove(account: string): Promise<boolean>;
   exists(account: string): Promise<boolean>;
@@ -43,7 +44,8 @@ export interface ServerAccounts {
 }
 
 /** @internal */
-export function serverAccounts({ domain }: Config, parts: ServerParts, calls: Calls, log: Log): ServerAccounts {
+export function serverAccounts(config: Config, parts: ServerParts, calls: Calls, log: Log): ServerAccounts {
+  const { domain } = config;
   const { store, runtime, engine, deriveCredentials } = parts;
   const inner = accountsOf(store, runtime);
   const accounts = audited(engine.accounts?.(inner) ?? inner, log, 'program');
@@ -63,7 +65,13 @@ export function serverAccounts({ domain }: Config, parts: ServerParts, calls: Ca
     },
     disable: async (account) => accounts.setDisabled(jidOf(account), true),
     enable: async (account) => accounts.setDisabled(jidOf(account), false),
-    remove: async (account) => accounts.remove(jidOf(account)),
+    async remove(name) {
+      const account = jidOf(name);
+      if (!(await accounts.remove(account))) return false;
+      const warning = removalWarningOf(config);
+      if (warning !== undefined) log.warn({ account }, warning);
+      return true;
+    },
     exists: async (account) => (await store.perform({ op: 'account.read', account: jidOf(account) })).exists,
     async list() {
       calls.requireRunning();

@@ -77,6 +77,8 @@ export interface ServerAdmin {
     }) => Promise<{
       /** The address of the account. */
       readonly account: string;
+      /** Why its user may be able to log in again. */
+      readonly warning?: string | undefined;
     }>;
     /** Ends the sessions of an account and refuses its logins. Its data stays. */
     readonly disable: (input: {

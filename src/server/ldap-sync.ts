@@ -5,6 +5,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import type { DisplayNames, Groups } from '../core/groups.ts';
 import { credentialsFrom } from '../core/store/keys.ts';
 import type { NodeStore } from '../core/store/node-operations.ts';
+import { ServerList } from '../core/store/server-list.ts';
 import type { Directory } from '../runtime/ldap/directory.ts';
 import { nextSnapshot, readSnapshot, writeSnapshot, type StoredSnapshot } from '../runtime/ldap/snapshot.ts';
 import type { Log } from '../runtime/log.ts';
@@ -33,6 +34,8 @@ const retryMs = 30_000;
 const batchSize = 256;
 /** How many accounts a log line names. */
 const mostNamed = 20;
+/** As many as a directory may have users. */
+const mostReturned = 200_000;
 
 export class DirectorySync {
   readonly #directory: Directory;
@@ -42,6 +45,8 @@ export class DirectorySync {
   readonly #stopping = new AbortController();
   /** Makes every process load the stored snapshot. */
   readonly #announce: (() => Promise<void>) | undefined;
+  /** The absent users who have logged in since the last round, at any process. */
+  readonly #returned: ServerList | undefined;
   #server: Sessions | undefined;
   #configured: Groups = {};
   #snapshot: StoredSnapshot | undefined;
@@ -58,6 +63,7 @@ export class DirectorySync {
     this.#settings = settings;
     this.#host = host;
     this.#intervalMs = (settings.syncSeconds ?? 300) * 1000;
+    this.#returned = ServerList.of(host.store, host.domain, 'urn:waystate:ldap#returned', mostReturned);
     this.#announce = host.engine.openSignal?.('directory', () => void this.#enqueue());
   }
 
@@ -92,6 +98,13 @@ export class DirectorySync {
     return this.#enqueue(true);
   }
 
+  /** Notes the login of an absent user. She may leave again before the next round, which must then end her sessions.
+   *  @throws (rejects) when the store fails */
+  async noteLogin(account: BareJid): Promise<void> {
+    const id = account.slice(0, account.indexOf('@'));
+    if (this.#snapshot?.absent.includes(id) === true) await this.#returned?.write({ id, at: Date.now(), xml: '' });
+  }
+
   #enqueue(isForced = false): Promise<void> {
     return (this.#round = this.#round.then(() => this.#play(isForced)));
   }
@@ -122,14 +135,19 @@ export class DirectorySync {
     const jids = await store.perform({ op: 'account.list', domain });
     const accounts = new Set(jids.map((account) => account.slice(0, account.indexOf('@'))));
     const hasAccount = (name: string): boolean => accounts.has(name);
+    const returned = new Set((await this.#returned?.read())?.map(({ id }) => id));
+    const former = this.#snapshot && {
+      ...this.#snapshot,
+      absent: this.#snapshot.absent.filter((name) => !returned.has(name)),
+    };
     const listing = await this.#directory.list(this.#settings.timeoutMs, this.#stopping.signal, hasAccount);
-    const snapshot = nextSnapshot(this.#snapshot, listing, [...accounts]);
+    const snapshot = nextSnapshot(former, listing, [...accounts]);
 
     const joined = [...listing.users.keys()].filter((name) => !hasAccount(name));
     // As at a first login, the account has no keys.
     const credentials = credentialsFrom({});
     await this.#inBatches(joined, (account) => store.perform({ op: 'account.create', account, credentials }));
-    const wereAbsent = new Set(this.#snapshot?.absent);
+    const wereAbsent = new Set(former?.absent);
     const left = snapshot.absent.filter((name) => !wereAbsent.has(name));
     // The account is not marked as disabled: the directory decides its logins, also when its user comes back.
     await this.#inBatches(left, async (account) => {
@@ -144,6 +162,7 @@ export class DirectorySync {
     const isNew = await writeSnapshot(store, domain, snapshot, this.#snapshot?.id);
     if (isNew) await Promise.all([this.#announce?.(), this.load()]);
     else if (joined.length > 0) server.setGroups();
+    for (const name of returned) await this.#returned?.remove(name);
     const gap = listing.usersGap ?? listing.groupsGap;
     if (gap !== undefined) return this.#say(`the directory answers in part, so what is missing stays: ${gap}`);
     if (isNew || this.#said !== undefined)

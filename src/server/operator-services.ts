@@ -9,7 +9,7 @@ import type { KeptDomain } from '../stores/sqlite/domains.ts';
 import { describe, ownerOf } from '../stores/sqlite/owner.ts';
 import { databaseFile } from '../stores/sqlite/sqlite-database.ts';
 import { removeOffline, sendUnsent } from './control/offline-removal.ts';
-import { accountsOf, audited, externalPasswordsOf } from './control/accounts.ts';
+import { accountsOf, audited, externalPasswordsOf, removalWarningOf } from './control/accounts.ts';
 import type { Config } from '../config/config.ts';
 import { openControl } from './control/control.ts';
 import { keyStatus } from './control/keys.ts';
@@ -61,12 +61,15 @@ export async function startOperatorServices(
       isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log),
   });
   const external = externalPasswordsOf(config);
+  const warning = removalWarningOf(config);
+  const logged = audited(engine.accounts?.(accounts) ?? accounts, log, 'command line');
   const control = await openControl(
     {
-      ...audited(engine.accounts?.(accounts) ?? accounts, log, 'command line'),
+      ...logged,
       // The command may have read another configuration than the server's.
       ...(invitations?.enabled !== true && { invite: () => Promise.reject(new Error(invitationsOff)) }),
       ...(external !== undefined && { changePassword: () => Promise.reject(new Error(external)) }),
+      ...(warning !== undefined && { remove: async (account) => (await logged.remove(account)) && { warning } }),
       // Loaded only here: most servers never perform an operation.
       perform: async (name, input) =>
         (await import('./operations/perform.ts')).perform(operated, { by: 'command line' }, name, input),

@@ -54,6 +54,7 @@ export async function startLdap(
     async admit(account) {
       // The account has no keys, so no password opens it once the directory is taken out of the configuration.
       if (!(await store.perform({ op: 'account.read', account })).exists) await add(account, credentialsFrom({}));
+      await sync?.noteLogin(account);
     },
   });
   return { authenticator, sync };

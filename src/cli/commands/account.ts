@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
 import { deriveCredentials, familiesFor } from '../../runtime/sasl/credentials.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
-import { externalPasswordsOf, type Accounts } from '../../server/control/accounts.ts';
+import { externalPasswordsOf, removalWarningOf, type Accounts } from '../../server/control/accounts.ts';
 import type { Config } from '../../config/config.ts';
 import { localServers } from '../../server/control/local-servers.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
@@ -70,7 +70,12 @@ export const removeAccount = (context: AccountContext, text: string, options: Ac
       const [answer] = (await ask([question], context.sources.terminal, false)) ?? [];
       if (!/^y(es)?$/i.test(answer ?? '')) return failed('Nothing was removed.');
     }
-    return within(context.config, async (accounts) => ((await accounts.remove(account)) ? done(`Removed the account ${account}.`) : unknown(context.config, account)));
+    return within(context.config, async (accounts) => {
+      const removed = await accounts.remove(account);
+      if (removed === false) return unknown(context.config, account);
+      const warning = removed === true ? removalWarningOf(context.config) : removed.warning;
+      return done(`Removed the account ${account}.`, warning);
+    });
   });
 
 /** `account disable` and `account enable`. */

@@ -6,6 +6,7 @@ import { connect as connectTls } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { AndFilter, Client, EqualityFilter, PresenceFilter, ResultCodeError } from 'ldapts';
 import type { Entry, Filter } from 'ldapts';
+import { isDisabledEntry, statusAttributes } from './account-status.ts';
 import { parseFilter } from './filter.ts';
 import { nobodyMatches, readListing, type Listing, type Query } from './listing.ts';
 import { localpartOf, nameOf } from './names.ts';
@@ -123,16 +124,17 @@ export class Directory {
     }
   }
 
-  /** The user's entry, if there is exactly one. The name is a value of the filter, and is never parsed as one. */
+  /** The user's entry, if there is exactly one and it is enabled: not every directory refuses the bind of a disabled
+   *  one. The name is a value of the filter, and is never parsed as one. */
   async #find(client: Client, localpart: string): Promise<Entry | undefined> {
     const { base, attribute } = this.#options;
     const byName = new EqualityFilter({ attribute, value: nameOf(localpart) });
     const filter = new AndFilter({ filters: [byName, ...this.#filters] });
     const { searchEntries } = await client
-      .search(base, { filter, attributes: [attribute], sizeLimit: 2 })
+      .search(base, { filter, attributes: [attribute, ...statusAttributes], sizeLimit: 2 })
       .catch(explained('the search in ldap.base'));
     const [entry, second] = searchEntries;
-    if (entry === undefined || second !== undefined) return undefined;
+    if (entry === undefined || second !== undefined || isDisabledEntry(valuesIn(entry))) return undefined;
     // A directory ignores extra spaces and more. One entry must not open several accounts by such spellings.
     return entry.dn !== '' && namesIn(entry).some((name) => localpartOf(name) === localpart) ? entry : undefined;
   }
@@ -173,9 +175,19 @@ export class Directory {
   }
 }
 
-/** The values of the one attribute that was asked for, under whichever of its names the directory has sent them. */
+/** The values of an entry, by attribute in lower case. */
+const valuesIn = (entry: Entry): ReadonlyMap<string, readonly string[]> =>
+  new Map(
+    Object.entries(entry)
+      .filter(([, values]) => values.length > 0)
+      .map(([key, values]) => [key.toLowerCase(), [values].flat().map(String)]),
+  );
+
+const otherKeys: ReadonlySet<string> = new Set(['dn', ...statusAttributes].map((key) => key.toLowerCase()));
+
+/** The user names of an entry, under whichever name of their attribute the directory has sent them. */
 const namesIn = (entry: Entry): readonly string[] =>
-  Object.entries(entry).flatMap(([key, values]) => (key === 'dn' ? [] : [values].flat().map(String)));
+  [...valuesIn(entry)].flatMap(([key, values]) => (otherKeys.has(key) ? [] : values));
 
 function filterIn(key: string, text: string): Filter {
   try {

@@ -1,6 +1,7 @@
 /** The users and groups that a directory lists. Spec: RFC 4519 §3.5 (groupOfNames), §3.6 (groupOfUniqueNames), RFC
  *  2307 §4 (posixGroup). Not here: paging (search.ts), what is kept of it (snapshot.ts). @module */
 import type { Filter } from 'ldapts';
+import { isDisabledEntry, statusAttributes } from './account-status.ts';
 import { localpartOf, normalizeDn, partsOf } from './names.ts';
 import type { Entry, Search } from './search.ts';
 
@@ -8,6 +9,8 @@ import type { Entry, Search } from './search.ts';
 export interface Listing {
   /** The display name of each user; empty where there is none. */
   readonly users: ReadonlyMap<string, string>;
+  /** The users whose entries are disabled or have expired. */
+  readonly disabled: ReadonlySet<string>;
   /** The members of each group. */
   readonly groups: ReadonlyMap<string, ReadonlySet<string>>;
   /** Why users may be missing. */
@@ -28,8 +31,6 @@ export interface Query {
 const longestName = 256;
 /** The most members of all groups together. */
 const mostMemberships = 1_000_000;
-/** The bit ACCOUNTDISABLE of Active Directory's `userAccountControl`. */
-const disabledFlag = 2;
 
 /** The reason for a search that has found no user. */
 export const nobodyMatches = (attribute: string): string =>
@@ -44,21 +45,25 @@ export async function readListing(
   hasAccount: (localpart: string) => boolean,
 ): Promise<Listing> {
   const { attribute, nameAttribute } = query;
-  const attributes = new Set([attribute, nameAttribute, 'cn', 'uid', 'objectClass', 'userAccountControl']);
+  const attributes = new Set([attribute, nameAttribute, 'cn', 'uid', 'objectClass', ...statusAttributes]);
   const found = await search(query.users.base, query.users.filter, [...attributes]);
   const people = peopleIn(found.entries, attribute, hasAccount);
-  if (people.length === 0) throw new Error(found.gap ?? nobodyMatches(attribute));
+  const disabled = new Set(
+    found.entries.filter(({ values }) => isDisabledEntry(values)).flatMap((entry) => localpartsOf(entry, attribute)),
+  );
+  if (people.length === 0 && disabled.size === 0) throw new Error(found.gap ?? nobodyMatches(attribute));
+  const usersGap = found.gap ?? (people.length === 0 ? 'every user in ldap.base is disabled' : undefined);
   const users = new Map(
     people.flatMap(({ entry, localparts }) =>
       localparts.map((localpart) => [localpart, textOf(entry, nameAttribute) || textOf(entry, 'cn')] as const),
     ),
   );
-  if (query.groups === undefined) return { users, groups: new Map(), usersGap: found.gap, groupsGap: undefined };
+  if (query.groups === undefined) return { users, disabled, groups: new Map(), usersGap, groupsGap: undefined };
   const { base, filter } = query.groups;
   const { entries, gap } = await search(base, filter, ['cn', 'member', 'uniqueMember', 'memberUid']);
   const groups = groupsIn(entries, people);
-  const groupsGap = found.gap ?? gap ?? (groups.size === 0 ? `no group in ${base} has a user as a member` : undefined);
-  return { users, groups, usersGap: found.gap, groupsGap };
+  const groupsGap = usersGap ?? gap ?? (groups.size === 0 ? `no group in ${base} has a user as a member` : undefined);
+  return { users, disabled, groups, usersGap, groupsGap };
 }
 
 interface Person {
@@ -68,10 +73,7 @@ interface Person {
 
 /** The entries that can log in, with their names. */
 function peopleIn(entries: readonly Entry[], attribute: string, hasAccount: (name: string) => boolean): Person[] {
-  const named = [...byDn(entries).values()].map((entry) => ({
-    entry,
-    names: [...new Set(valuesOf(entry, attribute).flatMap((name) => localpartOf(name) ?? []))],
-  }));
+  const named = [...byDn(entries).values()].map((entry) => ({ entry, names: localpartsOf(entry, attribute) }));
   const uses = countOf(named.flatMap(({ names }) => names));
   return named.flatMap(({ entry, names }) => {
     // A name that two entries have can't log in.
@@ -83,10 +85,13 @@ function peopleIn(entries: readonly Entry[], attribute: string, hasAccount: (nam
   });
 }
 
+const localpartsOf = (entry: Entry, attribute: string): readonly string[] => [
+  ...new Set(valuesOf(entry, attribute).flatMap((name) => localpartOf(name) ?? [])),
+];
+
 /** In Active Directory, groups and computers have a `sAMAccountName` too. */
 const isEnabledUser = (entry: Entry): boolean =>
-  !valuesOf(entry, 'objectClass').some((name) => /^(group|computer)$/i.test(name))
-  && (Number(valuesOf(entry, 'userAccountControl')[0] ?? 0) & disabledFlag) === 0;
+  !valuesOf(entry, 'objectClass').some((name) => /^(group|computer)$/i.test(name)) && !isDisabledEntry(entry.values);
 
 /** The groups that have users, with the members of the groups that they contain. */
 function groupsIn(entries: readonly Entry[], people: readonly Person[]): Map<string, ReadonlySet<string>> {

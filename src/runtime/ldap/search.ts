@@ -17,7 +17,7 @@ export interface Found {
 }
 
 /** Searches the subtree of `base`.
- *  @throws (rejects) when the connection fails, or the answer is above the limits */
+ *  @throws (rejects) when the answer is above the limits, or the connection fails while a range is read */
 export type Search = (base: string, filter: Filter, attributes: readonly string[]) => Promise<Found>;
 
 /** OpenLDAP's default size limit, and half of Active Directory's largest page. */
@@ -68,7 +68,9 @@ async function readPages(send: Send, request: Parameters<Send>[0]): Promise<Foun
   let cookie: Buffer = Buffer.alloc(0);
   for (let page = 0; page < mostPages; page += 1) {
     const controls = [new PagedResultsControl({ value: { size: pageSize, cookie } })];
-    const response = await send({ ...request, controls });
+    const response = await send({ ...request, controls }).catch((error: NodeJS.ErrnoException) => error);
+    // What has arrived on this connection may show that somebody is disabled.
+    if (response instanceof Error) return { entries, gap: `fails: ${response.message || response.code}` };
     for (const entry of response.searchEntries) entries.push(entryOf(entry));
     if (entries.length > mostEntries) throw new Error(`a search finds more than ${mostEntries} entries`);
     const referral = response.searchReferences.flatMap(({ uris }) => uris).find((uri) => !systemPartition.test(uri));

@@ -23,7 +23,8 @@ export interface StoredSnapshot extends Snapshot {
 
 const node = 'urn:waystate:ldap';
 
-/** The snapshot after an answer of the directory. A complete answer replaces what was known; a partial one only adds.
+/** The snapshot after an answer of the directory. A complete answer replaces what was known; a partial one removes
+ *  only those whom it lists as disabled.
  *  @param accounts the accounts from before the search began. One that a login has created since may be missing from
  *  the answer, although the directory has it. */
 export function nextSnapshot(former: Snapshot | undefined, listing: Listing, accounts: readonly string[]): Snapshot {
@@ -32,7 +33,7 @@ export function nextSnapshot(former: Snapshot | undefined, listing: Listing, acc
     listing.usersGap === undefined
       ? []
       : [...accounts.filter((name) => !absent.has(name)).map((name) => [name, ''] as const), ...(former?.users ?? [])];
-  const users = new Map([...kept, ...listing.users]);
+  const users = new Map([...kept.filter(([name]) => !listing.disabled.has(name)), ...listing.users]);
   const groups = new Map(listing.groups);
   for (const [name, members] of listing.groupsGap === undefined ? [] : (former?.groups ?? []))
     groups.set(name, new Set([...members.filter((member) => users.has(member)), ...(groups.get(name) ?? [])]));

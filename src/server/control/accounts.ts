@@ -4,7 +4,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Config } from '../../config/config.ts';
 import { isDisabledMark, readDisabled, writeDisabled } from '../../core/accounts/disabled.ts';
 import { writeLockout } from '../../core/accounts/lockout.ts';
-import { externalPasswords } from '../../core/accounts/external-passwords.ts';
+import { externalPasswords, removalWarning } from '../../core/accounts/external-passwords.ts';
 import { revocationOf } from '../../core/accounts/push-services.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
@@ -28,8 +28,8 @@ export interface Accounts extends Invitations {
   setDisabled(account: BareJid, isDisabled: boolean): Promise<boolean>;
   /** The disabled accounts of a domain. */
   listDisabled(domain: string): Promise<readonly BareJid[]>;
-  /** @returns false when there is no such account */
-  remove(account: BareJid): Promise<boolean>;
+  /** @returns false when there is no such account; from a running server, its warning in the place of true */
+  remove(account: BareJid): Promise<boolean | { readonly warning: string }>;
 }
 
 /** Notes in the store that the sessions and push notifications of an account have ended. No server may be running that
@@ -42,6 +42,10 @@ export async function lockOut(store: Store, account: BareJid): Promise<void> {
 /** Why a password that is set here has no effect; undefined where it has. */
 export const externalPasswordsOf = ({ ldap }: Config): string | undefined =>
   externalPasswords({ hasExternalPasswords: ldap !== undefined });
+
+/** What whoever removes an account has to be told; undefined where the removal shuts its user out. */
+export const removalWarningOf = ({ ldap }: Config): string | undefined =>
+  removalWarning({ hasExternalPasswords: ldap !== undefined });
 
 /** The accounts of a store.
  *  @param server knows which of the accounts are connected */
@@ -85,7 +89,7 @@ export function accountsOf(
 /** Logs each change that succeeds, under the name that the same command has for administrators (XEP-0133).
  *  @param by who makes the changes */
 export function audited(accounts: Accounts, log: Log, by: string): Accounts {
-  const logged = async (action: string, account: BareJid, change: Promise<boolean>): Promise<boolean> => {
+  const logged = async <T>(action: string, account: BareJid, change: Promise<T>): Promise<T> => {
     const isDone = await change;
     if (isDone) log.info({ by, action, targets: [account] }, 'administrative action');
     return isDone;

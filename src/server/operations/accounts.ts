@@ -5,7 +5,7 @@ import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { readAccountPage } from '../../core/store/account-pages.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
-import { accountsOf, externalPasswordsOf, type Accounts } from '../control/accounts.ts';
+import { accountsOf, externalPasswordsOf, removalWarningOf, type Accounts } from '../control/accounts.ts';
 import { storedSpellingOf } from '../start-nodeprep.ts';
 import { accountIn, accountName, noAccount } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
@@ -86,12 +86,14 @@ export const accountOperations = {
     title: 'Remove an account',
     description: 'Removes an account with all its data, ends its sessions, and tells its contacts and rooms.',
     input: named,
-    output: changed,
+    output: object({ account: address }, { warning: text('Why its user may be able to log in again.') }),
     isDestructive: true,
     ...sameAs('delete-user'),
     async run(context, { account: name }) {
       const account = otherAccountIn(context, name, 'remove');
-      return found(account, await accountsIn(context).remove(account));
+      if (!(await accountsIn(context).remove(account))) throw noAccount(account);
+      const warning = removalWarningOf(context.config());
+      return { account, ...(warning !== undefined && { warning }) };
     },
   }),
   disable: operation({

@@ -19,7 +19,7 @@ import { notify } from './notice.js';
  *  @property {Partial<Input<N>>} [given] the members of the input that the dialog does not ask for
  *  @property {Question<N>} [ask] without it, the operation runs at once
  *  @property {(output: Output<N>, input: Input<N>) => string | Result} done a notice, or the dialog's next content
- *  @property {(output: Output<N>, input: Input<N>) => string} [next] the address to go to after a notice */
+ *  @property {(output: Output<N>, input: Input<N>) => string} [next] the address to go to afterwards */
 
 /** @template {Name} N
  *  @typedef {object} Question
@@ -65,9 +65,11 @@ async function run(name, { done, next }, members, question) {
   const result = done(output, input);
   question?.close();
   if (typeof result === 'string') notify(result);
-  else openResult(result);
-  if (next === undefined) reload();
-  else location.hash = next(output, input);
+  const dialog = typeof result === 'string' ? undefined : openResult(result);
+  if (next === undefined) return reload();
+  // Another view would close the dialog before it is read.
+  if (dialog !== undefined) await new Promise((resolve) => dialog.addEventListener('close', resolve));
+  location.hash = next(output, input);
 }
 
 /** @template {Name} N
@@ -114,6 +116,7 @@ function fieldsOf({ properties = {}, required = [] }, { fields: options, only, c
 function openResult({ title, content }) {
   const close = h('button', { type: 'button', click: () => dialog.close() }, 'Close');
   const dialog = openDialog(title, [...content, h('footer', {}, h('p.buttons', {}, close))]);
+  return dialog;
 }
 
 /** The browser keeps the focus in a modal dialog, closes it on Escape, and then returns the focus.

@@ -110,7 +110,8 @@ const removeButton = (account) =>
       submit: 'Remove the account',
       isDestructive: true,
     },
-    done: () => `Removed ${account}.`,
+    done: ({ warning }) =>
+      warning === undefined ? `Removed ${account}.` : { title: `Removed ${account}`, content: [h('p', {}, warning)] },
     next: () => addressOf('accounts'),
   });
 

@@ -2,7 +2,7 @@
  *  on the command line. Spec: XEP-0133 §4.1, §4.2, §4.5, §4.7. @module */
 import type { BareJid, StreamErrorContent } from '../../../../machines/vocabulary.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
-import { externalPasswords } from '../../accounts/external-passwords.ts';
+import { externalPasswords, removalWarning } from '../../accounts/external-passwords.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -106,8 +106,10 @@ function* remove(host: Host, call: CommandCall): Outcome {
     if (account !== call.from.bare) host.expel(account);
   }
   if (removed.length === 0) return unknown(accounts);
+  const result = resultOf('Removed', removed, accounts);
+  const warning = removalWarning(host.config);
   return {
-    ...resultOf('Removed', removed, accounts),
+    ...(warning === undefined ? result : { note: `${result.note} ${warning}`, isWarning: true }),
     afterwards: () => void (removed.includes(call.from.bare) && host.expel(call.from.bare)),
   };
 }
