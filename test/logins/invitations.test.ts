@@ -248,3 +248,14 @@ test('in a cluster a link works once, at any node, and makes contacts of two sha
   const answers = await Promise.all(rivals.map((rival, n) => rival.register(`rival${n}`)));
   expect(answers.sort()).toEqual(['item-not-found', 'item-not-found', 'item-not-found', 'result']);
 });
+
+test("in a cluster an administrator's links end at every node with her account", async () => {
+  const { east, west } = await pair({ ...closed, admins: [jid(eastern)] });
+  const nodes = [east.server.addresses.c2sTls!, west.server.addresses.c2sTls!] as const;
+  await add(east.config, eastern);
+  const link = (await command(await online(nodes[0], eastern), 'create-account', {}))['uri']!;
+  const answers = () => Promise.all(nodes.map(async (node) => (await stranger(node)).preauth(link)));
+  expect(await answers()).toEqual(['result', 'result']);
+  await withAccounts(west.config, new KeptLog(), (accounts) => accounts.remove(jid(eastern)));
+  expect(await answers()).toEqual(['item-not-found', 'item-not-found']);
+});
