@@ -74,7 +74,8 @@ export function withoutLists(clients: readonly Client[], message: Message, isArc
   const { to, type } = message;
   const named = clients.filter(({ jid }) => jid === to);
   if (named.length > 0) return { reach: 'route', eligible: named, reasons: [] };
-  if (!isArchived && to.includes('/') && type !== 'chat') return refusal(message, 'no-such-session');
+  const isForUser = type === 'chat' || (type === 'normal' && message.parts.includes('receipt'));
+  if (!isArchived && to.includes('/') && !isForUser) return refusal(message, 'no-such-session');
   if (!isArchived && (type === 'groupchat' || type === 'error')) return refusal(message, 'needs-full-jid');
   const eligible = clients.filter((client) => !hasOptedOut(client));
   if (eligible.length > 0) return { reach: 'eligible', eligible, reasons: [] };

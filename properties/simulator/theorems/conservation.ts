@@ -10,7 +10,7 @@ import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
 import { MESSAGE_LOSSES, deadSocketOf, excuseOfLoss, isSettled, isWaived } from './losses.ts';
-import { describe, isArchived, isDurable, partiesOf, readingsOf } from './messages.ts';
+import { asRouted, describe, isArchived, isDurable, partiesOf, readingsOf } from './messages.ts';
 import { loginsOf } from './push-causes.ts';
 
 export const conservation: Theorem = {
@@ -133,7 +133,8 @@ export const promptness: Theorem = {
       const { to, sentAt } = message;
       const silence = (): Failure | undefined => world.failures.find(['connection'], [to], world.loop.now);
       // A message for one session goes only to clients that have come after it, and only if it would not be bounced.
-      const isForAny = (): boolean => to === bareOf(to) || message.type === 'chat' || isInArchive(world, message);
+      const isForAny = (): boolean =>
+        to === bareOf(to) || asRouted(message).type === 'chat' || isInArchive(world, message);
       const isNew = ({ begunAt }: Session, { acceptedAt = sentAt, from } = message): boolean =>
         begunAt
         > (to === bareOf(to) ? acceptedAt : world.failures.settledAfter([from.jid, to].map(siteOf), acceptedAt));

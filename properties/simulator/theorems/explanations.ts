@@ -12,7 +12,7 @@ import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { deadSocketOf } from './losses.ts';
-import { describe, partiesOf, readingsOf } from './messages.ts';
+import { asRouted, describe, partiesOf, readingsOf } from './messages.ts';
 import { brokenWriteOf, resendingOf } from './repetitions.ts';
 
 const AT_LINK = new Set(['link', 'server-acknowledgement']);
@@ -93,7 +93,7 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
     case 'no-such-account':
       return !isAccount || conditions.happened(['removal'], to, sentAt) !== undefined;
     case 'no-such-session':
-      return to !== account && type !== 'chat';
+      return to !== account && asRouted(message).type !== 'chat';
     case 'needs-full-jid':
       return to === account && (type === 'groupchat' || type === 'error');
     case 'not-storable':

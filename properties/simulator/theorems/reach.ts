@@ -10,7 +10,7 @@ import type { Judge } from '../judge.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
-import { describe, isSteady, readersOf, readingsOf } from './messages.ts';
+import { asRouted, describe, isSteady, readersOf, readingsOf } from './messages.ts';
 
 /** Judges each steady message at the rest that follows it. */
 function eachSteady(world: World, judge: (message: Message) => void): Judge {
@@ -38,14 +38,14 @@ export const reach: Theorem = {
     eachSteady(world, (message) => {
       if (mayWait(world, message)) return;
       const readers = readersOf(world, message).map(({ jid }) => jid);
-      const fault = reachFault(message, world.connected, readers);
-      if (fault !== undefined || dueTo(message, world.connected).length > 0) ledger.check(fault);
+      const fault = reachFault(asRouted(message), world.connected, readers);
+      if (fault !== undefined || dueTo(asRouted(message), world.connected).length > 0) ledger.check(fault);
     }),
 };
 
 /** Available resources before connected ones, and of those the highest priority. */
 function chosenFor(message: Message, connected: readonly Session[]): Session[] {
-  const due = dueTo(message, connected);
+  const due = dueTo(asRouted(message), connected);
   const eligible = connected.filter(({ jid }) => due.includes(jid));
   const rankOf = ({ priority }: Session): number =>
     priority === undefined ? -200 : message.type === 'headline' ? 0 : priority;

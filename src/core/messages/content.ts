@@ -3,7 +3,7 @@
  *  @module */
 import type { Element } from 'ltx';
 import type { MessageType } from '../../../machines/vocabulary.ts';
-import { childElements, childIn, ownChildren } from '../stanzas/stanza.ts';
+import { childElements, childIn, messageTypeOf, ownChildren } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** What an element makes of its message: it has words for a person; or means something at this moment only; or goes
@@ -90,6 +90,21 @@ export function isForTheMoment(type: MessageType, read: () => Element): boolean 
   if (type !== 'chat' && type !== 'normal') return true;
   const message = read();
   return isPassing(message) && passesBy(message) !== undefined;
+}
+
+/** Receipts (XEP-0184 §5) and markers (XEP-0333), by namespace and name. */
+const receipts: ReadonlySet<string> = new Set([
+  'urn:xmpp:receipts received',
+  ...['received', 'displayed', 'acknowledged'].map((name) => `urn:xmpp:chat-markers:0 ${name}`),
+]);
+
+const isReceipt = ({ name, attrs }: Element): boolean => receipts.has(`${attrs.xmlns} ${name}`);
+
+/** The type by which a message is routed. A receipt or marker without a type is routed as chat: it names the session
+ *  that wrote the message, which may have ended long ago, and RFC 6121 §8.5.3.2.1 would refuse it then. */
+export function routingTypeOf(message: Element): MessageType {
+  const type = messageTypeOf(message);
+  return type === 'normal' && childElements(message).some(isReceipt) ? 'chat' : type;
 }
 
 /** Whether a message belongs in an archive (XEP-0313 §6.1.1, XEP-0334 §4): what would wait for who is not there, and

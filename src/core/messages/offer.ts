@@ -9,7 +9,7 @@ import { admits } from '../privacy/filter.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
-import { passesBy } from './content.ts';
+import { passesBy, routingTypeOf } from './content.ts';
 import { flush } from './delivery.ts';
 import { resume, withoutReleasing } from './held.ts';
 import { isForAside, stamp } from './offline.ts';
@@ -67,9 +67,12 @@ function takersOf(kernel: Kernel, entry: Entry): readonly Resource[] {
   const isPending = copies.length > 0 && !entry.isSettled && !isEnding;
   const addressee = copies.find(({ route }) => route.jid === to.full)?.route;
   if (!isPending || addressee?.isDetached === false) return [];
-  // These types would go to no other session if theirs ended (RFC 6121 §8.5.3.2.1).
-  const isForAny = about?.type === 'chat' || entry.archived !== undefined || (about?.type === 'normal' && !to.resource);
   let message: Element | undefined;
+  // Other messages would go to no other session if theirs ended (RFC 6121 §8.5.3.2.1).
+  const isForAny =
+    about?.type === 'chat'
+    || entry.archived !== undefined
+    || (about?.type === 'normal' && (!to.resource || routingTypeOf((message = parse(entry.xml))) === 'chat'));
   const isEligible = (route: Resource): boolean =>
     !route.isDraining
     && !route.hasOptedOut

@@ -7,7 +7,7 @@ import type { Reach } from '../../../machines/whether.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { archivesAccounts } from '../config.ts';
-import { isArchived, passesBy } from './content.ts';
+import { isArchived, passesBy, routingTypeOf } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
@@ -39,7 +39,7 @@ export const isKeptError = (message: Element, to: Jid): boolean =>
 /** Whether a message reaches a local address as things stand.
  *  @param willBeArchived it is judged as if the recipient's archive had it already */
 export function reachOf(kernel: Kernel, message: Element, to: Jid, willBeArchived = false): Verdict {
-  const type = willBeArchived || isKeptError(message, to) ? 'normal' : messageTypeOf(message);
+  const type = willBeArchived || isKeptError(message, to) ? 'normal' : routingTypeOf(message);
   const account = kernel.accounts.get(to.bare);
   if (account?.isLeaving === true) return because(toNobody[type], { code: 'no-such-account' });
   const routes = account?.resources.values() ?? [];
@@ -84,7 +84,7 @@ function screened(kernel: Kernel, account: Account, message: Element, to: Jid, r
 /** What becomes of a message to an account that doesn't exist: for the store to say, unless it is one that is never
  *  stored. */
 function asToNobody(message: Element, to: Jid): Reach<never> {
-  const type = messageTypeOf(message);
+  const type = routingTypeOf(message);
   const { reach } = to.resource === undefined ? whetherToBare(type, []) : whetherToFull(type, undefined, []);
   const rule = reach === 'store' ? passesBy(message) : undefined;
   return rule === undefined ? toNobody[type] : { reach: 'drop', rule };
