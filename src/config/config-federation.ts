@@ -1,7 +1,7 @@
 /** The part of the configuration that is about other domains: rooms, components, other servers. What follows
  *  from what was left out, and what contradicts what. @module */
 import { isIP } from 'node:net';
-import type { RoomLimits } from '../core/config.ts';
+import type { RoomLimits, RoomsConfig } from '../core/config.ts';
 import { prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
 import type { Endpoint } from '../runtime/dns/endpoint.ts';
@@ -61,7 +61,12 @@ export interface FilesSettings {
 /** The part of the configuration that is about other domains.
  *  @public */
 export interface OtherDomains {
-  readonly rooms: { readonly domain: string | false; readonly limits: RoomLimits; readonly openAfterMs?: number };
+  readonly rooms: {
+    readonly domain: string | false;
+    readonly limits: RoomLimits;
+    readonly openAfterMs?: number;
+    readonly creators?: NonNullable<RoomsConfig['creators']>;
+  };
   readonly s2s: S2sConfig;
   readonly components: readonly ComponentSettings[];
   readonly pubsub?: PubsubSettings;
@@ -71,7 +76,7 @@ export interface OtherDomains {
 /** What the sources have of it, each checked and laid one over the other, before anything follows of it. */
 export interface WrittenDomains {
   readonly domain: string;
-  readonly rooms: { readonly domain?: string | false; readonly limits: RoomLimits; readonly openAfterMs?: number };
+  readonly rooms: Omit<OtherDomains['rooms'], 'domain'> & { readonly domain?: string | false };
   readonly ports: { readonly s2s: number | false; readonly s2sTls: number | false; readonly component: number | false };
   readonly s2s: Omit<S2sConfig, 'targets' | 'enabled'> & { readonly enabled?: boolean; readonly targets: Readonly<Record<string, WrittenTarget>> };
   readonly components: readonly ComponentSettings[];

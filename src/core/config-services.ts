@@ -10,6 +10,9 @@ export interface RoomsConfig {
   /** Milliseconds after which a new room that nobody has configured is open to others, as it is; 300,000 unless given
    *  (XEP-0045 §10.1.1). */
   readonly openAfterMs?: number;
+  /** Who may create a room: `anyone` (the default), `local` users and components, or the server's `admins`. Others get
+   *  `not-allowed` (XEP-0045 §10.1.1). Administrators and backend code always may. */
+  readonly creators?: 'anyone' | 'local' | 'admins';
 }
 
 /** What the rooms may grow to; what is too much is refused, with `resource-constraint` where XEP-0045 names no other
@@ -19,6 +22,8 @@ export interface RoomLimits {
   readonly rooms: number;
   /** Rooms of one creator. */
   readonly roomsOfCreator: number;
+  /** Rooms that users of other servers have created, all together; half of `rooms`, rounded down, unless given. */
+  readonly roomsOfRemoteUsers?: number;
   /** Occupants of one room; its owners may ask for fewer (XEP-0045 §7.2.9). */
   readonly occupants: number;
   /** Places beyond that for those who administer the room. */

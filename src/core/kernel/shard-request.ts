@@ -33,6 +33,8 @@ export interface Survey {
   readonly rooms: number;
   /** The number of rooms of the creator whom the request names. */
   readonly created: number;
+  /** The number of rooms that users of other servers have created. A node of an earlier release leaves it out. */
+  readonly remote?: number;
   /** The public rooms, where the request names no creator; all rooms with `isWhole`. */
   readonly listings: readonly RoomListing[];
 }

@@ -22,6 +22,7 @@ import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
 import { isCreation } from './use-cases/backend.ts';
 import { Archiving } from './archiving.ts';
+import { countRooms, creatorRefusal, limitRefusal } from './creation.ts';
 import { RoomDirectory } from './directory.ts';
 import { forgetUser, isKnownTo } from './forget.ts';
 import { noteOccupants } from './occupant-notes.ts';
@@ -36,7 +37,7 @@ import type { Received, Sent, Surroundings } from './state/room.ts';
 import { receiveForService, serviceName } from './service-disco.ts';
 import type { Survey } from '../kernel/shard-request.ts';
 import type { RoomsAtHome } from '../kernel/home.ts';
-import { noRooms, surveyOthers } from './survey.ts';
+import { addSurveys, noRooms, surveyOthers } from './survey.ts';
 
 /** How long a new room waits to be configured. */
 const defaultOpenAfterMs = 300_000;
@@ -118,7 +119,7 @@ class Rooms implements Service, RoomsAtHome {
     if (isWhole) return { ...noRooms, listings: this.#directory.listings(true) };
     if (creator === undefined) return { ...noRooms, listings: this.#directory.listings().filter(({ isPublic }) => isPublic) };
     const creators = [...this.#directory.listings(true).map((listing) => listing.creator), ...this.#founders.values()];
-    return { rooms: creators.length, created: creators.filter((each) => each === creator).length, listings: [] };
+    return countRooms(this.#kernel.config, creators, creator);
   }
 
   *places(most: number): Generator<Place> {
@@ -213,12 +214,16 @@ class Rooms implements Service, RoomsAtHome {
     }
     if (stanza.attrs.type !== undefined) return;
     const isJoin = childIn(stanza, 'x', NS.muc) !== undefined;
-    const others = isJoin ? this.#elsewhere(to.bare, received, from.bare) : noRooms;
-    if (others === undefined) return;
-    const all = this.#directory.listings(true);
-    const { rooms, roomsOfCreator } = this.#limits;
-    if (isJoin && all.length + others.rooms >= rooms) return this.#inbox.send(refuse(received, beyond(rooms, 'rooms')));
-    if (isJoin && all.filter(({ creator }) => creator === from.bare).length + others.created >= roomsOfCreator) return this.#inbox.send(refuse(received, beyond(roomsOfCreator, 'rooms of one user')));
+    if (isJoin) {
+      const { config } = this.#kernel;
+      const forbidden = creatorRefusal(config, from.bare);
+      if (forbidden !== undefined) return this.#inbox.send(refuse(received, forbidden));
+      const others = this.#elsewhere(to.bare, received, from.bare);
+      if (others === undefined) return;
+      const own = countRooms(config, this.#directory.listings(true).map(({ creator }) => creator), from.bare);
+      const excess = limitRefusal(config, this.#limits, from.bare, addSurveys(own, others));
+      if (excess !== undefined) return this.#inbox.send(refuse(received, excess));
+    }
     const room = new Room({ ...to, resource: undefined, full: undefined }, from.bare, this.#surroundings);
     room.waiting = { since: received.at, isAsked: false };
     if (isJoin) record(room, from.bare, { affiliation: 'owner' });

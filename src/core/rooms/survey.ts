@@ -11,12 +11,12 @@ export const noRooms: Survey = { rooms: 0, created: 0, listings: [] };
  *  @param isWhole all rooms are listed */
 export function* surveyOthers(home: Home, creator: BareJid | undefined, isWhole = false): Task<Survey> {
   const surveys = yield* home.askOthers({ type: 'rooms.survey', creator, ...(isWhole && { isWhole }) });
-  return surveys.reduce(
-    (sum, each) => ({
-      rooms: sum.rooms + each.rooms,
-      created: sum.created + each.created,
-      listings: [...sum.listings, ...each.listings],
-    }),
-    noRooms,
-  );
+  return surveys.reduce(addSurveys, noRooms);
 }
+
+export const addSurveys = (one: Survey, other: Survey): Survey => ({
+  rooms: one.rooms + other.rooms,
+  created: one.created + other.created,
+  remote: (one.remote ?? 0) + (other.remote ?? 0),
+  listings: [...one.listings, ...other.listings],
+});

@@ -6,6 +6,7 @@ import type { RoomLimits } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import type { RoomListing, RoomRecord } from '../store/store.ts';
+import { isRemote, limitRefusal } from './creation.ts';
 import { refuse } from './state/answer.ts';
 import type { Destruction, Received, Sent } from './state/room.ts';
 
@@ -78,12 +79,15 @@ export class Tombstones {
   /** Removes the tombstones that have expired, and the oldest beyond the limits. */
   #prune(): void {
     const counts = new Map<BareJid, number>();
-    let kept = 0;
+    const { config } = this.#kernel;
+    const kept = { rooms: 0, remote: 0, listings: [] };
     for (const each of [...this.#all.values()].sort((a, b) => a.destroyed.at - b.destroyed.at).reverse()) {
       const count = counts.get(each.creator) ?? 0;
-      if (!this.#isExpired(each) && count < this.#limits.roomsOfCreator && kept < this.#limits.rooms) {
+      const excess = limitRefusal(config, this.#limits, each.creator, { ...kept, created: count });
+      if (!this.#isExpired(each) && excess === undefined) {
         counts.set(each.creator, count + 1);
-        kept += 1;
+        kept.rooms += 1;
+        if (isRemote(config, each.creator)) kept.remote += 1;
       } else {
         this.#all.delete(each.room);
         // After a failure the store still lists the tombstone, and the next start removes it.
