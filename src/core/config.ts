@@ -186,6 +186,9 @@ export interface CoreConfig extends AccountLimits {
   /** Whether administrators get commands that disable accounts. Set it only where logins of such accounts are refused,
    *  as `startServer` does with `loginProtection`. */
   readonly disablesAccounts?: boolean;
+  /** Whether the time at which a user was last seen (XEP-0012) is stored, so that it outlasts a restart. That takes a
+   *  `document.write` when the user comes, and one when the user goes. False unless given. */
+  readonly storesLastSeen?: boolean;
   /** Whether logins ignore stored passwords, as with a directory. Then administrators can't change a password. */
   readonly hasExternalPasswords?: boolean;
   /** How many messages an account takes from strangers in an hour; any number unless given. */

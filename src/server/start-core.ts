@@ -67,6 +67,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     strangersMayAsk,
     ...(admins.length > 0 && { admins }),
     disablesAccounts: true,
+    storesLastSeen: true,
     ...(config.ldap && { hasExternalPasswords: true }),
     ...invitationsOf(config),
     streamManagement,

@@ -6,6 +6,7 @@ import { isSubscriber } from '../accounts/contacts.ts';
 import type { Feature, Host, IqAnswer, IqRequest } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel/kernel.ts';
+import { lastSeenOf, loadLastSeen } from '../presence/last-seen.ts';
 import { shownTo } from '../presence/subscribers.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import type { Task } from '../store/task.ts';
@@ -33,9 +34,12 @@ function* ofContact(
 ): Task<IqAnswer> {
   const account = yield* acquire(kernel, jid);
   try {
-    if (!isSubscriber(yield* rosterOf(account), from.bare)) return new StanzaError('forbidden');
+    const roster = yield* rosterOf(account);
+    if (isSubscriber(roster, from.bare)) yield* loadLastSeen(kernel, account);
+    // The subscription may have ended during the read.
+    if (!isSubscriber(roster, from.bare)) return new StanzaError('forbidden');
     if (shownTo(kernel, account, from).length > 0) return since(kernel, kernel.at);
-    const left = kernel.lastUnavailable.get(jid);
+    const left = lastSeenOf(kernel, account);
     return left === undefined
       ? new StanzaError('item-not-found', 'It is not known when the user was here last.')
       : since(kernel, left);

@@ -37,7 +37,7 @@ export interface MovedAccount {
     Entries<{ readonly at: number; readonly resources: readonly string[]; readonly number?: number }> | undefined;
 }
 
-type FromStore = 'exists' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended';
+type FromStore = 'exists' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended' | 'lastSeen';
 type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening';
 type NothingAtRest = 'isLeaving' | 'users';
 type Moved = keyof MovedAccount | 'privateMessages' | 'inbox';

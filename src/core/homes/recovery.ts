@@ -16,6 +16,8 @@ import { stamp } from '../messages/offline.ts';
 import { watchOn } from '../messages/unreceived.ts';
 import { hearsBroadcast } from '../presence/broadcast.ts';
 import { goodbye } from '../presence/farewells.ts';
+import { noteSeen } from '../presence/last-seen.ts';
+import { countSeers } from '../presence/subscribers.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { endSaved } from '../sessions/expel.ts';
@@ -172,10 +174,11 @@ function* settle(
 ): Task<() => void> {
   for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
     yield* storeUnreceived(kernel, owner, content, until);
+  const isLate = until !== undefined;
   const seers = new Map<RecoveryNote, readonly Jid[]>();
   for (const content of contents)
-    seers.set(content, content.type === 'shown' ? yield* subscribersSeeing(kernel, owner, content.list) : []);
-  return () => sayGoodbyes(kernel, owner, seers, until !== undefined);
+    seers.set(content, content.type === 'shown' ? yield* endShown(kernel, owner, content.list, isLate) : []);
+  return () => sayGoodbyes(kernel, owner, seers, isLate);
 }
 
 /** @param seers the owner's notes, each with the subscribers who have seen its resource */
@@ -217,12 +220,21 @@ function isSeenAgain(kernel: Kernel, owner: BareJid, from: string, to: Jid): boo
 const hasEnteredAgain = (kernel: Kernel, room: BareJid, session: string): boolean =>
   roomsOf(kernel)?.loaded.get(room)?.sessions.has(session) === true;
 
-/** The subscribers who have seen a resource with this active privacy list. */
-function* subscribersSeeing(kernel: Kernel, owner: BareJid, activeList: string | undefined): Task<readonly Jid[]> {
+/** Notes that a shown resource with this active privacy list has gone. In a late recovery the user may have come and
+ *  gone since, so the time at which the user was last seen stays as it is.
+ *  @returns the subscribers who have seen the resource */
+function* endShown(
+  kernel: Kernel,
+  owner: BareJid,
+  activeList: string | undefined,
+  isLate: boolean,
+): Task<readonly Jid[]> {
   const account = yield* acquire(kernel, owner);
   try {
     const subscribers = [...subscribersOf(yield* rosterOf(account))].flatMap((contact) => parseJid(contact) ?? []);
-    return subscribers.filter((contact) => isAllowed(kernel, { account, activeList }, 'presence-out', contact));
+    const seers = subscribers.filter((contact) => isAllowed(kernel, { account, activeList }, 'presence-out', contact));
+    if (!isLate) noteSeen(kernel, account, countSeers(kernel, account) > 0, seers.length, subscribers.length);
+    return seers;
   } finally {
     release(kernel, account);
   }

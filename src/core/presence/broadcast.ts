@@ -17,10 +17,11 @@ import type { Resource } from '../state/resources.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
 import { deliverPresence, unavailableFrom } from './deliver.ts';
 import { advanceAllDirected } from './directed.ts';
-import { countSeers, isSharedWith, noteSeen, probe, show } from './subscribers.ts';
+import { countSeers, isSharedWith, probe, show } from './subscribers.ts';
 import { isWithdrawn, noteShown } from './told.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { forgetNeighbours, probeHomes, shareWithHomes } from './neighbours.ts';
+import { noteSeen } from './last-seen.ts';
 
 /** Advances a resource's presence by one event and carries out what follows.
  *  @param stanza the presence that the client has sent, `from` stamped, without `to` */

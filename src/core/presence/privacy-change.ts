@@ -11,7 +11,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { Concerned } from '../kernel/wiring.ts';
 import { dropDenied, put } from '../messages/held.ts';
 import { endDirected } from './directed.ts';
-import { countSeers, isShownTo, noteSeen, probe, sendToSubscriber, show } from './subscribers.ts';
+import { countSeers, isShownTo, probe, sendToSubscriber, show } from './subscribers.ts';
 import { addressTold, hasToldResource, noteShown } from './told.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
@@ -19,6 +19,7 @@ import { presence } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { probeHomes } from './neighbours.ts';
+import { noteSeen } from './last-seen.ts';
 
 /** What a resource and its surroundings know of each other, as far as the filter has a say in it. */
 interface View {

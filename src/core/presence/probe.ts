@@ -10,6 +10,7 @@ import { isAnyComing } from '../messages/coming.ts';
 import { hold } from '../messages/held.ts';
 import { NS } from '../xml/namespaces.ts';
 import { deliverPresence } from './deliver.ts';
+import { lastSeenOf, loadLastSeen } from './last-seen.ts';
 import { shownTo } from './subscribers.ts';
 import { isTold } from './told.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -17,6 +18,7 @@ import type { Account, Resource } from '../state/resources.ts';
 import { presence, readdressed } from '../stanzas/stanza.ts';
 import { deliver, isOfDomain } from '../kernel/destination.ts';
 import { receiveSubscription } from './subscriptions.ts';
+import { StoreFailure } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
@@ -38,6 +40,7 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
   const account = yield* acquire(kernel, to.bare);
   try {
     const roster = yield* rosterOf(account);
+    if (isSubscriber(roster, from.bare)) yield* loadStamp(kernel, account, from);
     const reply = (answer: Element): void => replyTo(kernel, from, answer);
     const isOwn = from.bare === account.jid;
     const seen = isOwn ? [...account.shown()] : shownTo(kernel, account, from);
@@ -45,7 +48,7 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
     const mayKnow = isOwn || isSubscriber(roster, from.bare);
     // Who may not must not learn from the order of the answers that somebody is coming (THEOREMS T5).
     if (mayKnow && isAnyComing(account)) return holdProbe(kernel, account, from, to, id);
-    if (mayKnow) answerSubscriber(account, seen, from, to, id, reply, kernel.lastUnavailable.get(account.jid));
+    if (mayKnow) answerSubscriber(account, seen, from, to, id, reply, lastSeenOf(kernel, account));
     // One who has just been approved is about to be shown what it asks for (RFC 6121 §3.1.5).
     else if (!isApproved(roster, from.bare)) {
       const resource = to.resource === undefined ? undefined : account.resources.get(to.resource);
@@ -56,6 +59,16 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
     }
   } finally {
     release(kernel, account);
+  }
+}
+
+/** Reads since when an absent user is away. If the store fails, the probe is answered without that time. */
+function* loadStamp(kernel: Kernel, account: Account, from: Jid): Task {
+  try {
+    // While a resource is about to be available, the probe is held back and comes here again.
+    if (!isAnyComing(account) && shownTo(kernel, account, from).length === 0) yield* loadLastSeen(kernel, account);
+  } catch (failure) {
+    if (!(failure instanceof StoreFailure)) throw failure;
   }
 }
 

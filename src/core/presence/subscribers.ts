@@ -39,15 +39,6 @@ export function countSeers(kernel: Kernel, account: Account): number {
   return roster === undefined || shown.length === 0 ? 0 : [...subscribersOf(roster)].filter((each) => shown.some((resource) => isShownTo(kernel, resource, each))).length;
 }
 
-/** Notes when a user was last seen, where all subscribers have seen that. Who asks later must not learn from it that the user was there without him, and who hides looks like one
- *  who has left then (THEOREMS T5).
- *  @param isSeen whether anybody sees the user now
- *  @param told how many of the subscribers have just seen the user go */
-export function noteSeen(kernel: Kernel, { jid }: Account, isSeen: boolean, told: number, subscribers: number): void {
-  if (!isSeen && told === subscribers) kernel.lastUnavailable.set(jid, kernel.at);
-  else if ((isSeen || told > 0) && kernel.lastUnavailable.has(jid)) kernel.lastUnavailable.take(jid);
-}
-
 /** Shows one resource to another. */
 export function show(kernel: Kernel, other: Resource, resource: Resource): void {
   if (other.lastPresence !== undefined) put(kernel, resource, fanOut(other.lastPresence)(resource.account.jid));

@@ -149,6 +149,8 @@ export class Account {
   readonly backlog = new BacklogOf<Resource, Entry>();
   /** Whether the store sets aside what only resources without available presence have had (decision 0022). */
   canSetAside = false;
+  /** The stored time at which the user was last seen; null if there is none, undefined until it is read or written. */
+  lastSeen: number | null | undefined;
   /** Absent when there are no privacy lists: then nothing is asked of them. The roster is at hand where they are. */
   privacy: Privacy | undefined;
   /** The groups of the server, once the account is at hand. */
