@@ -85,6 +85,7 @@ export interface Config extends OtherDomains {
   /** Set also when `openRegistration` is. */
   readonly registration: boolean;
   readonly openRegistration: boolean;
+  /** Unless it is given, true on a new store, and false on one that an earlier release has created. */
   readonly strangersMayAsk?: boolean;
   /** Whether the names of accounts and rooms have the further spellings of RFC 6122; off unless given. */
   readonly nodeprep?: boolean;

@@ -56,6 +56,9 @@ export interface ServerSettings {
               readonly rooms?: number | undefined;
               /** Maximum number of rooms created by one user. Default: `50`. */
               readonly roomsOfCreator?: number | undefined;
+              /** Maximum number of rooms created by users of other servers, all together. By default, half of
+               *  rooms.limits.rooms, rounded down. */
+              readonly roomsOfRemoteUsers?: number | undefined;
               /** Maximum number of occupants in a room. The owners of a room can set a lower number (XEP-0045
                *  §7.2.9). Default: `500`. */
               readonly occupants?: number | undefined;
@@ -89,6 +92,10 @@ export interface ServerSettings {
               readonly waiting?: number | undefined;
             }
           | undefined;
+        /** Who may create a room: anyone, including users of other servers; local users and components; or only
+         *  the accounts in admins. It doesn't restrict who may enter a room (XEP-0045 §10.1.1). Default:
+         *  `"anyone"`. */
+        readonly creators?: 'anyone' | 'local' | 'admins' | undefined;
         /** How long a new room waits for its owner to configure it, in milliseconds. Then the room opens to
          *  others with its current configuration (XEP-0045 §10.1.1). With 0, it opens at once. Default:
          *  `300000`. */
@@ -477,9 +484,10 @@ export interface ServerSettings {
    *  then means weiss. An account or room that exists at the start keeps its own address. With ldap, only
    *  the names of rooms are mapped. Default: `false`. */
   readonly nodeprep?: boolean | undefined;
-  /** Deliver requests (iq) to a client even if the sender may not see the client's presence. Many servers do
-   *  so. Anybody who knows the client's address can then find out whether it is connected, so the RFC
-   *  advises against it (RFC 6121 §8.5.3.1). Default: `false`. */
+  /** Deliver requests (iq) to a client even if the sender may not see the client's presence, as calls, file
+   *  transfers and bots need. Blocking and privacy lists still apply. With false, the server refuses them,
+   *  as RFC 6121 §8.5.3.1 advises. By default, true on a new store, and false on a store that release 0.3.0
+   *  or earlier has created, or that a program implements. */
   readonly strangersMayAsk?: boolean | undefined;
   /** Limits per connection, and timeouts (RFC 6120 §13.12). */
   readonly limits?:

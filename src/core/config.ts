@@ -163,8 +163,8 @@ export interface CoreConfig extends AccountLimits {
   readonly resumption?: Partial<ResumptionLimits>;
   /** Privacy lists and block list of one account. */
   readonly privacy: PrivacyLimits;
-  /** Whether a connected resource gets requests also of those who may not know that it is there. Other servers do so, and thereby tell them
-   *  (RFC 6121 §8.5.3.1, §11). */
+  /** Whether a connected resource gets requests also of those who may not know that it is there. False unless
+   *  given, as RFC 6121 §8.5.3.1 advises; `createServer` and `waystate serve` set it on a new store. */
   readonly strangersMayAsk?: boolean;
   /** What the keys of dialback (XEP-0185) and the identifiers of occupants (XEP-0421) are made from: at least 32
    *  unpredictable characters, the same from start to start. Needed by `federation`, `rooms`, `archive` and `files`. */

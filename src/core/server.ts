@@ -52,6 +52,7 @@ import type { LinkStatus } from './federation/link-status.ts';
 import { advanceShutdown, noteClientsLeft } from './homes/leaving.ts';
 import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
+import { admitRequest } from './features/strangers.ts';
 
 /** The core as its surroundings see it. */
 export interface Core {
@@ -142,6 +143,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),
     acceptAgain: (message, to, position) => accept(of, message, to, undefined, position),
+    admitRequest: (iq, from, to) => admitRequest(of, iq, from, to),
     submit: (stanza) => submit(of, stanza),
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),

@@ -37,6 +37,8 @@ import { openStore, type OpenedStore } from './data/store.ts';
 import { collectAfterStart } from './young-generation.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
+import { withStoreDefaults } from '../config/store-defaults.ts';
+import { readOrigin } from '../core/store/origin.ts';
 
 /** What a server is started with, beside its configuration. */
 export interface Surroundings {
@@ -77,9 +79,14 @@ export async function startServer(config: Config, surroundings: Surroundings): P
     return (stopping ??= cleanUp(...endings));
   };
   try {
-    const server = await startParts(config, surroundings, store, { phase: () => phase, atStop: (end) => endings.unshift(end) });
+    const origin = await readOrigin(store);
+    const server = await startParts(withStoreDefaults(config, origin), surroundings, store, {
+      phase: () => phase,
+      atStop: (end) => endings.unshift(end),
+    });
+    const reconfigure = (changed: Config): Promise<void> => server.reconfigure(withStoreDefaults(changed, origin));
     phase = 'serving';
-    return { ...server, stop, ...(store.failure && { failure: store.failure }) };
+    return { ...server, reconfigure, stop, ...(store.failure && { failure: store.failure }) };
   } catch (error) {
     await stop().catch(() => {});
     throw error;

@@ -6,11 +6,13 @@ import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
 import type { NoteOperations } from '../core/shards.ts';
 import type { AllOperations } from '../core/store/operations.ts';
+import type { OriginOperations } from '../core/store/origin.ts';
 import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 
 /** The operations of the stores of this package.
  *  @internal */
-export interface KnownOperations extends AllOperations, PagingOperations, SurveyOperations, NoteOperations {}
+export interface KnownOperations
+  extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -79,6 +81,7 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'note.remove': true,
   'note.list': false,
   'note.shards': false,
+  'origin.read': false,
 };
 
 /** The oldest of these messages that fit, and at least one.

@@ -60,7 +60,7 @@ describe('the keys', () => {
 
   test('reload reads the file again, under the options, and takes new ones', async () => {
     const configFile = join(temporaryFolder(), 'waystate.json');
-    writeFileSync(configFile, '{ "strangersMayAsk": false }');
+    writeFileSync(configFile, '{}');
     const { server, online } = await embedded({ configFile, contacts: { admin: ['mailto:a@verona.test'] } });
     const juliet = await online('juliet');
     writeFileSync(configFile, '{ "admins": ["juliet@localhost"], "push": false }');

@@ -8,7 +8,7 @@ import { answersTo, bound } from './dialogue.ts';
 import type { RawClient } from './raw-client.ts';
 import { besiege, expectExpelled } from './siege.ts';
 
-const siege = besiege();
+const siege = besiege({ strangersMayAsk: false });
 const mallory = async (): Promise<RawClient> => bound(await siege.tcp(), 'mallory');
 
 const ping = "<ping xmlns='urn:xmpp:ping'/>";

@@ -30,9 +30,11 @@ export class Sockets implements World {
     this.#server = server;
   }
 
-  /** @param settings more of the configuration file */
+  /** Scenarios are also played on a core alone, so `strangersMayAsk` has the core's default.
+   *  @param settings more of the configuration file */
   static async start(settings: object = {}): Promise<Sockets> {
-    return new Sockets(await startServer(settingsOf(['c2sTls'], { memory: true, openRegistration: true, ...settings }), { log: quiet }));
+    const file = { memory: true, openRegistration: true, strangersMayAsk: false, ...settings };
+    return new Sockets(await startServer(settingsOf(['c2sTls'], file), { log: quiet }));
   }
 
   async account(name: string): Promise<void> {

@@ -155,7 +155,9 @@ export const noLeak: ScheduleTheorem = {
 /** T5, between two runs of one schedule. */
 export const noTrace: ScheduleTheorem = {
   name: 'T5.observation',
-  statement: 'Whatever presence a user sends, and whether it is there at all: a stranger who asks hears the same.',
+  statement:
+    'Whatever presence a user sends, and whether it is there at all: a stranger who asks hears the same. For requests '
+    + 'to a full JID, that takes `strangersMayAsk: false`.',
   formula: '∀ w, u, e : stranger(e, u) ⇒ out(w, e) = out(w without presence and binds of u, e)',
   spec: ['RFC 6121 §11', 'RFC 6121 §4.3.2', 'RFC 6121 §8.5.3.1'],
   fault: ({ programme: { stranger }, run, without }, premise) => {

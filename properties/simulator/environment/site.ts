@@ -2,6 +2,8 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseConfig } from '../../../src/config/config.ts';
 import type { Config } from '../../../src/config/config.ts';
+import { withStoreDefaults } from '../../../src/config/store-defaults.ts';
+import { newOrigin } from '../../../src/core/store/origin.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
 import type { Disk } from './disk.ts';
 import { Server } from './server.ts';
@@ -15,7 +17,7 @@ const AIM_MS = 2_000;
 
 const parsed = new Map<string, Config>();
 
-/** Reads a configuration as `waystate serve` reads its file.
+/** Reads a configuration as `waystate serve` reads its file, on a new store.
  *  @param keys by their dotted names
  *  @throws ConfigError when they contradict each other */
 export function configOf(keys: Readonly<Record<string, unknown>>): Config {
@@ -27,7 +29,7 @@ export function configOf(keys: Readonly<Record<string, unknown>>): Config {
   }
   const text = JSON.stringify(file);
   if (parsed.size > 100) parsed.clear();
-  const config = parsed.get(text) ?? parseConfig(text, 'config.json');
+  const config = parsed.get(text) ?? withStoreDefaults(parseConfig(text, 'config.json'), newOrigin);
   parsed.set(text, config);
   return config;
 }

@@ -12,7 +12,8 @@ export const refusals: Theorem = {
   name: 'a refused request is explained',
   statement:
     'A request to a domain that does not exist, or to a session that there never was, is reported as refused. '
-    + 'A request that is reported as refused is answered with an error of that condition.',
+    + 'A request that is reported as refused is answered with an error of that condition. None is refused for '
+    + 'want of shared presence, except with `strangersMayAsk: false`.',
   unless: 'it races with a failure or a block; limits are lowered or flooded',
   excuses: [],
   spec: ['DESIGN D7', 'RFC 6120 §10.4.3', 'RFC 6121 §8.5.3.2.3'],
@@ -31,7 +32,9 @@ export const refusals: Theorem = {
         && world.logins.every((each) => !to.startsWith(`${each.account}/${each.device}`))
         && world.sessions.every(({ jid }) => jid !== to)
         && !world.conditions.happened(['removal'], to, sentAt);
-      const reported = world.reports.refusals.get(id)?.condition;
+      const { condition: reported, reason } = world.reports.refusals.get(id) ?? {};
+      if (reason?.code === 'no-shared-presence' && world.config.strangersMayAsk !== false)
+        ledger.check(`${session.name} may not ask ${to}, who shares no presence with it`);
       if (reported === undefined && to !== 'nowhere.test' && !isUnknown()) return;
       const answer = type === 'error' ? conditionOf(heard.getChild('error')) : type;
       ledger.check(

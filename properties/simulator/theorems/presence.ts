@@ -208,8 +208,8 @@ export const strangers: Theorem = {
   name: 'a stranger hears nothing of anyone’s presence',
   statement:
     'Presence of a resource is read only by its own account, by users whose subscription it has approved, and by '
-    + 'those whom it has told directly. Only these may send it requests.',
-  unless: 'there are shared groups; for requests, `strangersMayAsk` is set. T6 judges subscriptions that have ended',
+    + 'those whom it has told directly. With `strangersMayAsk: false`, only these may send it requests.',
+  unless: 'there are shared groups. T6 judges subscriptions that have ended',
   excuses: [],
   spec: ['RFC 6121 §11', 'RFC 6121 §4.3.2', 'RFC 6121 §8.5.3.1'],
   judge: (world, ledger) => {
@@ -239,7 +239,7 @@ export const blocking: Theorem = {
   name: 'nothing passes a block',
   statement:
     'No client reads a message that was sent while one of the two accounts blocked the other. A session that begins '
-    + 'during a block reads no stored message of the blocked sender.',
+    + 'during a block reads no stored message and no request of the blocked sender.',
   unless: 'a session of the owner has an active privacy list, which takes the place of the block list',
   excuses: [],
   spec: ['XEP-0191 §3.3'],
@@ -253,7 +253,11 @@ export const blocking: Theorem = {
           blocked.add(id);
       },
       heard(session, heard) {
-        if (typeof heard === 'string' || heard.name !== 'message' || heard.attrs.type === 'error') return;
+        if (typeof heard === 'string') return;
+        const { from = '', type } = heard.attrs;
+        if (heard.name === 'iq' && type === 'get' && blocks.hasBlocked(session.account, bareOf(from), session.begunAt))
+          ledger.check(`${session.jid} reads a request of ${from}, who is blocked`);
+        if (heard.name !== 'message' || type === 'error') return;
         const message = world.messages.get(heard.attrs.id ?? '');
         if (message?.target !== 'account' || session.account !== bareOf(message.to)) return;
         const isBlocked = blocks.hasBlocked(session.account, message.from.account, session.begunAt);

@@ -2,10 +2,13 @@
  *  nothing and takes no lock, so it can run beside a server. @module */
 import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { peekAccounts } from '../../stores/sqlite/peek.ts';
+import type { StoreOrigin } from '../../core/store/origin.ts';
+import type { StoreSummary } from '../../stores/tables.ts';
+import { peekSqlite } from '../../stores/sqlite/peek.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import type { Config } from '../../config/config.ts';
 import { isExposed } from '../../config/secret.ts';
+import { withStoreDefaults } from '../../config/store-defaults.ts';
 import { explainStore } from '../../server/data/server-error.ts';
 import { placeOf } from '../../server/data/store.ts';
 import { unknownMembersText } from '../../server/groups.ts';
@@ -21,12 +24,13 @@ export async function checkStore(config: Config): Promise<readonly Finding[]> {
   const ofDirectory = await checkDirectory(config.data);
   if (ofDirectory.some(({ level }) => level === 'error')) return ofDirectory;
   try {
-    const { accounts: all, risks } = await read(config);
+    const { accounts: all, origin, risks } = await read(config);
     const accounts = all.filter((account) => account.endsWith(`@${config.domain}`));
     return [
       ok(`${placeOf(config)} has ${counted(accounts.length, 'account')} of ${config.domain}`),
       ...ofDirectory,
       ...risks.map((risk) => warning(risk)),
+      ...checkDefaults(config, origin),
       ...checkAccounts(config, accounts),
     ];
   } catch (failure) {
@@ -63,13 +67,24 @@ async function checkDirectory(data: string): Promise<readonly Finding[]> {
   ];
 }
 
-async function read({ data, store }: Config): Promise<Record<'accounts' | 'risks', readonly string[]>> {
-  if (store.url === undefined) return { accounts: peekAccounts(data), risks: [] };
+async function read({ data, store }: Config): Promise<StoreSummary & { readonly risks: readonly string[] }> {
+  if (store.url === undefined) return { ...peekSqlite(data), risks: [] };
   // Loaded only here: the modules bring the PostgreSQL driver with them.
   const { databaseOptions } = await import('../../server/data/postgres.ts');
-  const { accountsIn, risksOf } = await import('../../stores/postgres/diagnostics.ts');
+  const { peekPostgres, risksOf } = await import('../../stores/postgres/diagnostics.ts');
   const options = await databaseOptions(store.url, store);
-  return { accounts: await accountsIn(options), risks: await risksOf(options) };
+  return { ...(await peekPostgres(options)), risks: await risksOf(options) };
+}
+
+function checkDefaults(config: Config, origin: StoreOrigin): readonly Finding[] {
+  if (config.strangersMayAsk !== undefined || withStoreDefaults(config, origin).strangersMayAsk === true) return [];
+  return [
+    warning(
+      'An earlier release has created this store, so the server refuses requests between users who share no presence. '
+        + 'That can break calls, file transfers and bots.',
+      'Set strangersMayAsk to true to deliver them, as a new server does, or to false to keep refusing them.',
+    ),
+  ];
 }
 
 function checkAccounts(config: Config, accounts: readonly string[]): readonly Finding[] {

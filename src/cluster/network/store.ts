@@ -28,6 +28,7 @@ export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'f
     keepsNodes: true,
     surveysKeys: true,
     pagesAccounts: true,
+    keepsOrigin: true,
     keepsRecoveryNotes: true,
     perform: (request) => present().store.perform(request),
     domains: () => present().store.domains(),

@@ -139,6 +139,7 @@ export class RemoteStore implements FullStore, AccountLocks {
   readonly keepsNodes = true;
   readonly surveysKeys = true;
   readonly pagesAccounts = true;
+  readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
   readonly #call: Call<StoreCalls>;
   readonly #tell: Tell<StoreCalls>;

@@ -21,7 +21,7 @@ import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { kernelOf } from './kernel-of.ts';
-import { isWorthwhile } from './push/push-summary.ts';
+import { isWorthwhile, noticeOfRequest } from './push/push-summary.ts';
 
 /** What one core knows of its accounts. */
 interface Strangers {
@@ -54,14 +54,26 @@ const refusal = new StanzaError(
 
 function judge(kernel: Kernel, { stanza, from, to, resource }: EnteringStanza): StanzaVerdict | Task<StanzaVerdict> {
   if (stanza.name !== 'message' || to === undefined || stanza.attrs.type === 'error') return undefined;
-  if (!childElements(stanza).some(isText) && !isWorthwhile(stanza)) return undefined;
-  if (resource !== undefined) stateOf(kernel).addressed.set(`${from.bare} ${to.bare}`, true);
-  if (isExempt(kernel, to, from)) return undefined;
+  const isCounted = childElements(stanza).some(isText) || isWorthwhile(stanza);
+  if (resource !== undefined && (isCounted || acceptsCall(stanza)))
+    stateOf(kernel).addressed.set(`${from.bare} ${to.bare}`, true);
+  if (!isCounted || isExempt(kernel, to, from)) return undefined;
   // Only a room can say who has invited, and it is believed only about contacts.
   const inviter = from.resource === undefined ? inviterOf(stanza) : undefined;
   return (function* (): Task<StanzaVerdict> {
     return (yield* admitMessage(kernel, to.bare, from, inviter)) ? undefined : refusal;
   })();
+}
+
+/** Whether a message accepts a call (XEP-0353). The request that follows it must not count as a second call. */
+const acceptsCall = (message: Element): boolean =>
+  childIn(message, 'proceed', 'urn:xmpp:jingle-message:0') !== undefined;
+
+/** Whether a request may be delivered. One that begins a call rings as a message does (XEP-0166 §6.2).
+ *  @returns undefined where it may without a question */
+export function admitRequest(kernel: Kernel, iq: Element, from: Jid, to: Jid): Task<boolean> | undefined {
+  const isCounted = kernel.config.strangerMessagesPerHour !== undefined && noticeOfRequest(iq).isCall;
+  return isCounted && !isExempt(kernel, to, from) ? admitMessage(kernel, to.bare, from) : undefined;
 }
 
 /** Whether an invitation that a room of this server has made may be delivered.

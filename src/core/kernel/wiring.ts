@@ -51,6 +51,8 @@ export interface Wiring {
   arrive(stanza: Element, to: Jid): Task | undefined;
   /** Takes a message for an account anew, at the position that it had in the inbox. */
   acceptAgain(message: Element, to: Jid, position: number): Task | undefined;
+  /** Asks the limit on strangers about a request to an account; undefined where the limit doesn't apply. */
+  admitRequest(iq: Element, from: Jid, to: Jid): Task<boolean> | undefined;
   /** Sends a stanza of the server's own (routing/submit.ts). */
   submit(stanza: Element): void;
   /** Asks somebody in the server's name, or an account's (routing/questions.ts). */

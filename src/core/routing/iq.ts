@@ -83,8 +83,9 @@ function send(kernel: Kernel, { jid, resource }: Asker, answer: Element): undefi
   else write(kernel, resource, serialize(answer));
 }
 
-/** To a full JID (RFC 6121 §8.5.3). */
-function deliverIq(kernel: Kernel, sender: Asker, iq: Element, to: Jid): Task | undefined {
+/** To a full JID (RFC 6121 §8.5.3).
+ *  @param isAdmitted the limit on strangers has let the request pass */
+function deliverIq(kernel: Kernel, sender: Asker, iq: Element, to: Jid, isAdmitted = false): Task | undefined {
   const recipient = to.resource === undefined ? undefined : kernel.accounts.get(to.bare)?.resources.get(to.resource);
   if (iq.attrs.type === 'result' || iq.attrs.type === 'error') {
     if (recipient !== undefined && admits(kernel, recipient, iq)) put(kernel, recipient, serialize(iq));
@@ -93,7 +94,14 @@ function deliverIq(kernel: Kernel, sender: Asker, iq: Element, to: Jid): Task | 
   if (recipient === undefined || recipient.isDraining) return withhold(kernel, sender, iq, { code: 'no-such-session' });
   const item = itemAgainst(kernel, recipient, iq);
   if (item !== undefined) return withhold(kernel, sender, iq, { code: 'blocked-by-recipient', item });
-  return request(kernel, sender, recipient, iq);
+  const isLimited = !isAdmitted && kernel.config.strangersMayAsk === true && !isTold(kernel, recipient, sender.jid);
+  const admission = isLimited ? kernel.wiring.admitRequest(iq, sender.jid, to) : undefined;
+  if (admission === undefined) return request(kernel, sender, recipient, iq);
+  return (function* (): Task {
+    // The session or its privacy list may change during the wait, so the request is routed anew.
+    if (yield* admission) yield* deliverIq(kernel, sender, iq, to, true) ?? [];
+    else withhold(kernel, sender, iq, { code: 'extension', name: 'strangers' });
+  })();
 }
 
 /** Refuses a request to a full JID. Its sender gets the same error for every reason, and only observers learn which. */

@@ -62,6 +62,7 @@ export async function openPostgres(
     keepsNodes: true,
     surveysKeys: true,
     pagesAccounts: true,
+    keepsOrigin: true,
     keepsRecoveryNotes: true,
     failure: store.failure,
     perform: (request) => store.perform(request),

@@ -12,6 +12,7 @@ import { groupsOf } from '../key-survey.ts';
 import { noteOperations } from './memory-notes.ts';
 import { carryOut, isAccount, namesOf, noAccount, notArchived, pageOf, storeClosed } from '../operations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
+import { newOrigin } from '../../core/store/origin.ts';
 
 /** A message that waits; where an archive has it too, its text is there. */
 interface Waiting extends Omit<OfflineMessage, 'archived'> {
@@ -58,6 +59,7 @@ export function memoryStore(): FullStore {
     keepsNodes: true,
     surveysKeys: true,
     pagesAccounts: true,
+    keepsOrigin: true,
     keepsRecoveryNotes: true,
     async perform(request) {
       if (closed) throw storeClosed();
@@ -83,6 +85,7 @@ export function memoryOperations(): Operations {
     ...archiveOperations(memory),
     ...nodeOperations(memory),
     ...noteOperations(),
+    'origin.read': () => newOrigin,
   };
 }
 

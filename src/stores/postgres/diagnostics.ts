@@ -1,5 +1,7 @@
 /** Finds the risks in a setup of PostgreSQL that works. It takes no lock and changes nothing, so it can run beside a
  *  server. @module */
+import { unrecordedOrigin, type StoreOrigin } from '../../core/store/origin.ts';
+import { noStore, originQuery, type StoreSummary } from '../tables.ts';
 import { Connection } from './connection.ts';
 import { failureOf } from './failure.ts';
 import { versionOf } from './migrate.ts';
@@ -34,20 +36,25 @@ export async function risksOf(options: DatabaseOptions): Promise<readonly string
   }
 }
 
-/** The addresses of all accounts; none where the database has no store yet.
+/** The accounts and the origin of the store in a database.
  *  @throws (rejects) DatabaseFailure when it can't connect, or a server could not use the database
  *  @internal */
-export async function accountsIn(options: DatabaseOptions): Promise<readonly string[]> {
+export async function peekPostgres(options: DatabaseOptions): Promise<StoreSummary> {
   const connection = await Connection.openPlain(options, 'waystate');
   try {
-    if ((await connection.withTimeout(versionOf(connection, options.url))) === 0) return [];
+    if ((await connection.withTimeout(versionOf(connection, options.url))) === 0) return noStore;
     const rows = await connection.withTimeout(connection.rows<{ jid: string }>('SELECT jid FROM waystate.account'));
-    return rows.map(({ jid }) => jid);
+    return { accounts: rows.map(({ jid }) => jid), origin: await connection.withTimeout(originIn(connection)) };
   } catch (error) {
     throw failureOf(options.url, error);
   } finally {
     await connection.close();
   }
+}
+
+async function originIn(connection: Connection): Promise<StoreOrigin> {
+  const tables = await connection.rows("SELECT WHERE to_regclass('waystate.origin') IS NOT NULL");
+  return tables.length === 0 ? unrecordedOrigin : connection.row<StoreOrigin>(originQuery('waystate.origin'));
 }
 
 /** Logs the risks of a database, if the options have a log.

@@ -1,6 +1,7 @@
 /** Every operation as a function of the database, and how requests and answers travel. Not here: what each does
  *  (accounts.ts, offline.ts, archive.ts, nodes.ts, rooms.ts). @module */
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
+import { originQuery } from '../tables.ts';
 import { accountProcedures } from './accounts.ts';
 import { appendFunction, rowsOf } from './appends.ts';
 import type { Sendable } from './appends.ts';
@@ -20,6 +21,7 @@ const procedures: { readonly [O in Operation]: Procedure<O> } = {
   ...accountProcedures,
   ...nodeProcedures,
   ...roomProcedures,
+  'origin.read': { sql: one(`SELECT recorded FROM (${originQuery()}) AS recorded`) },
 };
 
 const adminQueries = {

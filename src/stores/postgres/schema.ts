@@ -146,6 +146,12 @@ export const migrations: readonly string[] = [
   ALTER TABLE retired REPLICA IDENTITY FULL;
   ALTER TABLE document REPLICA IDENTITY FULL;
   `,
+  `
+  -- The defaults that the store was created with (core/store/origin.ts). A store that is upgraded gets no row: the
+  -- version is 0 only while a new one has its migrations.
+  CREATE TABLE origin (defaults integer PRIMARY KEY);
+  INSERT INTO origin SELECT 1 FROM waystate_version WHERE migrations = 0;
+  `,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

@@ -37,6 +37,7 @@ export class GroupedStore implements FullStore {
   readonly keepsNodes = true;
   readonly surveysKeys = true;
   readonly pagesAccounts = true;
+  readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
   readonly #failed = Promise.withResolvers<Error>();
   readonly failure = this.#failed.promise;

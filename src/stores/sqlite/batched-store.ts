@@ -57,6 +57,7 @@ export class BatchedStore implements FullStore {
   readonly keepsNodes = true;
   readonly surveysKeys = true;
   readonly pagesAccounts = true;
+  readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
   /** Settles when the thread has opened the store, or could not. */
   readonly opened: Promise<void>;

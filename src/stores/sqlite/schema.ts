@@ -181,6 +181,12 @@ export const migrations: readonly string[] = [
     PRIMARY KEY (shard, owner, key)
   ) STRICT, WITHOUT ROWID;
   `,
+  `
+  -- The defaults that the store was created with (core/store/origin.ts). A store that is upgraded gets no row: the
+  -- version is 0 only while a new one has its migrations.
+  CREATE TABLE origin (defaults INTEGER PRIMARY KEY) STRICT;
+  INSERT INTO origin SELECT 1 FROM pragma_user_version WHERE user_version = 0;
+  `,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

@@ -12,6 +12,7 @@ import { IdCache } from './sqlite-known.ts';
 import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
 import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
+import { originIn } from './sqlite-origin.ts';
 
 /** The operations, and what they know by heart: it is to be forgotten when somebody else has written, and when what they did is undone.
  *  @internal */
@@ -36,6 +37,7 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...archiveOperations(database, queue, known),
     ...nodeOperations(database),
     ...noteOperations(database),
+    'origin.read': () => originIn(database),
     forget: () => known.forget(),
   };
 }

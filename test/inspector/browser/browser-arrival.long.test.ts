@@ -157,7 +157,7 @@ describe.runIf(isInstalled)("why didn't this message arrive, in a browser", () =
   });
 
   test('an IQ between users who share no presence: the rule, and the key', async () => {
-    await look(await start());
+    await look(await start({ strangersMayAsk: false }));
     await romeo.send(version).hears('service-unavailable');
     const text = await unfolded('request: no shared presence service-unavailable');
     for (const part of ['iq get jabber:iq:version', 'RFC 6121 §8.5.3.1', 'strangersMayAsk'])

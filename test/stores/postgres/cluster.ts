@@ -107,7 +107,7 @@ export class Cluster {
       `${tables
         .toReversed()
         .map((table) => `DELETE FROM ${table};`)
-        .join('')} INSERT INTO retired VALUES (0, 0, 0)`,
+        .join('')} INSERT INTO retired VALUES (0, 0, 0); INSERT INTO origin VALUES (1)`,
     );
   }
 
