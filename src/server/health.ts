@@ -4,7 +4,9 @@ import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createServer } from '../node-http.ts';
+import { systemClock } from '../runtime/clock.ts';
 import { textOfMetrics } from '../runtime/driver/metrics.ts';
+import { ProxyProtocolReceiver, type ReceiverOptions } from '../runtime/listeners/proxy-protocol.ts';
 import type { Engine } from './engine.ts';
 import { hostAndPort } from './start-runtime.ts';
 
@@ -14,11 +16,13 @@ export interface Health {
   close(): Promise<void>;
 }
 
-/** @throws (rejects) the sentence for the operator when the port can't be opened */
+/** @param proxies the load balancers that speak the PROXY protocol
+ *  @throws (rejects) the sentence for the operator when the port can't be opened */
 export async function openHealth(
   host: string,
   port: number,
   engine: Pick<Engine, 'state' | 'metrics' | 'problem'>,
+  proxies?: Omit<ReceiverOptions, 'clock'>,
 ): Promise<Health> {
   /** The collection in progress, which concurrent requests share. */
   let collecting: Promise<string> | undefined;
@@ -52,6 +56,9 @@ export async function openHealth(
       }
     },
   );
+  // Amazon's Network Load Balancer begins its checks with a header, and HAProxy with `check port` doesn't.
+  const receiver = proxies && new ProxyProtocolReceiver({ ...proxies, clock: systemClock, isOptional: true });
+  receiver?.attach(server);
   server.maxConnections = 256;
   // In a worker of node:cluster, port 0 would otherwise be shared with the first such port of the other workers.
   server.setTimeout(30_000).listen({ host, port, exclusive: true });
@@ -66,7 +73,10 @@ export async function openHealth(
   server.on('error', () => {});
   return {
     address: hostAndPort(host, (server.address() as AddressInfo).port),
-    close: () => new Promise((resolve) => server.close(() => resolve()).closeAllConnections()),
+    close() {
+      receiver?.dropPending();
+      return new Promise((resolve) => server.close(() => resolve()).closeAllConnections());
+    },
   };
 }
 

@@ -113,7 +113,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));
   const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, phase, atStop };
   const engine = watchingStore(await startEngine(config, cluster, parts), store);
-  const health = servesOperators ? await startHealth(config, engine) : undefined;
+  const health = servesOperators ? await startHealth(config, engine, log) : undefined;
   atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);
 
@@ -208,6 +208,9 @@ async function startEngine(config: Config, cluster: Cluster | undefined, parts: 
   return cluster === undefined ? startAlone(config, parts) : (await import('./start-member.ts')).startMember(config, cluster, parts);
 }
 
-async function startHealth({ health }: Config, engine: Engine): Promise<Health | undefined> {
-  return health === undefined || health.port === false ? undefined : (await import('./health.ts')).openHealth(health.host, health.port, engine);
+async function startHealth(config: Config, engine: Engine, log: Log): Promise<Health | undefined> {
+  const { health, proxyProtocol, limits } = config;
+  if (health === undefined || health.port === false) return undefined;
+  const { openHealth } = await import('./health.ts');
+  return openHealth(health.host, health.port, engine, proxyProtocol && { ...proxyProtocol, limits, log });
 }

@@ -1,5 +1,6 @@
 /** `waystate status`, `waystate account` and the health port, with one process and from either node of a cluster.
  *  @module */
+import { connect } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Accounts } from '../../src/server/control/accounts.ts';
@@ -13,6 +14,8 @@ import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
 import { ownerOf } from '../../src/stores/sqlite/owner.ts';
 import { version } from '../../src/version.ts';
 import { ask, person } from '../inspector/looking.ts';
+import { binary, binaryFrom, line } from '../runtime/listeners/proxy-headers.ts';
+import { Peer } from '../runtime/peer.ts';
 import { KeptLog } from '../runtime/running.ts';
 import { configIn, juliet, nameAt, pair, patience, romeo, type Seat } from './pair.ts';
 
@@ -129,6 +132,31 @@ test('a server that starts is not ready', async () => {
   const health = await openHealth('127.0.0.1', 0, { state: () => 'starting', metrics: async () => [] });
   onTestFinished(() => health.close());
   expect(await get({ addresses: { health: health.address } }, '/ready')).toBe('503 starting');
+});
+
+test.each([
+  ['a trusted proxy with or without a PROXY header', '127.0.0.1', '200'],
+  ['another peer only without a PROXY header', '192.0.2.9', '400'],
+])('the health port answers %s', async (_, proxy, status) => {
+  const config = configIn({
+    insecurePlain: false,
+    proxyProtocol: { trustedProxies: [proxy] },
+    limits: { tlsHandshakeTimeoutMs: 600_000 },
+  });
+  const server = await startServer(config, { log: new KeptLog() });
+  onTestFinished(() => server.stop());
+  const dial = () => new Peer(connect(Number(server.addresses.health?.split(':')[1]), '127.0.0.1'));
+  const unfinished = dial().send('PRO');
+  for (const header of [line('192.0.2.1'), binary(0x20, 0), binaryFrom([192, 0, 2, 1])]) {
+    const peer = dial().send(Buffer.concat([header, Buffer.from('GET /ready HTTP/1.0\r\n\r\n')]));
+    await peer.ended;
+    expect(peer.heard).toContain(`HTTP/1.1 ${status} `);
+  }
+  expect([await get(server, '/ready'), await get(server, '/ready', 'POST')]).toEqual([
+    '200 serving',
+    '405 This port is read-only.',
+  ]);
+  await Promise.all([server.stop(), unfinished.ended]);
 });
 
 test('a worker that is not attended opens nothing for operators, and is counted', async () => {

@@ -33,10 +33,13 @@ const invalid = (reason: string): ProxyHeader => ({ status: 'invalid', reason })
 
 /** Parses all bytes that have arrived. Only `incomplete` changes when more are added. */
 export function parseProxyHeader(bytes: Buffer): ProxyHeader {
-  if (mayBeginWith(bytes, lineSignature)) return parseLine(bytes);
-  if (mayBeginWith(bytes, binarySignature)) return parseBinary(bytes);
-  return invalid('it has sent no header');
+  if (lacksProxyHeader(bytes)) return invalid('it has sent no header');
+  return mayBeginWith(bytes, lineSignature) ? parseLine(bytes) : parseBinary(bytes);
 }
+
+/** Whether the bytes that have arrived are those of another protocol. */
+export const lacksProxyHeader = (bytes: Buffer): boolean =>
+  !mayBeginWith(bytes, lineSignature) && !mayBeginWith(bytes, binarySignature);
 
 const mayBeginWith = (bytes: Buffer, signature: Buffer): boolean =>
   bytes.subarray(0, signature.length).equals(signature.subarray(0, bytes.length));

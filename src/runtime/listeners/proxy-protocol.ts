@@ -9,14 +9,19 @@ import type { Limits } from '../limits.ts';
 import type { Log } from '../log.ts';
 import type { Secure } from '../tls/securing.ts';
 import { TrustedProxies } from './proxies.ts';
-import { parseProxyHeader } from './proxy-header.ts';
+import { lacksProxyHeader, parseProxyHeader, type ProxyHeader } from './proxy-header.ts';
 
-interface ReceiverOptions {
+export interface ReceiverOptions {
   readonly trustedProxies: readonly string[];
   readonly limits: Pick<Limits, 'maxConnections' | 'tlsHandshakeTimeoutMs'>;
   readonly clock: Clock;
   readonly log: Log;
+  /** A proxy may leave the header out. A client could then send its own through the proxy, so this is only for a port
+   *  that makes no use of addresses. */
+  readonly isOptional?: boolean;
 }
+
+const noHeader: ProxyHeader = { status: 'complete', length: 0, address: undefined };
 
 /** A misconfigured proxy fails with each connection, so further failures within this time are logged as `debug`. */
 const warningIntervalMs = 60_000;
@@ -34,8 +39,8 @@ export class ProxyProtocolReceiver {
     this.#proxies = new TrustedProxies(options.trustedProxies);
   }
 
-  /** Puts the receiver before the present `connection` listeners of a TCP, HTTP or HTTPS server. A trusted proxy must
-   *  send a header, and no other peer can: if it were optional, a client could send its own through the proxy. */
+  /** Puts the receiver before the present `connection` listeners of a TCP, HTTP or HTTPS server. Only a trusted proxy
+   *  can send a header. */
   attach(server: Server): void {
     const listeners = server.listeners('connection') as ((socket: Socket) => void)[];
     const accept = (socket: Socket): void => listeners.forEach((listener) => listener.call(server, socket));
@@ -64,7 +69,7 @@ export class ProxyProtocolReceiver {
   }
 
   #receive(socket: Socket, accept: (socket: Socket) => void): void {
-    const { limits, clock } = this.#options;
+    const { limits, clock, isOptional = false } = this.#options;
     const drop = (): void => void socket.destroy();
     socket.on('error', drop);
     if (this.#pending.size >= limits.maxConnections) return this.#refuse(socket, 'too many headers are awaited');
@@ -82,7 +87,7 @@ export class ProxyProtocolReceiver {
       const chunk = socket.read() as Buffer | null;
       if (chunk === null) return;
       bytes = Buffer.concat([bytes, chunk]);
-      const header = parseProxyHeader(bytes);
+      const header = isOptional && lacksProxyHeader(bytes) ? noHeader : parseProxyHeader(bytes);
       if (header.status === 'incomplete') return;
       socket.off('readable', read);
       if (header.status === 'invalid') return this.#refuse(socket, header.reason);
