@@ -135,6 +135,8 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
     const form = 'username=romeo&password=secret&repeated=secret';
     expect(await curl('--data', form, landing)).toContain('Your account is ready');
 
+    expect(await curl('-X', 'OPTIONS', '-w', '%{http_version}', bosh)).toBe('2');
+
     // Strophe.js over BOSH, with requests that are lost, doubled and late.
     const web = startClient(strophe, env);
     onTestFinished(() => web.end());
