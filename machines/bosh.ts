@@ -15,6 +15,8 @@ export type BoshEvent =
   | { readonly type: 'request.abandoned' }
   /** The request that has no answer yet has come again. */
   | { readonly type: 'request.repeated' }
+  /** A request that has its answer has come again, and has got that answer once more. */
+  | { readonly type: 'answer.repeated' }
   /** Output waits. `needsAck`: it is to be given back unless the client shows that it has read it. */
   | { readonly type: 'output.ready'; readonly needsAck: boolean }
   /** A later request shows that the client has read the answer. */
@@ -39,6 +41,8 @@ const failing = { spec: 'XEP-0124 §17.2' } as const;
 const end = { target: '#bosh.ended', actions: ['answerLast', 'reportLoss'] } as const;
 const endWithRequest = { ...end, meta: failing, actions: ['forwardPayload', ...end.actions] } as const;
 const expire = { inactivityTimeout: { ...end, meta: inactivity } } as const;
+/** Inactivity counts from the last answer, so a state that answers enters itself again. */
+const restartTimer = { reenter: true, meta: inactivity } as const;
 const terminate = { target: 'terminating', meta: terminating, actions: ['forwardPayload', 'requestOutput'] } as const;
 const terminateBehind = { ...terminate, actions: ['answerEmpty', ...terminate.actions] } as const;
 
@@ -89,6 +93,7 @@ export const boshMachine = setup({
           after: expire,
           on: {
             'request.received': { target: 'holding', meta: sending, actions: ['forwardPayload', 'requestOutput'] },
+            'answer.repeated': { target: 'idle', ...restartTimer },
             'terminate.received': terminate,
             'stream.closed': { target: 'closing', meta: failing },
           },
@@ -124,6 +129,7 @@ export const boshMachine = setup({
               meta: sending,
               actions: ['answerEmpty', 'forwardPayload', 'requestOutput'],
             },
+            'answer.repeated': { target: 'abandoned', ...restartTimer },
             'terminate.received': terminateBehind,
             'stream.closed': { target: 'closing', meta: failing },
           },
@@ -135,7 +141,12 @@ export const boshMachine = setup({
           on: {
             'answer.acknowledged': { target: 'idle', meta: acknowledging, actions: 'releaseOutput' },
             // The empty answer makes the client send another request, which can acknowledge.
-            'request.received': { meta: acknowledging, actions: ['answerEmpty', 'forwardPayload'] },
+            'request.received': {
+              target: 'unacknowledged',
+              ...restartTimer,
+              actions: ['answerEmpty', 'forwardPayload'],
+            },
+            'answer.repeated': { target: 'unacknowledged', ...restartTimer },
             'terminate.received': terminate,
           },
         },

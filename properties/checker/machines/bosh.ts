@@ -35,7 +35,7 @@ const statements = {
     + 'server closes waits for a request that can say so (XEP-0124 §10, §17.2).',
   'bounded time': 'Until a session is forgotten, one timer runs: the one for what it waits for (XEP-0124 §8, §10).',
   'time starts anew':
-    'Each held request has its whole time, and a request that acknowledges nothing gives a session no more '
+    'Each held request has its whole time, and inactivity counts from the last answer, even an empty or repeated one '
     + '(XEP-0124 §8, §10).',
   forgotten: 'A session that has ended is forgotten after its time, or when the server stops (XEP-0124 §14.3).',
   'what the connection reads': 'The connection knows whether a request can carry output (XEP-0124 §8).',
@@ -52,6 +52,7 @@ const occurrences: readonly Occurrence<Field>[] = [
   { label: 'client: terminate', event: { type: 'terminate.received' }, may: mayAsk },
   { label: 'client: abandons its request', event: { type: 'request.abandoned' }, may: ({ open }) => open > 0 },
   { label: 'client: repeats its request', event: { type: 'request.repeated' }, may: ({ open }) => open > 0 },
+  { label: 'client: asks for an answer again', event: { type: 'answer.repeated' }, may: ({ over }) => over < 2 },
   { label: 'client: acknowledges', event: { type: 'answer.acknowledged' }, may: (it) => it.isOwed === 1 && mayAsk(it) },
   { label: 'server: a message', event: output(true), may: isHolding },
   { label: 'server: other output', event: output(false), may: isHolding },
@@ -87,6 +88,7 @@ function dutyOf({ label, event: { type } }: Occurrence<Field>, before: Memory<Fi
     oneOf: orders.length > 0 ? [orders] : nothing,
   });
   const { open, isOwed, isAbandoned, hasClosed, over } = before;
+  if (type === 'answer.repeated') return due('output');
   if (over > 0) return type === 'session.failed' ? due('end') : due('forgotten', 'forget');
   if (type.endsWith('.received') && hasClosed === 1) return due('end', 'forwardPayload', ...ending);
   switch (type) {
@@ -119,7 +121,7 @@ const setting: Setting<Field, Statement> = {
   about: 'One BOSH session, from its first request until it is forgotten.',
   statements,
   bounds: 'one session; requests in the order of their rid, at any time',
-  pinned: [27, 74, 6],
+  pinned: [27, 91, 6],
   memory: {
     open: 0,
     isOwed: 0,
@@ -151,10 +153,12 @@ const setting: Setting<Field, Statement> = {
       after.waitTimeout === Number(isHolding(after))
       && after.inactivityTimeout === Number(after.over === 0 && !isHolding(after))
       && after.lingerTimeout === Number(after.over === 1),
-    'time starts anew': ({ occurrence, after, started }) =>
-      occurrence.event.type !== 'request.received'
-      || after.over > 0
-      || started.join() === (isHolding(after) ? 'waitTimeout' : ''),
+    'time starts anew': ({ occurrence: { event }, after, started }) => {
+      const isAwaited = mayAsk(after) && after.hasClosed === 0 && !isHolding(after);
+      if (event.type === 'answer.repeated') return started.join() === (isAwaited ? 'inactivityTimeout' : '');
+      if (event.type !== 'request.received' || after.over > 0) return true;
+      return started.join() === (isHolding(after) ? 'waitTimeout' : 'inactivityTimeout');
+    },
     'what the connection reads': ({ after, reads }) => reads === phaseOf(after),
   },
   reads: ({ value }) => (typeof value === 'string' ? value : (value as { open: string }).open),

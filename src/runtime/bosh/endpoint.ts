@@ -11,10 +11,10 @@ import type { Limits } from '../limits.ts';
 import { payloadOf, readHead, terminalOf } from './body.ts';
 import type { Head } from './body.ts';
 import { BoshConnection } from './connection.ts';
-import { respond } from './http.ts';
+import { keepAlive, respond } from './http.ts';
 import type { Relay } from './relay.ts';
 import type { BoshRequest } from './session.ts';
-import { inactivityMsOf, maxRequestBytesOf } from './terms.ts';
+import { inactivityMsOf, keepAliveMsOf, maxRequestBytesOf } from './terms.ts';
 
 /** How many HTTP requests of one session are read, held or written at a time. One more ends the oldest, which its
  *  client may have given up. */
@@ -70,8 +70,9 @@ export class BoshEndpoint {
   /** Takes a POST request. */
   take(request: IncomingMessage, response: ServerResponse, arrival: Arrival): void {
     this.#watch(request, response);
+    keepAlive(response, keepAliveMsOf(this.#options.limits));
     let start = Buffer.alloc(0);
-    const refuse = (): void => respond(response, terminalOf('bad-request'));
+    const refuse = (): void => this.#refuse(response, 'bad-request');
     const read = (bytes: Buffer): void => {
       start = Buffer.concat([start, bytes]);
       const head = readHead(start);
@@ -104,6 +105,8 @@ export class BoshEndpoint {
     request.on('error', () => {}).once('close', () => clock.clearTimeout(deadline));
     this.#responses.add(response);
     response.once('close', () => {
+      // A request that was answered before its end reports no `close`.
+      clock.clearTimeout(deadline);
       this.#responses.delete(response);
       if (this.#responses.size === 0) this.#onIdle?.();
     });
@@ -118,22 +121,23 @@ export class BoshEndpoint {
     }
     if (arrival.origin !== undefined && relay?.pass(exchange, head.sid, arrival.isSecure) === true) return;
     const entry = this.#sessions.get(head.sid);
-    if (entry === undefined) return respond(response, terminalOf('item-not-found'));
+    if (entry === undefined) return this.#refuse(response, 'item-not-found');
     const { connection, responses } = entry;
     // Ending the session instead would let whoever has learned its id do that (XEP-0124 §19.1).
     if (connection.channel.secure && !arrival.isSecure) return void response.destroy();
     responses.add(response.once('close', () => responses.delete(response)));
     for (const oldest of [...responses].slice(0, -maxExchanges)) responses.delete(oldest.destroy());
-    readRest(exchange, connection.maxRequestBytes, (payload) => deliver(connection, exchange, payload));
+    readRest(exchange, connection.maxRequestBytes, (payload) => this.#deliver(connection, exchange, payload));
   }
 
   #create(exchange: Exchange, payload: BoshRequest['payload'], arrival: Arrival): void {
     const { enter, relay, entropy = freshBytes } = this.#options;
     const { response, head } = exchange;
     const origin = arrival.origin?.();
-    if (origin === undefined || payload === 'malformed') return respond(response, terminalOf('bad-request'));
+    if (origin === undefined || payload === 'malformed') return this.#refuse(response, 'bad-request');
+    if (payload === 'too large') return this.#refuse(response, 'policy-violation');
     const leave = enter(origin.address);
-    if (typeof leave === 'string') return respond(response, terminalOf(leave));
+    if (typeof leave === 'string') return this.#refuse(response, leave);
     const sid = `${relay?.prefix ?? ''}${Buffer.from(entropy(sidBytes)).toString('base64url')}`;
     const onForgotten = (): void => {
       this.#sessions.delete(sid);
@@ -141,11 +145,22 @@ export class BoshEndpoint {
     };
     const connection = BoshConnection.begin(origin.surroundings, head, { ...origin, sid, onForgotten });
     this.#sessions.set(sid, { connection, responses: new Set() });
-    deliver(connection, exchange, payload);
+    this.#deliver(connection, exchange, payload);
+  }
+
+  #deliver({ session }: BoshConnection, { response, head }: Exchange, payload: BoshRequest['payload']): void {
+    const request: BoshRequest = { head, payload, respond: (body) => respond(response, body, this.#options) };
+    session.receive(request);
+    if (response.closed) session.abandon(request);
+    else response.once('close', () => session.abandon(request));
+  }
+
+  #refuse(response: ServerResponse, condition: Parameters<typeof terminalOf>[0]): void {
+    respond(response, terminalOf(condition), this.#options);
   }
 }
 
-/** Reads a body to its end. Of one that is too large nothing is kept. */
+/** Reads a body to its end, or until it is too large. */
 function readRest(
   { request, head, start }: Exchange,
   maxBytes: number,
@@ -154,20 +169,18 @@ function readRest(
   // One buffer, since a list of chunks of one byte each would take a hundred times their size.
   let body = start;
   let { length } = start;
-  request.on('data', (bytes: Buffer) => {
+  const finish = (): void => done(payloadOf(head, body.subarray(0, length)) ?? 'malformed');
+  const refuse = (): void => {
+    request.off('data', read).off('end', finish).pause();
+    done('too large');
+  };
+  const read = (bytes: Buffer): void => {
     const end = length + bytes.length;
-    if (end > body.length && end <= maxBytes) body = Buffer.concat([body], Math.min(2 * end, maxBytes));
-    if (end <= maxBytes) bytes.copy(body, length);
+    if (end > maxBytes) return refuse();
+    if (end > body.length) body = Buffer.concat([body], Math.min(2 * end, maxBytes));
+    bytes.copy(body, length);
     length = end;
-  });
-  request.once('end', () =>
-    done(length > maxBytes ? 'too large' : (payloadOf(head, body.subarray(0, length)) ?? 'malformed')),
-  );
-}
-
-function deliver({ session }: BoshConnection, { response, head }: Exchange, payload: BoshRequest['payload']): void {
-  const request: BoshRequest = { head, payload, respond: (body) => respond(response, body) };
-  session.receive(request);
-  if (response.closed) session.abandon(request);
-  else response.once('close', () => session.abandon(request));
+  };
+  if (length > maxBytes) refuse();
+  else request.on('data', read).once('end', finish);
 }

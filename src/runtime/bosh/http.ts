@@ -1,6 +1,9 @@
-/** The HTTP of BOSH: its path, the methods, what browsers may do from other origins (CORS), and the header of an
- *  answer. Spec: XEP-0124 §5. Not here: what a request says (endpoint.ts). @module */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+/** The HTTP of BOSH: its path, the methods, what browsers may do from other origins (CORS), and how an answer
+ *  begins and ends. Spec: XEP-0124 §5. Not here: what a request says (endpoint.ts). @module */
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Clock } from '../clock.ts';
+import type { Limits } from '../limits.ts';
 
 /** Whether BOSH is served, and where clients are told to find it. It follows `WebSocketOptions` for proxies and
  *  origins.
@@ -53,6 +56,39 @@ export function writeHead(response: ServerResponse, length: number): ServerRespo
   });
 }
 
-export function respond(response: ServerResponse, body: string): void {
-  if (!response.closed) writeHead(response, Buffer.byteLength(body)).end(body);
+/** Keeps the connection for at least so many milliseconds after this answer, since libpurple repeats no request that
+ *  crosses the server's close. The time is set on the socket, because the HTTP server may be a program's own. */
+export function keepAlive(response: ServerResponse, ms: number): void {
+  const socket: Socket & { readonly server?: Server } = response.req.socket;
+  const { server } = socket;
+  if (server === undefined || server.keepAliveTimeout === 0 || server.keepAliveTimeout >= ms) return;
+  // A client that obeys this header closes first.
+  response.setHeader('Keep-Alive', `timeout=${Math.floor(ms / 1_000) - 1}`);
+  // By then Node has set its own time, unless a request is pipelined. A server that closes would wait for the socket.
+  response.once('finish', () => void (server.listening && socket.timeout && socket.setTimeout(ms)));
+}
+
+/** What times the end of a response. */
+export interface Timing {
+  readonly clock: Clock;
+  readonly limits: Limits;
+}
+
+export function respond(response: ServerResponse, body: string, timing: Timing): void {
+  if (response.closed) return;
+  writeHead(response, Buffer.byteLength(body));
+  if (response.req.complete) return void response.end(body);
+  response.write(body);
+  endResponse(response, timing);
+}
+
+/** Ends a response whose body is written. The rest of its request is dropped for a moment first: a closed socket would
+ *  answer it with a reset, and the client could lose the response (RFC 9112 §9.6). */
+export function endResponse(response: ServerResponse, { clock, limits }: Timing): void {
+  const request = response.req.resume();
+  const end = (): void => void response.end();
+  if (request.complete || response.closed) return end();
+  const deadline = clock.setTimeout(end, limits.closeTimeoutMs);
+  request.once('end', end);
+  response.once('close', () => clock.clearTimeout(deadline));
 }

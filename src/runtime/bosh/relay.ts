@@ -7,7 +7,8 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { createServer, request as send } from '../../node-http.ts';
 import { terminalOf } from './body.ts';
-import { respond, writeHead } from './http.ts';
+import { endResponse, respond, writeHead } from './http.ts';
+import type { Timing } from './http.ts';
 
 /** One of several processes that take connections on the same ports.
  *  @public */
@@ -25,9 +26,11 @@ export class Relay {
   /** What the ids of this worker's sessions begin with. */
   readonly prefix: string;
   readonly #worker: WorkerAddress;
+  readonly #timing: Timing;
   #server: Server | undefined;
 
-  constructor(worker: WorkerAddress) {
+  constructor(worker: WorkerAddress, timing: Timing) {
+    this.#timing = timing;
     this.#worker = worker;
     this.prefix = `${worker.number}.`;
   }
@@ -62,11 +65,18 @@ export class Relay {
     const passed = send({ socketPath: this.#pathOf(Number(number)), method: 'POST', headers, agent: false });
     passed.on('response', (answer) => {
       answer.on('error', () => response.destroy());
-      answer.pipe(writeHead(response, Number(answer.headers['content-length'])));
+      answer.pipe(writeHead(response, Number(answer.headers['content-length'])), { end: false });
+      answer.once('end', () => {
+        request.unpipe(passed);
+        endResponse(response, this.#timing);
+      });
     });
     passed.on('error', ({ code }: NodeJS.ErrnoException) => {
+      // The answer to a request that is too large comes early, and reports its own errors.
+      if (response.headersSent) return;
+      request.unpipe(passed);
       // A worker's sessions end with it. After any other failure the client repeats its request.
-      if (code === 'ENOENT' || code === 'ECONNREFUSED') respond(response, terminalOf('item-not-found'));
+      if (code === 'ENOENT' || code === 'ECONNREFUSED') respond(response, terminalOf('item-not-found'), this.#timing);
       else response.destroy();
     });
     response.once('close', () => {

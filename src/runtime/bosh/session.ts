@@ -19,7 +19,7 @@ const maxCopies = 3;
 /** More than the `<iq/>` that asks for a session has. */
 const sessionRequestBytes = 256;
 
-/** One HTTP request that has been read whole. */
+/** One HTTP request that has been read whole, or up to its limit. */
 export interface BoshRequest {
   readonly head: Head;
   readonly payload: Buffer | 'too large' | 'malformed';
@@ -100,7 +100,7 @@ export class BoshSession {
     const { rid, isTerminate } = request.head;
     // The session goes on: this may be a late copy of a request whose answer the client has long had.
     if (rid <= this.#dropped) return request.respond(terminalOf('item-not-found'));
-    if (rid <= this.#answered) return request.respond(this.#answers.get(rid) ?? bodyOf());
+    if (rid <= this.#answered) return this.#answerAgain(request);
     if (this.hasEnded) return request.respond(this.#last);
     if (this.#open.has(rid)) return this.#repeat(request);
     this.#open.set(rid, { request, copies: new Set([request.respond]) });
@@ -168,6 +168,11 @@ export class BoshSession {
     // result, and would not poll if it got an empty answer.
     const isAlone = payload.length === 0 || (payload.length < sessionRequestBytes && payload.includes(NS.session));
     return isAlone || isTerminate ? rid - 1 : rid - maxRequests;
+  }
+
+  #answerAgain({ head: { rid }, respond }: BoshRequest): void {
+    respond(this.#answers.get(rid) ?? bodyOf());
+    this.#lifecycle.advance({ type: 'answer.repeated' });
   }
 
   /** Nothing shows which copy the client waits for, so each gets the answer. XEP-0124 §14.3 would give the older one

@@ -26,6 +26,11 @@ export function inactivityMsOf(limits: Limits): number {
   return silenceMs + answerMs;
 }
 
+/** How long an HTTP connection stays open without a request. One of a client's two is idle while the other holds a
+ *  request, and until the next is due. Load balancers count on a minute, whatever the limits are. */
+export const keepAliveMsOf = (limits: Limits): number =>
+  livenessTimesOf(limits).keepOpenMs + Math.max(inactivityMsOf(limits), 60_000);
+
 /** The attributes of the answer that creates a session. */
 export function greetingOf(head: Head, sid: string, { limits, policy }: Surroundings): Attributes {
   const minor = Number(/^1\.(\d{1,2})$/.exec(head.ver ?? '')?.[1] ?? minorVersion);

@@ -190,7 +190,7 @@ class Ports implements Listeners {
     if (config.bosh?.enabled === true) {
       const { limits, driver, worker } = config;
       const enter = (address: string) => this.#enterSession(address);
-      this.#relay = worker && new Relay(worker);
+      this.#relay = worker && new Relay(worker, { limits, clock: driver.turn.clock });
       this.#bosh = new BoshEndpoint({ limits, clock: driver.turn.clock, enter, relay: this.#relay });
     }
     this.shared = this.#door({

@@ -1,7 +1,7 @@
 /** The requests of one BOSH session come in at any worker. @module */
 import { expect, onTestFinished, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { RawClient } from '../../runtime/bosh/client.ts';
+import { postUnfinished, RawClient } from '../../runtime/bosh/client.ts';
 import { Served } from './serving.ts';
 
 const ping = "<iq id='p' type='get'><ping xmlns='urn:xmpp:ping'/></iq>";
@@ -27,6 +27,13 @@ test('each worker passes requests to the one that has the session, until the goo
   await sent;
   for (const sid of ['0.unknown', '1.unknown', '7.unknown', '../0.unknown'])
     expect((await Object.assign(new RawClient(url), { sid }).send()).attrs['condition']).toBe('item-not-found');
+
+  // Of several copies of a request that is too large, some come in at the other worker.
+  const stranger = new RawClient(url);
+  await stranger.create();
+  const large = stranger.next(' '.repeat(5_000_000));
+  for (const answer of await Promise.all(Array.from({ length: 4 }, () => postUnfinished(url, large))))
+    expect(answer).toContain('too many bytes in one request');
 
   const goodbyes = [juliet, romeo].map((client) => client.until('system-shutdown'));
   process.kill(server.pid, 'SIGTERM');

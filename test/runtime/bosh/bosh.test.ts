@@ -1,14 +1,17 @@
 /** BOSH on a real server, request by request. Random orders and losses are in properties/models/bosh. @module */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { Agent, createServer, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { connect } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { EmbeddedServerOptions } from '../../../src/index.ts';
 import { chat, drain, embedded, joining, ports, until } from '../../embedded/embedded.ts';
 import { Random } from '../../../properties/world/random.ts';
 import { KeptLog, running } from '../running.ts';
-import { creation, post, RawClient, xmlns } from './client.ts';
+import { creation, post, postUnfinished, RawClient, xmlns } from './client.ts';
 
 const ping = (id: string): string => `<iq id='${id}' type='get'><ping xmlns='urn:xmpp:ping'/></iq>`;
 const terminal = (condition: string) => ({ type: 'terminate', condition });
@@ -101,6 +104,22 @@ describe('HTTP', () => {
     expect((await post(url, creation(), { agent })).headers.connection).toBe('keep-alive');
     const headers = { connection: 'Upgrade', upgrade: 'h2c' };
     expect((await post(url, creation(), { headers })).text).toContain('sid=');
+  });
+
+  test.each(['http', 'https', 'shared'] as const)('an idle connection outlasts a held request: %s', async (kind) => {
+    const http = createServer().listen(0, '127.0.0.1');
+    onTestFinished(() => void http.close());
+    await once(http, 'listening');
+    const { server } = await start(kind === 'shared' ? { http } : { ports: { ...ports, [kind]: 0 } });
+    const host = kind === 'shared' ? `127.0.0.1:${(http.address() as AddressInfo).port}` : server.addresses[kind];
+    const sockets: Socket[] = [];
+    const note = (message: unknown): void => void sockets.push((message as { socket: Socket }).socket);
+    subscribe('http.server.request.start', note);
+    onTestFinished(() => void unsubscribe('http.server.request.start', note));
+    const url = `${kind === 'https' ? kind : 'http'}://${host}/http-bind`;
+    const { headers } = await post(url, creation(), { headers: { connection: 'keep-alive' } });
+    expect([headers['keep-alive'], http.keepAliveTimeout]).toEqual(['timeout=134', createServer().keepAliveTimeout]);
+    await expect.poll(() => sockets.map(({ timeout }) => timeout)).toEqual([135_000]);
   });
 
   test.each([
@@ -200,6 +219,28 @@ describe('bad requests', () => {
     }
   });
 
+  test('one that is too large, or for no session, is refused before its end, and its connection is closed', async () => {
+    const { url, web } = await start({ limits: { maxStanzaBytes: 20_000 } });
+    const stranger = new RawClient(url);
+    await stranger.create();
+    const cases = [
+      [`<body ${xmlns} rid='1' to='localhost'>${' '.repeat(41_000)}`, "condition='policy-violation'"],
+      [stranger.next(' '.repeat(41_000)), 'too many bytes in one request'],
+      [(await web('juliet')).next(' '.repeat(81_000)), 'too many bytes in one request'],
+      [new RawClient(url).next(), 'item-not-found'],
+    ] as const;
+    for (const [body, text] of cases) expect(await postUnfinished(url, body)).toContain(text);
+  });
+
+  test('a client that reads only when it has written all gets the refusal, and no reset (RFC 9112 §9.6)', async () => {
+    const { url } = await start({ limits: patient });
+    const body = `<body ${xmlns} rid='1'>${' '.repeat(20_000_000)}</body>`;
+    const socket = connect(Number(new URL(url).port), '127.0.0.1').pause();
+    socket.write(`POST /http-bind HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+    await once(socket, 'drain');
+    expect((await socket.toArray()).join('')).toContain('policy-violation');
+  });
+
   test('requests with random damage are each answered, and a bystander notices nothing', async () => {
     const { url, web } = await start();
     const [random, juliet] = [new Random(124), await web('juliet')];
@@ -291,6 +332,29 @@ describe('requests (XEP-0124 §14)', () => {
     await juliet.until('early');
     const answer = await juliet.send(`<iq type='set' id='s'><session xmlns='${NS.session}'/></iq>`);
     expect(answer.getChild('iq')?.attrs).toMatchObject({ id: 's', type: 'result' });
+  });
+
+  test('a tab with one request a minute keeps its session, whatever the request is (XEP-0124 §10)', async () => {
+    const { web, online } = await start();
+    const [juliet, romeo] = [await web('juliet'), await online('romeo')];
+    romeo.send(chat('juliet', 'lunch'));
+    await drain(romeo);
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldClearNativeTimers: true });
+    onTestFinished(() => void vi.useRealTimers());
+    const after = async (ms: number, body: string): Promise<string> => {
+      vi.advanceTimersByTime(ms);
+      await nextTurn();
+      return String(await juliet.post(body));
+    };
+    const [poll, reply, question] = [juliet.next(), juliet.next(chat('romeo', 'yes')), juliet.next(ping('p'))];
+    expect(await after(0, poll)).toContain('lunch');
+    // Neither a repeated request nor the next one with a payload acknowledges the message.
+    expect(await after(60_000, poll)).toContain('lunch');
+    expect(await after(60_000, reply)).not.toContain('terminate');
+    expect(await after(60_000, question)).toContain('result');
+    expect(await after(60_000, question)).toContain('result');
+    expect(await after(60_000, juliet.next(ping('q')))).toContain('result');
+    expect(await after(90_000, juliet.next())).toContain('terminate');
   });
 
   test('a client that only polls gets each answer at once (XEP-0124 §12)', async () => {

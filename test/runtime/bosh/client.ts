@@ -2,6 +2,7 @@
 import { request } from 'node:http';
 import type { IncomingHttpHeaders, RequestOptions } from 'node:http';
 import { request as requestSecurely } from 'node:https';
+import { connect } from 'node:net';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -27,6 +28,18 @@ export function post(url: string, body: string | Buffer, options: RequestOptions
     });
     sent.on('error', reject).end(body);
   });
+}
+
+/** Sends the start of a request that never ends, and waits until the server has closed the connection.
+ *  @returns the HTTP response */
+export async function postUnfinished(url: string, start: string): Promise<string> {
+  const { hostname, port, pathname } = new URL(url);
+  const socket = connect(Number(port), hostname);
+  let read = '';
+  socket.on('data', (bytes) => (read += String(bytes))).on('error', () => {});
+  socket.write(`POST ${pathname} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000000\r\n\r\n${start}`);
+  await new Promise((closed) => socket.once('close', closed));
+  return read;
 }
 
 export class RawClient {
