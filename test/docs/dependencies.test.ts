@@ -19,3 +19,7 @@ test.each([...rows])('docs: the license of %s is %s', (name, license) => {
   const { license: actual, licenses } = JSON.parse(readFileSync(join(root, 'node_modules', name, 'package.json'), 'utf8')) as { license?: string; licenses?: readonly { readonly type: string }[] };
   expect(actual ?? licenses?.map(({ type }) => type).join()).toBe(license);
 });
+
+test('docs: every package that a user installs has a range of versions', () => {
+  expect(Object.entries(packageFile.dependencies).filter(([, range]) => !/^[~^]/.test(range))).toEqual([]);
+});
