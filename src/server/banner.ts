@@ -1,6 +1,6 @@
 /** What a person reads when the server has started: where to connect, how to get in, how to go on.
  *  @module */
-import { relative } from 'node:path';
+import { relative, sep } from 'node:path';
 import { isLoopback } from '../runtime/address.ts';
 import { readsProxyHeader } from '../runtime/listeners/proxies.ts';
 import { httpHostOf } from '../config/addresses.ts';
@@ -93,7 +93,7 @@ export function invocationOf(script: string, directory: string, { file, options 
   const data = options['data'];
   const { url, passwordFile } = (options['store'] ?? {}) as Partial<Config['store']>;
   return {
-    program: programOf(relative(directory, script)),
+    program: programOf(relative(directory, script).replaceAll(sep, '/')),
     storeOptions: [
       ...(file === undefined ? [] : ['--config', shellWord(file)]),
       ...(typeof data === 'string' ? ['--data', shellWord(data)] : []),
@@ -103,5 +103,10 @@ export function invocationOf(script: string, directory: string, { file, options 
   };
 }
 
-/** A word as a shell takes it. */
-const shellWord = (text: string): string => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
+/** A word as a shell takes it. On Windows only double quotes suit both `cmd` and PowerShell. */
+function shellWord(text: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(text)) return text;
+  // Backslashes before the closing quote would escape it.
+  if (process.platform === 'win32') return `"${text.replace(/\\+$/, '$&$&')}"`;
+  return `'${text.replaceAll("'", `'\\''`)}'`;
+}

@@ -54,7 +54,7 @@ export interface PrimaryCalls extends MemberCalls, StoreCalls, FileCalls, Machin
 /** Makes this process a worker. Node ends it when the primary is gone. */
 export function runWorker(): void {
   // A terminal or a service manager signals every process of the server; the primary sees to the order.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK']) process.on(signal, () => {});
   let cluster: Membership | undefined;
   let ownLog: LeveledLog | undefined;
   let server: Promise<RunningServer> | undefined;

@@ -29,8 +29,12 @@ export interface ServeContext {
 }
 
 /** What a shell adds to the number of the signal that ended a process. */
-const exitCodes = { SIGINT: 130, SIGTERM: 143 } as const;
+const exitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143, SIGBREAK: 149 } as const;
 type Ending = keyof typeof exitCodes;
+
+/** On Windows SIGBREAK is Ctrl+Break, and SIGHUP says that the window has closed and the process is about to end. */
+const stopSignals = (): readonly Ending[] =>
+  process.platform === 'win32' ? ['SIGINT', 'SIGTERM', 'SIGBREAK', 'SIGHUP'] : ['SIGINT', 'SIGTERM'];
 
 /** Serves until it is told to stop.
  *  @example
@@ -80,8 +84,9 @@ function firstSignal(signals: EventEmitter, exit: (code: number) => void): { rea
     ended = true;
     resolve(signal);
   };
-  signals.on('SIGINT', hear).on('SIGTERM', hear);
-  return { signal: promise, forget: () => void signals.off('SIGINT', hear).off('SIGTERM', hear) };
+  const names = stopSignals();
+  for (const name of names) signals.on(name, hear);
+  return { signal: promise, forget: () => names.forEach((name) => signals.off(name, hear)) };
 }
 
 /** Hears SIGHUP from the beginning, or it would end the process; what is asked for while the server starts is
@@ -107,7 +112,7 @@ function renewing(config: Config, context: ServeContext): { begin(server: Runnin
       return server;
     });
   };
-  signals.on('SIGHUP', hear);
+  if (!stopSignals().includes('SIGHUP')) signals.on('SIGHUP', hear);
   return { begin: started.resolve, forget: () => void signals.off('SIGHUP', hear) };
 }
 

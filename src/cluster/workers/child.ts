@@ -24,6 +24,8 @@ export function forkWorker(env: Readonly<Record<string, string>>): Child {
       'This process is a worker of a process manager, and can have no workers of its own. '
         + 'Turn the cluster mode of the manager off, or remove the key workers.',
     );
+  // By default on Windows the workers accept connections themselves, even before they are admitted.
+  cluster.schedulingPolicy = cluster.SCHED_RR;
   cluster.setupPrimary({ serialization: 'advanced', stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   // A process that can't be started or written to is closed as well.
   const worker = cluster.fork(env).on('error', () => {});

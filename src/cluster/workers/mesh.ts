@@ -10,15 +10,15 @@ import { join } from 'node:path';
 /** The bytes that may wait for a worker that doesn't read. Beyond it frames are dropped, and their link sends them
  *  again. */
 const maxWaiting = 32 << 20;
-/** The path of a socket has about a hundred bytes at most. */
-const maxDirectoryBytes = 64;
+/** The path of a socket has about a hundred bytes at most, and the name of a pipe on Windows 256. */
+const maxDirectoryBytes = process.platform === 'win32' ? 192 : 64;
 
 /** Makes the directory for the sockets. */
 export async function makeMeshDirectory(): Promise<string> {
   const refusal = (reason: string): Error =>
     new Error(
       `The workers can't have their sockets in ${tmpdir()} (${reason}). `
-        + 'Name another directory in the environment variable TMPDIR.',
+        + `Name another directory in the environment variable ${process.platform === 'win32' ? 'TEMP' : 'TMPDIR'}.`,
     );
   if (Buffer.byteLength(tmpdir()) > maxDirectoryBytes) throw refusal('the path is too long');
   return mkdtemp(join(tmpdir(), 'waystate-')).catch(({ code = 'unknown error' }: NodeJS.ErrnoException) => {

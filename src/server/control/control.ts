@@ -30,6 +30,9 @@ type Answer = { readonly result: unknown } | { readonly error: string; readonly 
 /** The limits on a call: its length in characters, and the silence before it is complete. */
 const mostCharacters = 65_536;
 const mostSilenceMs = 10_000;
+/** The longest path of a socket on macOS; Linux takes four bytes more. Some releases of Node cut a longer path short,
+ *  and so would open the socket outside its private folder. */
+const maxPathBytes = 103;
 /** The timeout of `status`: longer than a server waits for the other nodes. */
 const statusMs = 20_000;
 
@@ -71,6 +74,7 @@ async function emptied(folder: string): Promise<string> {
 }
 
 async function listening(server: Server, path: string): Promise<string> {
+  if (Buffer.byteLength(path) > maxPathBytes) throw new Error(`${path} is too long for the path of a socket`);
   server.on('error', () => {});
   server.listen({ path, exclusive: true });
   await once(server, 'listening');

@@ -40,6 +40,31 @@ function acted({ renewal = (): Promise<void> => Promise.resolve(), start = (): P
   return { did, signals, stopped, ended };
 }
 
+describe('serve: on Windows', () => {
+  function onWindows<T>(run: () => T): T {
+    const { platform } = process;
+    Object.defineProperty(process, 'platform', { value: 'win32' });
+    try {
+      return run();
+    } finally {
+      Object.defineProperty(process, 'platform', { value: platform });
+    }
+  }
+
+  test.each(['SIGHUP', 'SIGBREAK'])('%s drains and ends with 0', async (signal) => {
+    const { did, signals, stopped, ended } = onWindows(acted);
+    signals.emit(signal, signal);
+    stopped.resolve();
+    expect(await ended).toEqual({ exitCode: 0 });
+    expect([did.includes('stop'), did.includes('renew'), signals.eventNames()]).toEqual([true, false, []]);
+  });
+
+  test('the commands in the banner have double quotes', () => {
+    const args = { options: { data: 'C:\\My data\\' }, flags: new Map() };
+    expect(onWindows(() => invocationOf('main.js', '.', args)).storeOptions).toEqual(['--data', '"C:\\My data\\\\"']);
+  });
+});
+
 describe('serve: signals', () => {
   test.each(['SIGTERM', 'SIGINT'])('%s drains and ends with 0', async (signal) => {
     const { did, signals, stopped, ended } = acted();
