@@ -1,23 +1,27 @@
 /** The layers of the house: which folder may import from which, and what the files really import. The house test holds the one
  *  to the other; the picture of the architecture is drawn from both. @module */
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, posix, sep } from 'node:path';
 
 const root = join(import.meta.dirname, '..', '..');
 
 /** The folders that have sources. */
 export const folders = ['machines', 'src', 'properties', 'docs', 'test'];
 
+/** All that is below a folder, by its path from the root, with `/` on every system. */
+export const pathsBelow = (folder: string): string[] =>
+  readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .map((name) => `${folder}/${name.replaceAll(sep, '/')}`);
+
 /** Every source file, by its path from the root; programs of the release, which nobody changes, are none. */
 export const sourceFiles: readonly string[] = folders
   .filter((folder) => existsSync(join(root, folder)))
-  .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`))
+  .flatMap(pathsBelow)
   .filter((name) => name.endsWith('.ts') && !name.endsWith('.d.ts') && !/^(docs\/reference\/api|test\/released\/programs)\//.test(name));
 
 /** The modules of the inspector's page and the console's, which browsers load as they are. */
 export const pageModules: readonly string[] = ['src/inspector/page', 'src/console/page']
-  .flatMap((page) =>
-    readdirSync(join(root, page), { recursive: true, encoding: 'utf8' }).map((name) => `${page}/${name}`))
+  .flatMap(pathsBelow)
   .filter((name) => name.endsWith('.js'));
 
 /** Which folders a folder's files may import from, besides their own; packages apart. */
@@ -80,7 +84,7 @@ export const sourceOf = (file: string): string => readFileSync(join(root, file),
 export function importsOf(file: string): string[] {
   return [...sourceOf(file).matchAll(/(?:^|[\s@])(?:import|export)\s[^;'"]*?from\s+'([^']+)'|import\('([^']+)'\)|^import '([^']+)'/gm)]
     .map(([, a, b, c]) => a ?? b ?? c ?? '')
-    .map((target) => (target.startsWith('.') ? relative(root, join(root, dirname(file), target)) : target));
+    .map((target) => (target.startsWith('.') ? posix.join(dirname(file), target) : target));
 }
 
 /** Whether a path is, or is below, one of some others. */

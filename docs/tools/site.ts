@@ -1,7 +1,7 @@
 /** Builds the documentation as a site that needs no server and no network: `npm run site` writes it to
  *  `dist-site/`. What TypeDoc has written to `docs/reference/api` goes with it. @module */
 import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, extname, join, relative } from 'node:path';
+import { dirname, extname, join, relative, sep } from 'node:path';
 import { entriesOf, entriesOfExports, exportsIn } from './site/entries.ts';
 import { escape, highlight } from './site/highlight.ts';
 import { framed } from './site/layout.ts';
@@ -53,7 +53,7 @@ export function buildSite(out: string, api = join(root, 'docs/reference/api')): 
 function copyApi(from: string, to: string): void {
   cpSync(from, to, { recursive: true });
   for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.html'))) {
-    const back = relative(dirname(join(to, name)), join(to, '../../index.html'));
+    const back = relative(dirname(join(to, name)), join(to, '../../index.html')).replaceAll(sep, '/');
     writeFileSync(join(to, name), readFileSync(join(to, name), 'utf8').replace('<div id="tsd-toolbar-links">', `$&<a href="${back}">Documentation</a>`));
   }
 }

@@ -3,7 +3,7 @@
  *  Types are not checked again: `npm test` does that. Not here: when npm wants it by itself (prepare.js). @module */
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, normalize, sep } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
@@ -42,12 +42,13 @@ export function build(out = dist): void {
   for (const file of files.filter((name) => isAmbient(name) || (isAsset(name) && /\.[a-z]+$/.test(name)))) cpSync(join(root, file), join(out, file));
   // Configuration files of 0.3.0 and before name the schema at this place.
   cpSync(join(out, 'src/config/config.schema.json'), join(out, 'src/cli/config.schema.json'));
-  const built = readdirSync(out, { recursive: true, encoding: 'utf8' }).map((name) => join(out, name));
+  const built = readdirSync(out, { recursive: true, encoding: 'utf8' })
+    .map((name) => join(out, name).replaceAll(sep, '/'));
   const declarations = built.filter((file) => file.endsWith('.d.ts'));
   for (const file of declarations) change(file, (text) => withTabs(nameModules(text)));
   for (const file of built.filter((name) => name.endsWith('.js') && !name.includes('/page/'))) change(file, codeWithTabs);
   const needed = publicDeclarations(out);
-  for (const file of declarations) if (!needed.has(file)) rmSync(file);
+  for (const file of declarations) if (!needed.has(normalize(file))) rmSync(file);
   for (const file of built.filter((name) => isCompressed(name) || isCodeOfPage(name))) {
     writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
     rmSync(file);

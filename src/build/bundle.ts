@@ -2,13 +2,16 @@
  *  MB less. It is for `waystate serve` alone. Part of `npm run build`, in a process of its own, since the bundler
  *  answers later. Not here: who runs it (src/server/built.ts). @module */
 import { realpathSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, normalize, relative, sep } from 'node:path';
 import { build } from 'vite';
 import type { BuildOptions, Plugin } from 'vite';
 
 /** The thread of the store is begun beside the file that begins it, so that it is bundled too; other modules find their
  *  files where they were. */
-const beginsThread = /\/stores\/sqlite\/sqlite\.js$/;
+const beginsThread = /stores[\\/]sqlite[\\/]sqlite\.js$/;
+
+/** A path as it can stand in code: with `/` on every system. */
+const pathIn = (dist: string, file: string): string => relative(dist, file).replaceAll(sep, '/');
 
 /** Gives modules of the bundle the place that they had. */
 const places = (dist: string) => ({
@@ -17,8 +20,8 @@ const places = (dist: string) => ({
     beginsThread.test(file)
       ? code
       : code
-          .replaceAll('import.meta.dirname', `(import.meta.dirname + '/../${relative(dist, dirname(file))}')`)
-          .replaceAll('import.meta.url', `new URL('../${relative(dist, file)}', import.meta.url).href`),
+          .replaceAll('import.meta.dirname', `(import.meta.dirname + '/../${pathIn(dist, dirname(file))}')`)
+          .replaceAll('import.meta.url', `new URL('../${pathIn(dist, file)}', import.meta.url).href`),
 });
 
 /** The packages that each start loads, in a hundred files. Those that speak a protocol to the network stay outside,
@@ -30,7 +33,7 @@ const packages = (dist: string): Plugin => ({
   name: 'packages',
   enforce: 'pre',
   resolveId(id, importer) {
-    if (importer?.startsWith(dist) !== true || !/^[a-z@]/i.test(id)) return undefined;
+    if (!normalize(importer ?? '').startsWith(dist) || !/^[a-z@]/i.test(id)) return undefined;
     if (id === 'tr46') return lateTr46;
     return inside.test(id) ? this.resolve(id, import.meta.filename) : false;
   },
@@ -46,7 +49,7 @@ const otherCommands = (dist: string): Plugin => ({
   enforce: 'pre',
   resolveId(id, importer, { kind }) {
     if (kind !== 'dynamic-import' || importer === undefined || !id.startsWith('.')) return undefined;
-    const file = relative(dist, join(dirname(importer), id)).replaceAll(sep, '/');
+    const file = pathIn(dist, join(dirname(importer), id));
     return file.startsWith('src/cli/commands/') ? { id: `../${file}`, external: true } : undefined;
   },
 });

@@ -1,8 +1,9 @@
 /** The pages that people read: README, CHANGELOG and everything under docs but the API pages, which are
  *  made by TypeDoc and kept by nobody. @module */
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import MarkdownIt from 'markdown-it';
+import { pathsBelow } from '../../docs/tools/layers.ts';
 
 /** Where the project is. */
 export const root = join(import.meta.dirname, '../..');
@@ -27,8 +28,7 @@ export interface CodeBlock {
 /** Every page. */
 export const pages: readonly Page[] = [
   'README.md', 'CHANGELOG.md',
-  ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md') && !name.startsWith('reference/api/')).map((name) => `docs/${name}`).sort(),
+  ...pathsBelow('docs').filter((path) => path.endsWith('.md') && !path.startsWith('docs/reference/api/')).sort(),
 ].map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
 
 const markdown = new MarkdownIt();

@@ -1,7 +1,7 @@
 /** One page's Markdown as HTML: anchors as GitHub gives them, links rewritten, code
  *  coloured. @module */
 import { existsSync, statSync } from 'node:fs';
-import { dirname, join, posix, relative } from 'node:path';
+import { dirname, join, posix, relative, sep } from 'node:path';
 import MarkdownIt from 'markdown-it';
 import type Token from 'markdown-it/lib/token.mjs';
 import { escape, highlight } from './highlight.ts';
@@ -92,7 +92,7 @@ function pageOf(code: string, from: string, exported: ReadonlyMap<string, string
 function addressed(path: string, address: string, link: string, files: string[]): string {
   if (/^[a-z]+:/.test(link) || link.startsWith('#')) return link;
   const [target = '', anchor] = link.split('#');
-  const file = relative(root, join(root, dirname(path), target));
+  const file = relative(root, join(root, dirname(path), target)).replaceAll(sep, '/');
   const found = join(root, file);
   if (!existsSync(found)) throw new Error(`${path} links to ${link}, which is not there`);
   const isPage = file.endsWith('.md') && (file.startsWith('docs/') || !file.includes('/'));

@@ -3,7 +3,7 @@
  *  @module */
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import ts from 'typescript';
 import { root } from './fault.ts';
 import type { CodeMutant } from './schemata.ts';
@@ -144,7 +144,7 @@ export function population(): CodeMutant[] {
   return folders
     .flatMap((folder) =>
       readdirSync(join(root, CORE, folder), { recursive: true, encoding: 'utf8' }).map((file) =>
-        join(CORE, folder, file),
+        join(CORE, folder, file).replaceAll(sep, '/'),
       ),
     )
     .filter((file) => file.endsWith('.ts'))

@@ -1,6 +1,6 @@
 /** A written fault (fault.ts) as a mutant that can be switched on and off (schemata.ts). @module */
 import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { relative, sep } from 'node:path';
 import ts from 'typescript';
 import { pathOf, rangeOf, root, withFault } from './fault.ts';
 import type { CodeFault } from './fault.ts';
@@ -32,5 +32,13 @@ export function mutantOf(fault: CodeFault): CodeMutant {
   if (node === undefined || form === undefined) throw new Error(`The fault "${fault.name}" must be inside a function.`);
   const line = tree.getLineAndCharacterOfPosition(start).line + 1;
   const text = withFault(node.getText(), fault);
-  return { name: fault.name, file: relative(root, path), line, start: node.getStart(), end: node.end, text, form };
+  return {
+    name: fault.name,
+    file: relative(root, path).replaceAll(sep, '/'),
+    line,
+    start: node.getStart(),
+    end: node.end,
+    text,
+    form,
+  };
 }

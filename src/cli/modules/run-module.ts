@@ -1,5 +1,6 @@
 /** Runs a user's module, and notes each machine that it creates, exported or not. @module */
 import { createRequire, registerHooks } from 'node:module';
+import { normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { AnyStateMachine } from 'xstate';
 import type { Project } from './project.ts';
@@ -7,6 +8,9 @@ import type { Place } from './values.ts';
 
 /** What a bundler turns into a name or a side effect. */
 const isAsset = /\.(s?css|sass|less|styl|svg|png|jpe?g|gif|webp|avif|ico|woff2?|ttf|mp[34]|wav|ogg|webm|html|md|txt)$/;
+
+/** The file and line of each frame of a stack trace. On Windows jiti writes paths with `/`. */
+const frames = /(?:\(|at (?:async )?)((?:file:|\/|[A-Za-z]:[\\/])[^\n]*?):(\d+):\d+/g;
 
 export interface Run {
   readonly exports: unknown;
@@ -17,8 +21,8 @@ export interface Run {
 
 /** The innermost frame of a stack trace that is in the user's own code. */
 export function placeIn(stack = ''): Place | undefined {
-  for (const [, name = '', line] of stack.matchAll(/(?:\(|at (?:async )?)((?:file:|\/|[A-Z]:\\)[^\n]*?):(\d+):\d+/g)) {
-    const file = name.startsWith('file:') ? fileURLToPath(name) : name;
+  for (const [, name = '', line] of stack.matchAll(frames)) {
+    const file = name.startsWith('file:') ? fileURLToPath(name) : normalize(name);
     if (!file.includes('node_modules') && !file.startsWith(import.meta.dirname)) return { file, line: Number(line) };
   }
   return undefined;

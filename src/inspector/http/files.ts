@@ -42,12 +42,12 @@ export function filesIn(
   isWanted: (name: string) => boolean = () => true,
 ): readonly (readonly [path: string, file: PageFile])[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap((stored) => {
-    // The built package has the largest files compressed.
-    const name = stored.replace(/\.gz$/, '');
+    // The built package has the largest files compressed. Windows separates folders by backslashes.
+    const name = stored.replace(/\.gz$/, '').replaceAll('\\', '/');
     const type = types[extname(name)];
     if (type === undefined || name === 'tsconfig.json' || !isWanted(name)) return [];
     const bytes = readFileSync(join(folder, stored));
-    const body = name === stored ? bytes : gunzipSync(bytes);
+    const body = stored.endsWith('.gz') ? gunzipSync(bytes) : bytes;
     return [[name === 'index.html' ? '/' : `/${name}`, { type, body }] as const];
   });
 }
