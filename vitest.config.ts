@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, sep } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
@@ -49,13 +49,15 @@ const slow = [
   'test/verify/verify.test.ts',
 ];
 
+const testFiles = globSync('test/**/*.test.ts').map((file) => file.replaceAll(sep, '/'));
+
 const filesWith = (pattern: RegExp): string[] =>
-  globSync('test/**/*.test.ts').filter((file) => pattern.test(readFileSync(file, 'utf8')));
+  testFiles.filter((file) => pattern.test(readFileSync(file, 'utf8')));
 
 /** Files that do the same in each mode: they ask neither how much is to be done, nor which programs there are. Those of clients ask through files beside them. */
 function alwaysWhole(): string[] {
   const others = [...slow, ...filesWith(/effort\.ts|installed\.ts|browsing\.ts|WAYSTATE_(?!PASSWORD)/)];
-  return globSync('test/**/*.test.ts').filter((file) => !/\.long\.|clients/.test(file) && !others.includes(file));
+  return testFiles.filter((file) => !/\.long\.|clients/.test(file) && !others.includes(file));
 }
 
 /** `npm test` runs every `*.test.ts` that is not slow; `npm run test:full` (mode `full`) also what takes longer or needs programs that not everybody has
@@ -80,6 +82,8 @@ export default defineConfig(({ mode }) => {
       WAYSTATE_TESTS: isFull ? 'full' : 'short',
       WAYSTATE_MODE: mode,
       NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/waystate/compiled'),
+      // The temporary directory of macOS is behind a symbolic link, and too long for sockets in its folders.
+      ...(process.platform === 'darwin' && { TMPDIR: '/private/tmp' }),
     },
   };
   // One more than there are cores, since tests also wait: for sockets, or for the checks (checks.long.test.ts).

@@ -1,6 +1,7 @@
 /** What must hold for every real client, whatever its library and transport. The other side is always
  *  the same: Juliet, by another client process over STARTTLS. Each claim goes on where the one before
  *  it has ended. @module */
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startClient } from './client.ts';
 import type { Client, Login, Session } from './client.ts';
@@ -23,9 +24,9 @@ export interface Row {
 }
 
 /** The program that plays Juliet. */
-export const referenceProgram = [process.execPath, new URL('programs/xmpp-client.ts', import.meta.url).pathname];
-export const strophe = [process.execPath, new URL('programs/strophe.ts', import.meta.url).pathname];
-export const slixmpp = ['/usr/bin/python3', new URL('programs/slixmpp_client.py', import.meta.url).pathname];
+export const referenceProgram = [process.execPath, fileURLToPath(new URL('programs/xmpp-client.ts', import.meta.url))];
+export const strophe = [process.execPath, fileURLToPath(new URL('programs/strophe.ts', import.meta.url))];
+export const slixmpp = ['/usr/bin/python3', fileURLToPath(new URL('programs/slixmpp_client.py', import.meta.url))];
 
 const transports = { starttls: 'TCP with STARTTLS', tls: 'TCP with direct TLS', ws: 'WebSocket', wss: 'WebSocket over TLS', bosh: 'BOSH' };
 

@@ -10,6 +10,7 @@ import { embedded, temporaryFolder } from '../embedded/embedded.ts';
 import { freePort } from '../network/free-port.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { Client, withConsole } from './client.ts';
+import { hasLoopbackRange } from '../network/loopback.ts';
 
 const consoleOf = (settings: object) => parseConfig(JSON.stringify(settings), 'config.json').console;
 const url = 'https://admin.example.org';
@@ -76,7 +77,7 @@ test('with console.url it speaks only HTTPS, has no link, and takes a renewed ce
   await Promise.all([server.stop(), new Promise((closed) => silent.once('close', closed))]);
 });
 
-test('behind a proxy it answers only that proxy, for HTTPS, and logs the address of the client', async () => {
+test.runIf(hasLoopbackRange)('it answers only its proxy, for HTTPS, and logs the address of the client', async () => {
   const port = await freePort();
   const webSocket = { trustedProxies: ['127.0.0.2'] };
   const { facts } = await withConsole({ webSocket, console: { url, port, behindProxy: true } });
@@ -96,7 +97,7 @@ test('behind a proxy it answers only that proxy, for HTTPS, and logs the address
   ]);
 });
 
-test('one address cannot take all connections of a public console', async () => {
+test.runIf(hasLoopbackRange)('one address cannot take all connections of a public console', async () => {
   const port = await freePort();
   await withConsole({ console: { url, port } }, []);
   const sockets = Array.from({ length: connectionLimits.maxConnectionsPerAddress + 1 }, () =>

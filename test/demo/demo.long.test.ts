@@ -2,9 +2,10 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 
-const script = new URL('demo.ts', import.meta.url).pathname;
+const script = fileURLToPath(new URL('demo.ts', import.meta.url));
 
 /** The acts, each by its steps; the first part of an act is what stands before them. */
 let acts: readonly (readonly string[])[];

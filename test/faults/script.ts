@@ -1,6 +1,7 @@
 /** Tests of the commands that start a cluster. They run where PostgreSQL and NATS are installed; with
  *  WAYSTATE_REQUIRE_ALL they have to be. @module */
 import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { missingPrograms } from './needs.ts';
 
 export const requiresAll = Boolean(process.env['WAYSTATE_REQUIRE_ALL']);
@@ -18,8 +19,13 @@ export function runScript(
   ...args: readonly string[]
 ): Promise<{ readonly code: unknown; readonly output: string }> {
   return new Promise((resolve) =>
-    execFile(process.execPath, [file.pathname, ...args], { timeout: timeout - 20_000 }, (error, stdout, stderr) => {
-      resolve({ code: error === null ? 0 : error.code, output: stdout + stderr });
-    }),
+    execFile(
+      process.execPath,
+      [fileURLToPath(file), ...args],
+      { timeout: timeout - 20_000 },
+      (error, stdout, stderr) => {
+        resolve({ code: error === null ? 0 : error.code, output: stdout + stderr });
+      },
+    ),
   );
 }

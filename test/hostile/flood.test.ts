@@ -15,6 +15,7 @@ import { connectTcp } from './raw-client.ts';
 import type { RawClient, StreamClient } from './raw-client.ts';
 import { besiege, expectExpelled } from './siege.ts';
 import { steppedServer } from './stepped-server.ts';
+import { hasLoopbackRange } from '../network/loopback.ts';
 
 const most = 20;
 const stanzasPerSecond = 1_000;
@@ -83,7 +84,7 @@ describe('flood: of stanzas', () => {
 });
 
 describe('flood: of connections', () => {
-  it('flood: a connection too many of one address is turned away, and other addresses are not (RFC 6120 §13.12 rule 1)', async () => {
+  it.runIf(hasLoopbackRange)('flood: a connection too many of one address is turned away, and other addresses are not (RFC 6120 §13.12 rule 1)', async () => {
     const clients: RawClient[] = [];
     for (const _ of upTo(most)) clients.push(await opened(await from('127.0.0.2')));
     await expectExpelled(await from('127.0.0.2'), 'policy-violation');
@@ -98,7 +99,7 @@ describe('flood: of connections', () => {
     for (const client of clients) client.destroy();
   });
 
-  it('flood: the surplus of an address is turned away however often it comes back (RFC 6120 §13.12 rule 1)', async () => {
+  it.runIf(hasLoopbackRange)('flood: the surplus of an address is turned away however often it comes back (RFC 6120 §13.12 rule 1)', async () => {
     const clients: RawClient[] = [];
     for (const _ of upTo(most)) clients.push(await opened(await from('127.0.0.4')));
     for (const _ of upTo(10)) {

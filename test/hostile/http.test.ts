@@ -5,6 +5,7 @@ import { header, opened } from './dialogue.ts';
 import { connectSecurely, connectTcp, connectWebSocket } from './raw-client.ts';
 import type { RawClient } from './raw-client.ts';
 import { besiege } from './siege.ts';
+import { hasLoopbackRange } from '../network/loopback.ts';
 
 const most = 10;
 const siege = besiege({ limits: { maxConnectionsPerAddress: most }, webSocket: { origins: ['https://capulet.example'] } });
@@ -77,7 +78,7 @@ describe('http: what is refused', () => {
   });
 });
 
-describe('http: slowness', () => {
+describe.runIf(hasLoopbackRange)('http: slowness', () => {
   it('http: requests that never end use up the connections of their own address only (RFC 6120 §13.12 rule 1)', async () => {
     const from = (localAddress: string): Promise<RawClient> => connectTcp(siege.port('http'), { localAddress });
     const slow: RawClient[] = [];

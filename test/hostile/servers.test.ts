@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { createAuthority } from '../peers/authority.ts';
 import type { Authority, Credentials } from '../peers/authority.ts';
+import { hasLoopbackRange } from '../network/loopback.ts';
 import { loopback } from '../peers/loopback.ts';
 import { startWaystate } from '../peers/waystate.ts';
 import type { Waystate } from '../peers/waystate.ts';
@@ -58,7 +59,7 @@ async function proved(): Promise<RogueStream> {
 
 const message = (from: string, body = 'hello'): string => `<message from="${from}" to="${jid}" type="chat"><body>${body}</body></message>`;
 
-describe('servers: certificates (XEP-0178 §3, RFC 6120 §13.7.2)', () => {
+describe.runIf(hasLoopbackRange)('servers: certificates (XEP-0178 §3, RFC 6120 §13.7.2)', () => {
   test('one that an authority has signed for the domain is enough', async () => {
     const stream = await proved();
     stream.say(message('romeo@mantua.test/orchard'));
@@ -78,7 +79,7 @@ describe('servers: certificates (XEP-0178 §3, RFC 6120 §13.7.2)', () => {
   });
 });
 
-describe('servers: domains (RFC 6120 §4.9.3.9, §8.1.2.2)', () => {
+describe.runIf(hasLoopbackRange)('servers: domains (RFC 6120 §4.9.3.9, §8.1.2.2)', () => {
   test.each([
     { from: 'romeo@padua.test', why: 'a domain that it is not' },
     { from: 'juliet@verona.test/balcony', why: 'a user of this server' },
@@ -94,7 +95,7 @@ describe('servers: domains (RFC 6120 §4.9.3.9, §8.1.2.2)', () => {
   });
 });
 
-describe('servers: dialback (XEP-0220)', () => {
+describe.runIf(hasLoopbackRange)('servers: dialback (XEP-0220)', () => {
   test('a key that the domain does not know: forbidden, and nothing is taken', async () => {
     const asked: string[] = [];
     const mantua = await startRogue(loopback.spare, good, (text, say) => {
@@ -128,7 +129,7 @@ describe('servers: dialback (XEP-0220)', () => {
   });
 });
 
-describe('servers: bytes (RFC 6120 §4.9.3, §13.12)', () => {
+describe.runIf(hasLoopbackRange)('servers: bytes (RFC 6120 §4.9.3, §13.12)', () => {
   test('stanzas before any proof: not-authorized', async () => {
     const stream = await open();
     stream.say(message('romeo@mantua.test'));
@@ -148,7 +149,7 @@ describe('servers: bytes (RFC 6120 §4.9.3, §13.12)', () => {
   });
 });
 
-describe('servers: one that takes connections and never says a word (RFC 6120 §8.3.3.17)', () => {
+describe.runIf(hasLoopbackRange)('servers: one that takes connections and never says a word (RFC 6120 §8.3.3.17)', () => {
   test('what waits for it comes back, each once: remote-server-timeout', async () => {
     const sockets = new Set<Socket>();
     const silent = createServer((socket) => void sockets.add(socket.on('error', () => {})));
@@ -162,7 +163,7 @@ describe('servers: one that takes connections and never says a word (RFC 6120 §
   });
 });
 
-describe('servers: rooms (XEP-0045 §7, DESIGN D5)', () => {
+describe.runIf(hasLoopbackRange)('servers: rooms (XEP-0045 §7, DESIGN D5)', () => {
   test('goodbyes that nobody asked for close no route', async () => {
     const stream = await proved();
     stream.say(`<presence from="garden@mantua.test/jules" to="${jid}" type="unavailable"><x xmlns="http://jabber.org/protocol/muc#user"><status code="110"/></x></presence>`);

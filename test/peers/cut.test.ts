@@ -3,6 +3,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { createAuthority } from './authority.ts';
 import { startLink } from './link.ts';
+import { hasLoopbackRange } from '../network/loopback.ts';
 import { both, loopback } from './loopback.ts';
 import { Writer, correspond, numbers } from './numbered.ts';
 import { settle } from './person.ts';
@@ -15,7 +16,7 @@ afterEach(async () => {
   for (const each of started.splice(0).reverse()) await each.stop();
 });
 
-test.each(['external', 'dialback'] as const)(
+test.runIf(hasLoopbackRange).each(['external', 'dialback'] as const)(
   'by %s: each message arrives once, in its order, and none comes back (THEOREMS T3, T4)',
   async (auth) => {
     const authority = await createAuthority();

@@ -21,6 +21,7 @@ import { certificate, running } from './running.ts';
 import type { Running } from './running.ts';
 import { send } from './scripted-core.ts';
 import type { Script } from './scripted-core.ts';
+import { hasLoopbackRange } from '../network/loopback.ts';
 
 const ends: (() => void)[] = [];
 afterEach(() => {
@@ -99,7 +100,7 @@ describe('outgoing: finding a server', () => {
     expect(resolver.asked).toEqual(['_xmpp-server._tcp.example.org', '_xmpps-server._tcp.example.org', 'n0.example', 'n1.example']);
   });
 
-  it('outgoing: of one name every address has its turn (RFC 6120 §3.2.1 rule 6)', async () => {
+  it.runIf(hasLoopbackRange)('outgoing: of one name every address has its turn (RFC 6120 §3.2.1 rule 6)', async () => {
     const { port } = await listening(undefined, '127.0.0.3');
     const resolver = dns({ srv: srv(port), addresses: { 'n0.example': ['127.0.0.1', '127.0.0.2', '127.0.0.3'] } });
     const { core } = await called('example.org', { s2s: { resolver } });
@@ -121,7 +122,7 @@ describe('outgoing: finding a server', () => {
     expect(resolver.asked).toEqual(['local gateway']);
   });
 
-  it.each<[string, Zone, 'remote-server-not-found' | 'remote-server-timeout']>([
+  it.for<[string, Zone, 'remote-server-not-found' | 'remote-server-timeout']>([
     ['a name that doesn\'t exist', {}, 'remote-server-not-found'],
     ['no answer of the DNS', { srv: { '_xmpp-server._tcp.example.org': 'silent' }, addresses: { 'example.org': 'silent' } }, 'remote-server-not-found'],
     ['an endless wait for the DNS', { addresses: { 'example.org': 'endless' } }, 'remote-server-not-found'],
@@ -130,7 +131,9 @@ describe('outgoing: finding a server', () => {
     ['nobody where the machine itself says that the server is', { written: { 'example.org': ['127.0.0.9'] } }, 'remote-server-timeout'],
     ['records whose names don\'t exist', { srv: srv(1, 2) }, 'remote-server-not-found'],
     ['records that lead to where nobody listens (RFC 6120 §8.3.3.17)', { srv: srv(1), addresses: { 'n0.example': ['127.0.0.1'] } }, 'remote-server-timeout'],
-  ])('outgoing: %s', async (title, zone, condition) => {
+  ])('outgoing: %s', async ([title, zone, condition], { skip }) => {
+    // An address that the machine doesn't have refuses no connection.
+    skip(title.startsWith('nobody') && !hasLoopbackRange);
     const { core } = await called('example.org', { s2s: { resolver: dns(zone) }, limits: { connectTotalTimeoutMs: 100 } });
     const cause = title.includes('nobody') ? 'refused' : 'dns';
     expect(await core.next('connect.failed')).toEqual({ type: 'connect.failed', stream: 'o1', condition, cause });

@@ -19,6 +19,7 @@ import { decodeTrace } from '../../src/core/traces/trace.ts';
 import { startTestServer } from '../../src/testing/server.ts';
 import type { TestServer } from '../../src/testing/server.ts';
 import { createAuthority } from '../peers/authority.ts';
+import { hasLoopbackRange } from '../network/loopback.ts';
 import { hosts, loopback } from '../peers/loopback.ts';
 import { startWaystate } from '../peers/waystate.ts';
 import { readScenario, runScenario } from '../scenarios/scenario.ts';
@@ -143,7 +144,7 @@ test('a server that is wrong: the dialogue, a trace for the inspector, and a sce
   }
 });
 
-describe('with another server', () => {
+describe.runIf(hasLoopbackRange)('with another server', () => {
   const elsewhere = {
     domain: 'waystate.test',
     register: true,

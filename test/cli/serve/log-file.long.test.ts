@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { closeSync, constants, existsSync, mkdtempSync, openSync, readFileSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { LogFile } from '../../../src/server/log-file.ts';
 
@@ -49,7 +50,7 @@ describe('log file', () => {
 });
 
 describe('log file: the program goes on', () => {
-  const main = new URL('../../../src/cli/main.ts', import.meta.url).pathname;
+  const main = fileURLToPath(new URL('../../../src/cli/main.ts', import.meta.url));
   const serve = [main, 'serve', '--memory', '--log-level', 'debug', '--inspector-port', 'off', ...['c2s', 'c2s-tls', 'http', 'https'].flatMap((name) => [`--${name}-port`, '0'])];
 
   test.runIf(existsSync('/dev/full'))('log file: a server whose log is on a full disk serves, and ends in order', async () => {

@@ -12,6 +12,7 @@ import { watchedTheorems } from '../../../src/monitors/theorems.ts';
 import { signCertificate } from '../../../src/runtime/tls/self-signed.ts';
 import { header, Peer } from '../../runtime/peer.ts';
 import { KeptLog } from '../../runtime/running.ts';
+import { hasLoopbackRange } from '../../network/loopback.ts';
 
 let directory: string | undefined;
 let server: RunningServer | undefined;
@@ -88,12 +89,12 @@ test('start: when the thread of the store ends that is told once, and a log-in t
   expect(errors).toMatchObject([{ sentence: 'a SASL exchange failed', facts: { err: { message: 'the thread of the store has stopped unexpectedly' } } }]);
 });
 
-test.each([[undefined, '127.0.0.1'], ['127.0.0.2', '127.0.0.2']])(
+test.each([[undefined, '127.0.0.1'], hasLoopbackRange ? ['127.0.0.2', '127.0.0.2'] : ['::1', '[::1]']])(
   'start: with httpHost %s the HTTP port listens on %s, and the other ports on host',
   async (httpHost, expected) => {
     const ports = { c2s: 0, c2sTls: false, http: 0, https: 0 };
     const { server: { addresses } } = await started({ memory: true, ports, ...(httpHost && { httpHost }) });
-    expect([addresses.c2s, addresses.https, addresses.http].map((address) => address?.split(':')[0]))
+    expect([addresses.c2s, addresses.https, addresses.http].map((address) => address?.replace(/:\d+$/, '')))
       .toEqual(['127.0.0.1', '127.0.0.1', expected]);
     expect((await fetch(`http://${addresses.http}/.well-known/host-meta`)).status).toBe(200);
   },

@@ -1,8 +1,9 @@
 /** The HTTP port has its own address also where workers share the ports. @module */
 import { expect, onTestFinished, test } from 'vitest';
 import { Served } from './serving.ts';
+import { hasLoopbackRange } from '../../network/loopback.ts';
 
-test('workers serve HTTP on httpHost, and clients on host', async () => {
+test.runIf(hasLoopbackRange)('workers serve HTTP on httpHost, and clients on host', async () => {
   const server = new Served({ memory: true, httpHost: '127.0.0.2', webSocket: { behindProxy: true } });
   onTestFinished(() => server.remove());
   const { c2s, http } = await server.addresses;

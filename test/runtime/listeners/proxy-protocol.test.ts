@@ -13,6 +13,7 @@ import { connectSecurely } from '../../hostile/raw-client.ts';
 import { header, Peer } from '../peer.ts';
 import { certificate, running } from '../running.ts';
 import { binary, binaryFrom, line } from './proxy-headers.ts';
+import { hasLoopbackRange } from '../../network/loopback.ts';
 
 const tls = await certificate();
 const trustedProxies = ['127.0.0.1'];
@@ -67,8 +68,10 @@ test.each(kinds)(
     for (const byte of line('2001:db8::1'))
       await new Promise((done) => slow.write(Buffer.of(byte), done)).then(() => nextTurn());
     await greet(slow);
+    expect([origins(), warnings()]).toEqual([['192.0.2.1', '192.0.2.2', '2001:db8:0:0'], []]);
+    if (!hasLoopbackRange) return;
     await greet(await dial('127.0.0.2'));
-    expect([origins(), warnings()]).toEqual([['192.0.2.1', '192.0.2.2', '2001:db8:0:0', '127.0.0.2'], []]);
+    expect([origins().slice(3), warnings()]).toEqual([['127.0.0.2'], []]);
   },
 );
 
@@ -103,7 +106,7 @@ test('STARTTLS works after a header', async () => {
   expect(await (await connectSecurely(plain.socket)).send(header).hears('<stream:stream')).toContain('<?xml');
 });
 
-test('only the first header of a trusted proxy on a listed port is believed', async () => {
+test.runIf(hasLoopbackRange)('only the first header of a trusted proxy on a listed port is believed', async () => {
   const { open, dial, origins } = await behindProxy('c2s');
   await new Peer(await dial('127.0.0.2')).send(`${String(line('192.0.2.1'))}${header}`).ended;
   await (

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, test } from 'vitest';
 import { createAuthority } from '../../peers/authority.ts';
 import { startLink } from '../../peers/link.ts';
 import type { Link } from '../../peers/link.ts';
+import { hasLoopbackRange } from '../../network/loopback.ts';
 import { both, loopback } from '../../peers/loopback.ts';
 import type { Authentication } from '../../peers/peer.ts';
 import { startWaystate } from '../../peers/waystate.ts';
@@ -64,7 +65,7 @@ class TwoServers implements World {
 describe.each<Authentication>(['external', 'dialback'])('scenarios of two servers, over sockets, by %s', (auth) => {
   for (const file of readdirSync(import.meta.dirname).filter((name) => name.endsWith('.txt'))) {
     const { title, lines } = readScenario(readFileSync(`${import.meta.dirname}/${file}`, 'utf8'));
-    describe(file, () => {
+    describe.runIf(hasLoopbackRange)(file, () => {
       let servers: Record<Place, Waystate>;
       let wires: readonly Link[];
       beforeAll(async () => {
