@@ -65,7 +65,7 @@ function chosenJobs(): Exclude<Job, ReportJob>[] {
 }
 
 const reporting = { isUnreduced: values.unreduced === true, isFull: values.full };
-const jobs = chosenJobs().map((job) => (job.kind === 'model' ? { ...job, ...reporting } : job));
+const jobs = chosenJobs();
 const pool = new Pool({ countsFunctions: isWhole }, values.jobs);
 const campaign = new Campaign(pool);
 const { counts } = campaign;

@@ -1,12 +1,12 @@
-/** `npm run simulate`: a campaign of histories of the whole server or of a cluster, on all cores, for as long as one
- *  likes. It goes on after a failure, groups the failures by cause, and reduces one of each. @module */
+/** `npm run simulate`: a campaign of all that `npm run properties` plays, on all cores, for as long as one likes. It
+ *  goes on after a failure, groups the failures by cause, and reduces one of each. @module */
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { decodeTrace } from '../src/core/traces/trace.ts';
 import { Campaign } from './campaign/campaign.ts';
 import { drawnHistory } from './campaign/jobs.ts';
-import type { ClusterJob, ServerJob } from './campaign/jobs.ts';
-import { slicesOf } from './campaign/plan.ts';
+import type { Job, ReportJob } from './campaign/jobs.ts';
+import { SERVER_HISTORIES, campaignJobsOf, slicesOf } from './campaign/plan.ts';
 import { Pool } from './campaign/pool.ts';
 import { obligationsOf } from './campaign/tables.ts';
 import { readCommandLine, refuse } from './command-line.ts';
@@ -23,12 +23,13 @@ const TICKS_PER_ACT = 60;
 const { values } = readCommandLine({
   name: 'simulate',
   about:
-    'Plays histories of the whole server on all cores, with the seeds N, N+1, … It goes on after a failure, groups the '
-    + 'failures by cause, and reduces one of each.',
+    'Plays histories of the whole server with the seeds N, N+1, …, and with them the models, the core and a cluster '
+    + 'in the mix of `npm run properties`. It goes on after a failure, groups the failures by cause, and reduces one '
+    + 'of each. With --ticks, --servers, --cluster or --update-rare it plays only that kind of history.',
   options: {
     seed: { type: 'integer', min: 0, about: 'the first seed; one is drawn and printed unless it is given' },
     minutes: { type: 'number', min: 0, default: 1, about: 'for how long' },
-    runs: { type: 'integer', min: 0, about: 'how many histories, however long they take' },
+    runs: { type: 'integer', min: 0, about: `how many histories; ${SERVER_HISTORIES} are one default run's worth` },
     once: { type: 'boolean', about: 'one history, with the failure that each of its excuses cites' },
     history: { type: 'string', value: 'FILE', about: 'the same for the history of a saved trace' },
     ticks: { type: 'integer', min: 0, about: `longer or shorter histories: one act for each ${TICKS_PER_ACT} ticks` },
@@ -49,6 +50,7 @@ const shape = {
   length: ticks === undefined ? undefined : Math.ceil(ticks / TICKS_PER_ACT),
   servers: values.servers === undefined ? undefined : (Number(values.servers) as 1 | 2),
 };
+const isMixed = !isCluster && !values['update-rare'] && (ticks ?? values.servers) === undefined;
 const reporting = { traces: values.traces, isUnreduced: values.unreduced, isFull: values.full };
 
 function savedHistory(path: string): History {
@@ -76,24 +78,43 @@ async function playOne(history: History, name: string): Promise<[number, number]
   return [1, found === undefined ? 0 : 1];
 }
 
-function* jobsOf(runs: number | undefined): Generator<ServerJob | ClusterJob> {
+function* jobsOf(runs: number): Generator<Exclude<Job, ReportJob>> {
+  if (isMixed) return yield* campaignJobsOf(first, runs, values.traces);
+  for (const slice of slicesOf(first, runs)) yield { kind: isCluster ? 'cluster' : 'server', ...slice, ...shape };
+}
+
+/** How many histories of each kind have been given to the threads. */
+const played = { server: 0, model: 0, core: 0, cluster: 0 };
+
+function* jobsInTime(runs: number | undefined): Generator<Exclude<Job, ReportJob>> {
   const deadline = runs === undefined ? performance.now() + values.minutes * 60_000 : Infinity;
-  for (const slice of slicesOf(first, Math.max(1, runs ?? Infinity))) {
-    yield isCluster ? { kind: 'cluster', ...slice } : { kind: 'server', ...slice, ...shape, isCounted: values['update-rare'] };
+  for (const job of jobsOf(Math.max(1, runs ?? Infinity))) {
+    played[job.kind] += job.runs;
+    yield job.kind === 'server' ? { ...job, isCounted: values['update-rare'] } : job;
     if (performance.now() >= deadline) return;
   }
+}
+
+function printMix({ findings }: Campaign): void {
+  const { server, model, core, cluster } = played;
+  const seeds = [...findings.values()].flat().map(({ name }) => Number(name));
+  const failing = new Set(seeds.map((seed) => Math.floor((seed - first) / SERVER_HISTORIES)));
+  const worth = Number((server / SERVER_HISTORIES).toFixed(2));
+  console.log(`\nHistories: ${server} of the server, ${model} of models, ${core} of the core, ${cluster} of a cluster`);
+  console.log(`That is ${worth} times \`npm run properties\`; ${failing.size} of these runs would fail.`);
 }
 
 async function playMany(runs: number | undefined): Promise<[number, number]> {
   const pool = new Pool({ countsFunctions: false }, values.jobs);
   const campaign = new Campaign(pool);
-  await campaign.play(jobsOf(runs), ({ name, cause }) => console.log(`  history ${name}: ${cause}`));
+  await campaign.play(jobsInTime(runs), ({ name, cause }) => console.log(`  history ${name}: ${cause}`));
   await campaign.report(reporting, console.log);
   await pool.close();
   const { counts, histories, failed, summary } = campaign;
   if (values['update-rare']) recordRare(counts, histories);
   if (!isCluster) console.log(`\n${obligationsOf(counts, statements)}`);
-  for (const [name, times] of counts.tallies.premises) console.log(`  ${name}: put to the test ${times} times`);
+  else for (const [name, times] of counts.tallies.premises) console.log(`  ${name}: put to the test ${times} times`);
+  if (isMixed) printMix(campaign);
   if (failed > 0) console.log(`\nBy cause:\n${summary}`);
   return [histories, failed];
 }

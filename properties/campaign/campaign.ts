@@ -28,8 +28,8 @@ export class Campaign {
     return [...this.findings.values()].flat().length;
   }
 
-  /** @param onCause told of the first failure of each cause, as soon as it is found */
-  async play(jobs: Iterable<Exclude<Job, ReportJob>>, onCause?: (finding: Finding) => void): Promise<void> {
+  /** @param onFinding told of each failure, as soon as it is found */
+  async play(jobs: Iterable<Exclude<Job, ReportJob>>, onFinding?: (finding: Finding) => void): Promise<void> {
     await this.#pool.run(jobs, ({ findings, tallies }, { runs }) => {
       this.counts.add(tallies);
       this.histories += runs;
@@ -37,7 +37,7 @@ export class Campaign {
         const known = this.findings.get(finding.cause) ?? [];
         this.findings.set(finding.cause, [...known, finding]);
         showProgress('');
-        if (known.length === 0) onCause?.(finding);
+        onFinding?.(finding);
       }
       showProgress(`  ${this.histories} histories${this.failed > 0 ? `, ${this.failed} failed` : ''}`);
     });
@@ -47,7 +47,7 @@ export class Campaign {
   /** Reduces and prints the shortest history of each cause.
    *  @param most of only so many causes */
   async report(options: ReportOptions, print: (text: string) => void, most = Infinity): Promise<void> {
-    const lengthOf = ({ found }: Finding): number => found?.history.acts.length ?? 0;
+    const lengthOf = ({ found, mismatch }: Finding): number => found?.history.acts.length ?? mismatch?.step ?? 0;
     const jobs = [...this.findings.values()].slice(0, most).map((group): ReportJob => {
       const finding = group.reduce((best, each) => (lengthOf(each) < lengthOf(best) ? each : best));
       return { kind: 'report', finding, ...options };

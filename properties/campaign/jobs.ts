@@ -10,6 +10,7 @@ import { play as playNodes } from '../cluster/play.ts';
 import { randomPlan } from '../cluster/random-plan.ts';
 import { models } from '../models/all.ts';
 import { checkModel, reportOfModel } from '../models/check.ts';
+import type { ModelFailure } from '../models/check.ts';
 import type { Model } from '../models/model.ts';
 import { coreNamed, traceOf } from '../random-trace.ts';
 import { causeOf, check, statements } from '../simulator/check.ts';
@@ -66,13 +67,9 @@ export interface ClusterJob extends Seeds {
 export interface ModelJob extends Seeds {
   readonly kind: 'model';
   readonly model: string;
-  /** A failure is only named, and not reduced. */
-  readonly isUnreduced?: boolean;
-  /** The dialogue of a failure is not shortened. */
-  readonly isFull?: boolean | undefined;
 }
 
-/** Reduces a failing history of the whole server, and tells it. */
+/** Reduces a failing history of the whole server or of a model, and tells it. */
 export interface ReportJob extends ReportOptions {
   readonly kind: 'report';
   readonly finding: Finding;
@@ -90,6 +87,7 @@ export interface Finding {
   /** The history has ended with an exception, before a theorem was broken. */
   readonly isThrown?: boolean;
   readonly found?: Omit<Counterexample, 'theorem'> & { readonly theorem: string };
+  readonly mismatch?: ModelFailure & { readonly model: string; readonly seed: number };
 }
 
 export interface Result {
@@ -132,27 +130,30 @@ async function playServer(job: ServerJob, counts: Counts): Promise<Finding[]> {
   return findings;
 }
 
-/** Ends at the first failure, which it reduces. */
+const modelNamed = (wanted: string): Model => models.find(({ name }) => name === wanted) as Model;
+
 async function playModel(job: ModelJob, counts: Counts): Promise<Finding[]> {
-  const model = models.find(({ name }) => name === job.model) as Model;
+  const model = modelNamed(job.model);
+  const findings: Finding[] = [];
   const { wrapCore, onTransition } = counts;
   const options = { wrapCore, onTransition, onJudged: () => counts.onOutcome(model, 'judged') };
   for (let seed = job.seed; seed < job.seed + job.runs; seed += 1) {
     try {
       const found = await checkModel(model, seed, options);
       if (found === undefined) continue;
-      const text =
-        job.isUnreduced === true
-          ? `FAILED  ${model.number} ${model.name}, in history ${seed}\n\n  ${found.fault}`
-          : await reportOfModel(model, seed, found, job.isFull);
-      return [{ name: `${seed}`, cause: `${model.number}: ${model.name}`, text }];
+      findings.push({
+        name: `${seed}`,
+        cause: `${model.number}: ${model.name}`,
+        text: `FAILED  ${model.number} ${model.name}, in history ${seed}\n\n  ${found.fault}`,
+        mismatch: { ...found, model: model.name, seed },
+      });
     } catch (error) {
-      return [thrownBy(`the model "${model.name}"`, seed, error as Error)];
+      findings.push(thrownBy(`the model "${model.name}"`, seed, error as Error));
     } finally {
       counts.endHistory();
     }
   }
-  return [];
+  return findings;
 }
 
 /** The histories that a job of the core plays. A `path` that is one number skips so many. */
@@ -210,7 +211,11 @@ function playCluster({ seed: first, runs, isUnreduced }: ClusterJob, counts: Cou
 }
 
 async function report(job: ReportJob): Promise<Finding[]> {
-  const { found, name } = job.finding;
+  const { found, mismatch, name } = job.finding;
+  if (mismatch !== undefined && !job.isUnreduced) {
+    const text = await reportOfModel(modelNamed(mismatch.model), mismatch.seed, mismatch, job.isFull);
+    return [{ ...job.finding, text }];
+  }
   const theorem = [...statements, comesToRest].find((each) => each.name === found?.theorem);
   if (found === undefined || theorem === undefined) return [job.finding];
   return [{ ...job.finding, text: await reportOf({ ...found, theorem }, name, job) }];

@@ -1,5 +1,5 @@
-/** What `npm run properties` plays. The numbers are chosen so that it takes at most two minutes on two cores.
- *  @module */
+/** What `npm run properties` plays, and a campaign of such runs. The numbers are chosen so that one run takes at most
+ *  two minutes on two cores. @module */
 import { models } from '../models/all.ts';
 import type { Model } from '../models/model.ts';
 import { exactPresence } from '../presence-model.property.ts';
@@ -28,6 +28,8 @@ export interface PlanOptions {
   readonly traces: string;
 }
 
+const scaled = (histories: number, scale: number): number => Math.max(1, Math.round(histories * scale));
+
 /** Divides a range of seeds into jobs; Infinity is a range without end. */
 export function* slicesOf(seed: number, runs: number): Generator<Pick<ServerJob, 'seed' | 'runs'>> {
   for (let done = 0; done < runs; done += HISTORIES_PER_JOB)
@@ -35,13 +37,17 @@ export function* slicesOf(seed: number, runs: number): Generator<Pick<ServerJob,
 }
 
 export function serverJobsOf({ seed, scale, runs }: PlanOptions, only?: readonly string[]): ServerJob[] {
-  const slices = [...slicesOf(seed, runs ?? SERVER_HISTORIES * scale)];
+  const slices = [...slicesOf(seed, runs ?? scaled(SERVER_HISTORIES, scale))];
   return slices.map((slice) => ({ kind: 'server', ...slice, only, isCounted: true }));
 }
 
 export function modelJobsOf(chosen: readonly Model[], { seed, scale, runs }: PlanOptions): ModelJob[] {
   return chosen.flatMap(({ name, histories }) =>
-    [...slicesOf(seed, runs ?? histories * scale)].map((slice) => ({ kind: 'model' as const, model: name, ...slice })),
+    [...slicesOf(seed, runs ?? scaled(histories, scale))].map((slice) => ({
+      kind: 'model' as const,
+      model: name,
+      ...slice,
+    })),
   );
 }
 
@@ -56,7 +62,7 @@ export function coreJobsOf(
     kind: 'core',
     theorems: group.map(({ name }) => name),
     seed,
-    runs: runs ?? coreHistoriesOf(group[0] as Theorem) * scale,
+    runs: runs ?? scaled(coreHistoriesOf(group[0] as Theorem), scale),
     core,
     traces,
   }));
@@ -65,7 +71,7 @@ export function coreJobsOf(
 /** A whole run. The long jobs of the core come first, so that no thread is left alone with one at the end. */
 export function jobsOf(options: PlanOptions): Exclude<Job, ReportJob>[] {
   const { seed, scale, runs } = options;
-  const cluster = runs === undefined ? CLUSTER_HISTORIES * scale : Math.ceil(runs / 10);
+  const cluster = runs === undefined ? scaled(CLUSTER_HISTORIES, scale) : Math.ceil(runs / 10);
   const others = allTheorems.filter((theorem) => theorem !== exactPresence);
   return [
     ...coreJobsOf(allTheorems, options),
@@ -77,4 +83,20 @@ export function jobsOf(options: PlanOptions): Exclude<Job, ReportJob>[] {
     ...modelJobsOf(models, options),
     ...serverJobsOf(options),
   ];
+}
+
+/** Spreads each kind of job evenly over the run, so that a campaign that ends by the clock has played the same mix. */
+function interleaved<J extends Job>(jobs: readonly J[]): J[] {
+  const kinds = [...Map.groupBy(jobs, ({ kind }) => kind).values()];
+  const placed = kinds.flatMap((group) => group.map((job, index) => ({ job, place: index / group.length })));
+  return placed.sort((a, b) => a.place - b.place).map(({ job }) => job);
+}
+
+/** Default runs, one after the other. Their seeds lie {@link SERVER_HISTORIES} apart, so no history is played twice.
+ *  @param histories how many of the whole server, or Infinity; the last run is scaled down to what is left */
+export function* campaignJobsOf(seed: number, histories: number, traces: string): Generator<Exclude<Job, ReportJob>> {
+  for (let done = 0; done < histories; done += SERVER_HISTORIES) {
+    const scale = Math.min(1, (histories - done) / SERVER_HISTORIES);
+    yield* interleaved(jobsOf({ seed: seed + done, scale, traces }));
+  }
 }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { perform } from '../../properties/campaign/jobs.ts';
-import { coreJobsOf, jobsOf } from '../../properties/campaign/plan.ts';
+import { campaignJobsOf, coreJobsOf, jobsOf } from '../../properties/campaign/plan.ts';
 import { Pool } from '../../properties/campaign/pool.ts';
 import { causeOf, check, statements } from '../../properties/simulator/check.ts';
 import { Counts } from '../../properties/simulator/coverage/counts.ts';
@@ -45,6 +45,14 @@ test('a run plays every theorem of the core, and each seed of the server once', 
     '15+10',
     '25+5',
   ]);
+});
+
+test('a campaign plays the jobs of default runs, and no history twice', () => {
+  const jobs = [...campaignJobsOf(7, 600, '')];
+  const sorted = (list: object[]) => list.map((job) => JSON.stringify(job)).sort();
+  expect(sorted(jobs)).toEqual(sorted([7, 307].flatMap((seed) => jobsOf({ seed, scale: 1, traces: '' }))));
+  expect(new Set(sorted(jobs)).size).toBe(jobs.length);
+  expect(new Set(jobs.slice(0, 4).map(({ kind }) => kind)).size).toBe(4);
 });
 
 test('theorems that share their histories name the one that fails', async () => {

@@ -23,7 +23,7 @@ function unitsIn(job: Unit['job']): Unit[] {
     }
     const seed = job.seed + from;
     const name = job.kind === 'model' ? `model "${job.model}" ${seed}` : `${job.kind} ${seed}`;
-    return { name, job: { ...job, seed, runs, isUnreduced: true } };
+    return { name, job: { ...job, seed, runs, ...(job.kind === 'cluster' && { isUnreduced: true }) } };
   });
 }
 
