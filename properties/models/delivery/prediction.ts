@@ -80,10 +80,12 @@ export class Prediction {
 
   deliver(account: Account, message: Message, archiving: Archiving): void {
     const isKept = archiving === 'done' || (archiving === 'due' && message.type === 'error');
-    const verdict = verdictOf(account, message, isKept);
-    this.#noteDecision(account, message, verdict);
     const isLoaded = account.clients.length > 0 || !(account.hasLists || account.blocked.size > 0);
     const needsLists = !isLoaded && withoutLists([], message, isKept).reach === 'store';
+    // The server learns that an absent account has lists from the store's answer to the message.
+    const isUnscreened = this.failing === 'offline.append' && archiving !== 'due' && needsLists && isStorable(message);
+    const verdict = isUnscreened ? withoutLists([], message, isKept) : verdictOf(account, message, isKept);
+    this.#noteDecision(account, message, verdict);
     if (this.failing === 'privacy.read' && needsLists && isStorable(message)) return this.refuseUnstored(message);
     if (verdict.reach === 'store') return this.store(account, message, archiving, verdict);
     // An error would deny that the archive has it.

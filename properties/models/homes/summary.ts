@@ -46,6 +46,8 @@ export class Summaries {
       .map((stanza) =>
         shortName(isPlainGoodbye(stanza) ? `${stanza.attrs.from} has gone` : textOf(stanza))
           .replace(/(?<=stamp=)\S+Z/g, (time) => String(Math.floor((Date.parse(time) - EPOCH) / this.#precisionMs)))
+          // Two runs differ by milliseconds, which can change a whole number of seconds.
+          .replace(/(?<=seconds=)[1-9]\d*/, (seconds) => `about ${Math.round((+seconds * 1_000) / this.#precisionMs)}`)
           // A stanza id has the time in it, to the millisecond.
           .replace(/\w+-[\da-f]{16}\b/g, '')
           // The simulated clients take these numbers from one counter.
