@@ -31,7 +31,7 @@ export class Receipts {
   /** A socket has given back a message behind a newer one. The server may know no other order than that socket's. */
   isOrderLost = false;
   #stored: Message[] = [];
-  /** The index of the last text that was decided for each session. */
+  /** The index of the newest text that was decided for each session. */
   readonly #lastText = new Map<Holder, number>();
 
   send(id: string, kind: Message['kind'], to: string): void {
@@ -105,7 +105,8 @@ export class Receipts {
     for (const holder of all) {
       const isCopy = !chosen.includes(holder);
       if (isCopy && (!holder.hasCarbons || kind === 'headline')) continue;
-      if (kind === 'text') this.#lastText.set(holder, this.messages.indexOf(message));
+      if (kind === 'text' && !this.#hasLater(holder, message))
+        this.#lastText.set(holder, this.messages.indexOf(message));
       this.#give(message, holder, `${id}${isCopy ? ' copy' : ''}${delay}`);
     }
   }

@@ -88,7 +88,7 @@ type WorkedOut =
   | 'hearsPresence'
   | 'hasOptedOut'
   | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
-type NothingWithoutStream = 'claim' | 'awaited' | 'written' | 'lastUnrecorded';
+type NothingWithoutStream = 'claim' | 'awaited' | 'written' | 'unrecorded';
 /** As `flush`, and field by field. */
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isCongested' | 'cursor';
 /** Cached fields: without them the store is asked once more. */

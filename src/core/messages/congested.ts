@@ -51,9 +51,13 @@ export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly str
     kernel.push?.returned(resource, lost);
     // Anything written from now on would not be given back, and would pass for sent.
     congest(kernel, resource);
-    // The last message takes its former position. A reloaded inbox numbers from 1 again, so there they all go first.
-    const last = account === resource.account ? resource.cursor.lastUnrecorded : 0;
-    for (const [at, owed] of sole.entries()) readmit(kernel, owed, last - (sole.length - 1 - at) / 1e6);
+    // The last messages take their former positions, and older ones go just before. A reloaded inbox numbers from 1
+    // again, so there they all go first.
+    const positions = (account === resource.account && resource.cursor.unrecorded) || [0];
+    for (const [at, owed] of sole.entries()) {
+      const index = positions.length - sole.length + at;
+      readmit(kernel, owed, positions[index] ?? Math.min(...positions) + index / 1e6);
+    }
     for (const copy of copies) settleCopy(kernel, copy, false);
     offerUnreceived(kernel, account);
   });

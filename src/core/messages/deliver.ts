@@ -161,7 +161,8 @@ function deliverTo(kernel: Kernel, entry: Entry, message: Element, routes: reado
   const mayBeAside = isForAnybody && !holders.every((each) => each.isAvailable) && isForAside(kernel, account, message);
   const copies = routes.map((each) => addCopy(kernel, entry, each, xml, mayBeAside));
   for (const carbon of carbons) copies.push(addCopy(kernel, entry, carbon.route, carbon.xml, mayBeAside));
-  if (account.resources.size > 1 && isStorable(message)) for (const { cursor } of holders) cursor.lastSent = position;
+  if (account.resources.size > 1 && isStorable(message))
+    for (const { cursor } of holders) cursor.lastSent = Math.max(cursor.lastSent, position);
   for (const copy of copies) putCopy(kernel, copy);
   if (!isForAnybody && routes[0]?.isDetached === true) noteTakers(kernel, entry);
 }

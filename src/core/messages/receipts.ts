@@ -67,7 +67,8 @@ function noteWritten(kernel: Kernel, copy: Copy): void {
   const isOnly = entry.copies.length === 1 && entry.siblings.length === 0 && entry.receivers.length === 0;
   if (isOnly && xml === entry.xml && wasAvailable === undefined && written.copies.length === 0) {
     if (isNoted) written.numbers.push(entry.archived ?? 0);
-    route.cursor.lastUnrecorded = entry.position;
+    const positions = (route.cursor.unrecorded ??= []);
+    if (positions.push(entry.position) > MOST_COPIES) positions.shift();
     // The note must not pass the number as the message leaves.
     entry.archived = undefined;
     settleCopy(kernel, copy, true);

@@ -1,6 +1,6 @@
 /** When a core has died, clients and other homes send again what it had not acknowledged. The archive tells whether
- *  such a message was accepted the first time: by its sender, its `id` and its text. One without an `id` is taken for
- *  new. Spec: XEP-0198 §4, §5. Not here: that it is heard (unreceived.ts). @module */
+ *  such a message was accepted the first time: by its sender, its `id` and its content. One without an `id` is taken
+ *  for new. Spec: XEP-0198 §4, §5. Not here: that it is heard (unreceived.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { ArchivePage, ArchiveQuery } from '../store/archive-operations.ts';
@@ -15,6 +15,9 @@ import type { Task } from '../store/task.ts';
 import { accept } from './accept.ts';
 import { isForArchive } from './reach.ts';
 import { isLasting } from './content.ts';
+import { childElements } from '../stanzas/stanza.ts';
+import { NS } from '../xml/namespaces.ts';
+import { serialize } from '../xml/writer.ts';
 import { dropClaims } from '../archive/marked.ts';
 
 /** How far back one conversation is searched. */
@@ -42,8 +45,19 @@ const essenceOf = (message: Element, sender?: string): string =>
   JSON.stringify([
     sender ?? parseJid(message.attrs.from ?? '')?.bare,
     message.attrs.id,
-    message.getChild('body')?.getText(),
+    ...childElements(message).flatMap((child) => (isAnnotation(child) ? [] : serialize(child))),
   ]);
+
+/** What a server or a room adds to a message, or takes from it. The text alone would not do for a comparison: all
+ *  encrypted messages have the same, and receipts have none. */
+const annotations: ReadonlySet<string | undefined> = new Set([
+  NS.delay,
+  NS.occupantIds,
+  NS.mucUser,
+  NS.muc,
+  NS.carbons,
+]);
+const isAnnotation = ({ name, attrs }: Element): boolean => name === 'stanza-id' || annotations.has(attrs.xmlns);
 
 type Conversation = Pick<ArchiveQuery, 'owner' | 'with' | 'start'>;
 

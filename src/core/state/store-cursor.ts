@@ -24,8 +24,8 @@ export class StoreCursor {
   since: number | undefined;
   /** The position of the last message of a person that it was sent beside other sessions. */
   lastSent = -Infinity;
-  /** That of the last message that left the inbox when it was written to its socket. */
-  lastUnrecorded = 0;
+  /** Those of the last messages that left the inbox when they were written to its socket. */
+  unrecorded: number[] | undefined;
   /** Stored messages that the resource is not sent: it has had a carbon of them while it took no messages. */
   copied: Recent<true> | undefined;
   /** What the resource has read of the archive. */

@@ -1,0 +1,15 @@
+/** Histories of the models that have failed, for a fault of the server or of the model. @module */
+import { expect, test } from 'vitest';
+import { checkModel } from '../../../properties/models/check.ts';
+import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
+import { restartChangesNothing } from '../../../properties/models/homes/moved.ts';
+import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.ts';
+
+test.each([
+  ['a late message does not make an older one timely', deadSocket, 1171275782],
+  ['each message that a socket gives back takes its former position', deadSocket, 1812469231],
+  ['a last activity may differ by milliseconds', restartChangesNothing, 1172841297],
+  ['a store that fails does not tell of a block', followsTheTables, 1173006814],
+])('%s', async (_what, model, seed) => {
+  expect(await checkModel(model, seed)).toBeUndefined();
+});
