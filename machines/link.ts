@@ -212,7 +212,7 @@ export const linkMachine = setup({
       },
     },
     closing: {
-      description: 'The closing tag is sent; once the other server has sent its own, it has read everything. What is queued waits for the next stream.',
+      description: 'The closing tag is sent, and that of the peer awaited. What is queued waits for the next stream.',
       meta: { spec: ['RFC 6120 §4.4', 'RFC 6120 §10.1'] },
       after: { closeTimeout: { target: 'leaving', meta: { spec: 'RFC 6120 §4.4' }, actions: 'disconnect' } },
       on: {

@@ -22,6 +22,12 @@ export interface Habits {
   readonly reflectsPings: boolean;
   /** It answers a probe also for a contact who is not there. */
   readonly answersForAbsent: boolean;
+  /** It drops a room's message for a session that is gone, where others return it. */
+  readonly dropsMessages: boolean;
+  /** Its clients answer a ping as it does for a session that is gone. */
+  readonly lacksPings: boolean;
+  /** Its answer to the ping of somebody who is no occupant. */
+  readonly refusal: string;
 }
 
 export class OtherDomain {
@@ -30,6 +36,8 @@ export class OtherDomain {
   /** The truth: its rooms' occupants as `room session`, and the contact's available resources. */
   readonly occupants = new Set<string>();
   readonly resources = new Set<string>();
+  /** Those of the resources that have only sent directed presence, which the answer to a probe leaves out. */
+  readonly #hidden = new Set<string>();
   /** What it believes: Juliet's available resources, and that its guest is in the hall. */
   readonly seen = new Set<string>();
   isGuestInside = false;
@@ -104,6 +112,13 @@ export class OtherDomain {
     if (!isSilent) this.#say?.(`<presence from="${from}" to="${JULIET}"${hasGone ? ' type="unavailable"' : ''}/>`);
   }
 
+  /** A resource of the contact shows itself to Juliet alone. */
+  showHidden(): void {
+    const from = `${this.contact}/hidden`;
+    for (const set of [this.resources, this.#hidden]) set.add(from);
+    this.#say?.(`<presence from="${from}" to="${JULIET}"/>`);
+  }
+
   enterHall(): void {
     this.#say?.(`<presence from="${this.guest}" to="${HALL}/guest"><x xmlns="${NS.muc}"/></presence>`);
   }
@@ -116,12 +131,16 @@ export class OtherDomain {
       reply(`<error type="cancel"><${condition} xmlns="${NS.stanzas}"/></error>`, 'error');
     if (type === 'error' || type === 'result') return;
     if (stanza.name === 'presence') return this.#hearPresence(stanza, say);
-    if (stanza.name === 'message')
-      return to === this.guest && !this.isGuestInside ? refuse('service-unavailable') : void this.read.add(id);
+    const isThere = this.resources.has(to) || (to === this.guest && this.isGuestInside);
+    if (stanza.name === 'message') {
+      const isReturned = type === 'groupchat' && !isThere && !this.#habits.dropsMessages;
+      return isReturned ? refuse('service-unavailable') : void this.read.add(id);
+    }
     const room = bareOf(to);
-    if (to === this.domain) reply('', 'result');
+    if (to === this.domain || (isThere && !(this.#habits.lacksPings && stanza.getChild('ping')))) reply('', 'result');
+    else if (room === this.contact || to === this.guest) refuse('service-unavailable');
     else if (![...this.occupants].some((each) => each.startsWith(`${room} `))) refuse('item-not-found');
-    else if (to !== room && !this.occupants.has(`${room} ${from}`)) refuse('not-acceptable');
+    else if (to !== room && !this.occupants.has(`${room} ${from}`)) refuse(this.#habits.refusal);
     else if (to === room || !this.#habits.reflectsPings) reply('', 'result');
     else {
       say(`<iq type="get" id="reflected" from="${to}" to="${from}"><ping xmlns="${NS.ping}"/></iq>`);
@@ -134,9 +153,10 @@ export class OtherDomain {
     if (to === this.guest) {
       if (codes.includes('110')) this.isGuestInside = type === undefined;
     } else if (type === 'probe') {
-      for (const resource of this.resources) say(`<presence from="${resource}" to="${from}"/>`);
-      if (this.resources.size === 0 && this.#habits.answersForAbsent)
-        say(`<presence from="${to}" to="${from}" type="unavailable"/>`);
+      const shown = [...this.resources].filter((resource) => !this.#hidden.has(resource));
+      for (const resource of shown) say(`<presence from="${resource}" to="${from}"/>`);
+      if (shown.length === 0 && this.#habits.answersForAbsent)
+        say(`<presence from="${this.contact}" to="${from}" type="unavailable"/>`);
     } else if (to === this.contact) this.seen[type === undefined ? 'add' : 'delete'](from);
     else {
       const occupant = `${bareOf(to)} ${from}`;

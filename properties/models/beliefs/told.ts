@@ -153,6 +153,27 @@ async function fail(run: ModelRun, world: World, scene: Scene, random: Random): 
   await connected;
 }
 
+/** The contact shows one resource to Juliet alone, which outlasts a check. Then it goes without a word. */
+async function hide(run: ModelRun, scene: Scene, random: Random): Promise<void> {
+  const { other } = scene;
+  scene.write();
+  await run.rest(MINUTE);
+  run.say('the contact sends directed presence');
+  other.showHidden();
+  await run.rest();
+  const isCut = !other.isComponent && random.chance(0.5);
+  if (isCut) {
+    other.disconnect('reset');
+    await other.connect();
+  }
+  await run.rest(isCut ? bounds.linkRecoveryMs.value : CONTACTS_MS);
+  scene.judge();
+  run.say('that resource goes without a word');
+  other.toggle('hidden', true);
+  await run.rest(CONTACTS_MS);
+  scene.judge();
+}
+
 export const nobodyLeftBelieving: Model = {
   number: 'T17',
   name: 'nobody is left believing',
@@ -162,7 +183,7 @@ export const nobodyLeftBelieving: Model = {
     + 'contacts’ resources and its guests; it believes in exactly this server’s resources; and each message to that '
     + 'server is delivered or returned. After an outage of 15 minutes clients believe in nothing of it, and its '
     + 'return is found within 15 minutes. What it forgets in silence is found within 15 minutes for a room, and '
-    + 'within an hour for a contact or a guest.',
+    + 'within an hour for a contact or a guest. A contact who has sent only directed presence stays available.',
   spec: ['XEP-0410 §3.2', 'XEP-0045 §11.1', 'RFC 6121 §4.3', 'XEP-0199 §4.3'],
   histories: 40,
   async play(run) {
@@ -171,6 +192,9 @@ export const nobodyLeftBelieving: Model = {
       isComponent: chance.chance(0.4),
       reflectsPings: chance.chance(0.5),
       answersForAbsent: chance.chance(0.5),
+      dropsMessages: chance.chance(0.5),
+      lacksPings: chance.chance(0.3),
+      refusal: chance.pick(['not-acceptable', 'not-allowed', 'recipient-unavailable']),
     };
     const config = { 'resumption.acrossRestarts': chance.chance(0.5) };
     const world = await run.start({ config, latencyMs: chance.pick([0, 2, 30]), profiles: [profile, profile] });
@@ -208,5 +232,6 @@ export const nobodyLeftBelieving: Model = {
       }
       scene.judge();
     }
+    for (const random of run.steps(1)) if (random.chance(0.4)) await hide(run, scene, random);
   },
 };

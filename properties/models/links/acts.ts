@@ -135,12 +135,15 @@ export async function answersPings(scene: Scene, random: Random): Promise<void> 
   const { link, world } = scene;
   const { wire } = link.stream as LinkedStream;
   const error = `<error type="cancel"><service-unavailable xmlns="${NS.stanzas}"/></error>`;
-  for (await world.loop.pass(PING_MS); wire.ping !== undefined; await world.loop.pass(PING_MS)) {
+  // A server that stops asks at once.
+  const pauseMs = link.hasStopped ? 10 : PING_MS;
+  for (await world.loop.pass(pauseMs); wire.ping !== undefined; await world.loop.pass(pauseMs)) {
     const [type, content] = random.chance(0.7) ? ['result', ''] : ['error', error];
     scene.say(`<iq type="${type}" id="${wire.ping}" from="${THEIRS}" to="${OURS}">${content}</iq>`);
     wire.ping = undefined;
   }
   link.outbox.acknowledge(Infinity);
+  if (link.hasStopped) link.close();
 }
 
 /** The other server sends a stanza, which this one counts as handled once both have agreed to count. */
@@ -177,12 +180,7 @@ export function resets({ run, link }: Scene): void {
   link.break();
 }
 
-/** The model's clock is a few milliseconds ahead of the server's, so it can't tell the outcome right at the limit. */
-const isAtCloseLimit = ({ link }: Scene): boolean =>
-  link.state === 'up' && Math.abs(link.unacknowledgedMs - CLOSE_MS) < 100;
-
 export function closes(scene: Scene): void {
-  if (isAtCloseLimit(scene)) return;
   scene.say(CLOSING_TAG);
   scene.link.hearClosingTag();
   scene.link.rest();
@@ -190,7 +188,6 @@ export function closes(scene: Scene): void {
 
 /** Its connection outlasts its closing tag. What is sent meanwhile waits for the next stream. */
 export async function closesSlowly(scene: Scene, random: Random): Promise<void> {
-  if (isAtCloseLimit(scene)) return;
   const { link } = scene;
   const { wire } = link.stream as LinkedStream;
   wire.lingers = true;
@@ -219,6 +216,7 @@ export async function stalls(scene: Scene): Promise<void> {
   const waitMs = link.isOpening ? scene.world.config.s2s.waitMs : link.state === 'suspended' ? RETURN_MS : CLOSE_MS;
   await scene.awaitEvent(link.since + waitMs);
   if (link.isOpening) return link.close('xstate.after.linkTimeout.link.opening');
+  if (link.state === 'up') return link.close();
   link.send('hang-up');
   link.rest();
 }

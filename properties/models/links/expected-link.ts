@@ -32,7 +32,7 @@ export class ExpectedLink {
   readonly outbox: Outbox;
   /** As in docs/reference/machines/link.md. */
   state = 'idle';
-  /** When it began to open, to close, or to wait for the other server's return. */
+  /** When it began to open, to close, or to wait for the other server's return or its last answer. */
   since = 0;
   stream: LinkedStream | undefined;
   /** Of a lost stream that may be resumed. */
@@ -51,11 +51,6 @@ export class ExpectedLink {
 
   get isOpening(): boolean {
     return this.state.startsWith('opening.');
-  }
-
-  /** How long the oldest unacknowledged stanza has been on its way. */
-  get unacknowledgedMs(): number {
-    return this.clock.now - (this.outbox.unacknowledged[0]?.writtenAt ?? this.clock.now);
   }
 
   /** The other server is to read this. */
@@ -109,7 +104,13 @@ export class ExpectedLink {
     this.askAboutKeys();
     if (!isResumed) this.outbox.lose();
     for (const stanza of this.outbox.flush()) this.#write(stanza);
-    if (this.hasStopped) this.close();
+    if (this.hasStopped) this.finish();
+  }
+
+  /** At a stop, a link that is up closes, unless it first waits for the answer to a ping. */
+  finish(): void {
+    if (this.stream?.counts === undefined && this.outbox.unacknowledged.length > 0) this.#enter('up');
+    else this.close();
   }
 
   /** This server ends the stream, with a last acknowledgement. A link that has not come up returns all that waits.
@@ -144,12 +145,9 @@ export class ExpectedLink {
     for (const { claimant } of this.keys.splice(0)) claimant.due.push(`result error ${condition}`);
   }
 
-  /** The other server has sent its closing tag. If it is not at fault, it reads everything. That is certain where
-   *  this server has closed first, and is assumed with stream management if no stanza has waited long. */
+  /** The other server has sent its closing tag, which acknowledges nothing. */
   hearClosingTag(): void {
-    const isRead = this.state === 'closing' || (this.stream?.counts !== undefined && this.unacknowledgedMs < CLOSE_MS);
     if (this.state !== 'closing') this.close('stream.ended');
-    if (this.stream?.isHeard === true && isRead) this.outbox.acknowledge(Infinity);
     this.send('hang-up');
     this.#enter('leaving');
   }
@@ -186,7 +184,6 @@ export class ExpectedLink {
     this.usedAt = this.clock.now;
     this.send(wordsOf(stanza));
     // Pings are not answered with pings.
-    if (this.stream?.counts !== undefined || stanza.to !== THEIRS)
-      this.outbox.write({ ...stanza, writtenAt: this.clock.now });
+    if (this.stream?.counts !== undefined || stanza.to !== THEIRS) this.outbox.write(stanza);
   }
 }

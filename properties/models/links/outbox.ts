@@ -28,11 +28,10 @@ export interface Stanza {
   readonly to: string;
   /** The condition, where an answer is an error. */
   readonly error?: string;
-  readonly isRepeated?: boolean;
+  /** How many streams have lost it. */
+  readonly losses?: number;
   /** It is a goodbye that has bounced already. */
   readonly isKept?: boolean;
-  /** When it was written to the stream on which it is unacknowledged. */
-  readonly writtenAt?: number;
 }
 
 const nameOf = ({ kind }: Stanza): string => kinds[kind][0];
@@ -53,6 +52,8 @@ export class Outbox {
   unacknowledged: Stanza[] = [];
   /** The goodbyes that could not be sent, by sender and recipient. */
   readonly kept = new Map<string, Stanza>();
+  /** Whether three streams have lost a goodbye, which then waits for longer than a history lasts. */
+  hasDeferred = false;
   /** Whether a device has asked to enter a room there, which the server then checks from time to time. */
   hasJoined = false;
   /** Each request that the other server has read, and the `id` of those that have had an answer since. */
@@ -109,8 +110,9 @@ export class Outbox {
    *  bounce. The rest is sent again before all else, but for available presence that later presence replaces. */
   lose(): void {
     const again: Stanza[] = [];
-    for (const stanza of this.unacknowledged.splice(0)) {
-      if (stanza.kind !== 'request' && !stanza.isRepeated) again.push({ ...stanza, isRepeated: true });
+    for (const lost of this.unacknowledged.splice(0)) {
+      const stanza = { ...lost, losses: (lost.losses ?? 0) + 1 };
+      if (stanza.kind !== 'request' && stanza.losses === 1) again.push(stanza);
       else if (stanza.kind !== 'request' || this.answer(stanza))
         this.#bounce(stanza, 'remote-server-timeout', { code: 'link-lost' });
     }
@@ -126,7 +128,8 @@ export class Outbox {
 
   #bounce(stanza: Stanza, condition: string, reason: object): void {
     const { id, from } = stanza;
-    if (stanza.kind === 'unavailable presence') this.kept.set(`${from} ${stanza.to}`, { ...stanza, isKept: true });
+    if (stanza.losses === 3) this.hasDeferred = true;
+    else if (stanza.kind === 'unavailable presence') this.kept.set(`${from} ${stanza.to}`, { ...stanza, isKept: true });
     if (stanza.isKept || typeOf(stanza) === 'error' || typeOf(stanza) === 'result') return;
     this.dueReads.push(`${from}: ${nameOf(stanza)} ${id} error ${condition}`);
     if (isMessage(stanza))

@@ -44,7 +44,7 @@ export async function play(run: ModelRun, script: Script): Promise<void> {
     await scene.check();
   }
   if (scene.server.state !== 'running' || scene.server.core.census().peers > 0 || scene.link.state !== 'idle') return;
-  if (scene.link.outbox.hasJoined || scene.link.outbox.kept.size > 0) return;
+  if (scene.link.outbox.hasJoined || scene.link.outbox.hasDeferred || scene.link.outbox.kept.size > 0) return;
   await run.rest();
   run.expect('timers without a link', scene.server.core.census().timers, 0);
 }

@@ -1,7 +1,19 @@
 /** Links that nobody uses, that outlast their server, or whose other end says nothing. @module */
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
-import { TYBALT, acknowledges, answers, complains, hurries, resets, sends, stalls, submit, writes } from './acts.ts';
+import {
+  TYBALT,
+  acknowledges,
+  answers,
+  answersPings,
+  complains,
+  hurries,
+  resets,
+  sends,
+  stalls,
+  submit,
+  writes,
+} from './acts.ts';
 import type { ExpectedLink, LinkedStream } from './expected-link.ts';
 import { soundOffer } from './negotiation.ts';
 import { play } from './scene.ts';
@@ -18,7 +30,8 @@ export const idleLinks: Model = {
   number: 'T8',
   name: 'a link closes in order when it is unused, or when its server stops',
   statement:
-    'A link closes between one and two times `s2s.idleMs` after its last stanza, and when the server stops. It still '
+    'A link closes between one and two times `s2s.idleMs` after its last stanza, and when the server stops; '
+    + 'then it first waits up to two seconds for the answer to a ping, if it needs one. It still '
     + 'takes what the other server had sent, unless it stops and has acknowledgements: then it sends '
     + '`system-shutdown`. Later stanzas wait until the old stream has ended, and then go over a new one. Nothing is '
     + 'left of a link that has nothing to do.',
@@ -34,8 +47,9 @@ function idleChoicesOf({ state, isOpening, stream, outbox, hasStopped }: Expecte
   return [
     [!hasStopped && 3, sends('message', 'answer')],
     [isOpening && 12, hurries],
-    [isUp && 4, staysInUse],
-    [isUp && 4, staysUnused],
+    [isUp && !hasStopped && 4, staysInUse],
+    [isUp && 4, hasStopped ? stalls : staysUnused],
+    [isUp && hasStopped && stream?.isBidirectional === true && 8, answersPings],
     [isClosing && !hasStopped && stream?.isBidirectional === true && stream.isHeard === true && 3, writes],
     [!isOpening && stream?.counts !== undefined && 1, acknowledges],
     [isClosing && 3, answers],
@@ -64,7 +78,7 @@ function stops({ run, server, link }: Scene): void {
   void server.stop();
   link.hasStopped = true;
   if (link.isOpening) link.close('stream.failed');
-  else if (link.state === 'up') link.close();
+  else if (link.state === 'up') link.finish();
 }
 
 export const silentLinks: Model = {

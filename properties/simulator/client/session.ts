@@ -18,6 +18,8 @@ export interface Message {
   readonly content: Content;
   /** `account`: for a user, who may not exist. `room`: for all occupants. `occupant`: for one of them. */
   readonly target: 'account' | 'room' | 'occupant';
+  /** Another server can recognize its repetition (XEP-0359). */
+  readonly hasOriginId?: boolean;
   readonly xml: string;
   from: Session;
   readonly sentAt: number;

@@ -8,6 +8,7 @@ import type { Message, Session } from '../client/session.ts';
 import { contents, ping, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content } from '../client/stanzas.ts';
 import { StreamEnded } from '../client/stream.ts';
+import { siteOf } from '../failures.ts';
 import type { ActOf, Kind } from '../generator/acts.ts';
 import { DOMAINS } from '../world.ts';
 import type { World } from '../world.ts';
@@ -50,8 +51,10 @@ export function messageOf(
   const sender = id.endsWith('7') ? ` from="${from.account}"` : '';
   // A push notification repeats the text, and so names its message.
   const children = contents[content].xml.replace('<body>', `<body>${id} `);
-  const xml = `<message${sender} to="${to}" type="${type}" id="${id}">${children}</message>`;
-  return { id, to, type, content, target, xml, from, sentAt: world.loop.now };
+  const hasOriginId = siteOf(to) !== siteOf(from.account) && /[02468]$/.test(id);
+  const originId = hasOriginId ? `<origin-id xmlns="${NS.stanzaIds}" id="${id}"/>` : '';
+  const xml = `<message${sender} to="${to}" type="${type}" id="${id}">${children}${originId}</message>`;
+  return { id, to, type, content, target, hasOriginId, xml, from, sentAt: world.loop.now };
 }
 
 export function enter(session: Session, room: string, nick: string): void {

@@ -11,7 +11,7 @@ import type { Failure } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
-import { partiesOf, readingsOf } from './messages.ts';
+import { isDurable, partiesOf, readingsOf } from './messages.ts';
 import { resendingOf } from './repetitions.ts';
 
 /** The refusal of the store during which a reader got the last of the messages that have overtaken a stored one. A
@@ -64,7 +64,9 @@ function excuseOfResending(world: World, message: Message, reader: Session): Exc
     other !== reader && other.account === reader.account && (isBehind(other) || mayHaveHad(world, other, message));
   // What a room has made of the first copy may be lost with the link, and it passes on the repetition too.
   const mayBeNew = message.target !== 'account' || world.reportedBounces.has(id);
-  if (!mayBeNew && !world.sessions.some(isRival)) return undefined;
+  // The first copy of what is never stored may have found nobody, and nothing shows that the second is one.
+  const isUnrecognized = message.hasOriginId !== true && !isDurable(message);
+  if (!mayBeNew && !isUnrecognized && !world.sessions.some(isRival)) return undefined;
   return citing('repeated', resendingOf(world, partiesOf(message), sentAt, sentAt));
 }
 

@@ -38,8 +38,6 @@ interface UnacknowledgedStanza {
   readonly outbound: OutboundStanza;
   readonly sender: Sender;
   readonly length: number;
-  /** When it was written, in milliseconds since the epoch. */
-  readonly at: number;
 }
 
 /** The counts of one stream, and the stanzas that they are about. */
@@ -116,7 +114,7 @@ export class Acknowledgements {
 
   /** Keeps a sent stanza until it is acknowledged. */
   track(outbound: OutboundStanza, sender: Sender, length: number): void {
-    this.#unacknowledged.push({ outbound, sender, length, at: this.#kernel.at });
+    this.#unacknowledged.push({ outbound, sender, length });
     this.#length += length;
     this.#advance({ type: 'stanza.written' });
   }
@@ -176,7 +174,7 @@ export class Acknowledgements {
     this.#stream.fail(streamErrorXml('resource-constraint', 'Too much waits to be acknowledged'));
   }
 
-  /** Sends `<r/>`, to learn whether the peer is alive. */
+  /** Sends `<r/>` at once, unless one is unanswered. */
   ask(): void {
     this.#advance({ type: 'ack.wanted' });
   }
@@ -186,18 +184,6 @@ export class Acknowledgements {
     if (this.#isClosed) return;
     this.#say(ackXml(this.handled));
     this.#isClosed = true;
-  }
-
-  /** Treats all sent stanzas as acknowledged: the peer has answered the closing tag behind them. */
-  settle(): void {
-    this.#forget(this.#unacknowledged.length);
-  }
-
-  /** The same where the peer has closed first, and reads on for a moment (RFC 6120 §4.4). A stanza that has waited
-   *  for longer than that shows that a partition may have delayed the closing tag, and that the peer may be gone. */
-  settleIfRecent(): void {
-    const { at, config } = this.#kernel;
-    if (at - (this.#unacknowledged[0]?.at ?? at) < config.delays.closeTimeout) this.settle();
   }
 
   /** Suspends counting, because the connection is lost. */

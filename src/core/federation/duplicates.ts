@@ -1,17 +1,20 @@
-/** Recognizes the messages that another server sends again because it has missed their acknowledgement. Spec: XEP-0198
- *  §4, XEP-0359 §2.1. Not here: what this server sends again (link/repetition.ts), a client's repetitions
+/** Drops the messages that another server sends again, where an id that must be unique shows that. An equal `id`
+ *  attribute and equal content show nothing: a sensor may send both with each alert. Spec: XEP-0198 §4, XEP-0359 §2,
+ *  RFC 6120 §8.1.3, DESIGN D16. Not here: what this server sends again (link/repetition.ts), a client's repetitions
  *  (messages/repeated.ts). @module */
 import type { Element } from 'ltx';
 import type { StreamId } from '../input.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { isLasting, isText } from '../messages/content.ts';
+import { settle } from '../messages/fate.ts';
 import { Recent } from '../recent.ts';
+import type { Jid } from '../stanzas/jid.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
-/** How many messages and closed streams are remembered, and for how many milliseconds a message is. */
+/** How many messages are remembered, and for how many milliseconds. */
 const MOST_MESSAGES = 10_000;
-const MOST_STREAMS = 1_000;
 const WINDOW_MS = 600_000;
 
 /** The messages that have one sender, recipient, `id` and content. */
@@ -32,26 +35,31 @@ export class Duplicates {
   /** Chat states outnumber texts, so they have a table of their own and displace none. */
   readonly #transient = new Recent<Received>(MOST_MESSAGES);
   readonly #refused = new Recent<true>(MOST_MESSAGES);
-  readonly #closed = new Recent<true>(MOST_STREAMS);
+  readonly #kernel: Kernel;
 
-  /** Notes a stanza whose turn has come.
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  /** Notes a stanza whose turn has come, and drops it if it is a repetition.
    *  @param stream that has carried it; of resumed streams the first, since a resumption repeats nothing
-   *  @param at in milliseconds since the epoch
-   *  @returns whether it is a repetition */
-  isDuplicate(stanza: Element, stream: StreamId, at: number): boolean {
-    if (!isRecognizable(stanza)) return false;
-    const children = childElements(stanza);
-    const content = children.filter((child) => !isServerStamp(child));
+   *  @returns whether it is dropped */
+  drop(stanza: Element, to: Jid, stream: StreamId): boolean {
+    if (!isRecognizable(stanza, to) || !this.#isDuplicate(stanza, stream)) return false;
+    const rule = 'XEP-0359 §2: a message with this unique id has arrived before';
+    settle(this.#kernel, stanza, to, { fate: 'dropped', rule, reason: { code: 'duplicate' } });
+    return true;
+  }
+
+  #isDuplicate(stanza: Element, stream: StreamId): boolean {
+    const { at } = this.#kernel;
+    const content = childElements(stanza).filter((child) => !isServerStamp(child));
     const { from, to, id, type } = stanza.attrs;
     const name = nameOf(from, to, id);
     const key = `${name}${type}${content.map((child) => serialize(child)).join('')}`;
     const received = isLasting(stanza) ? this.#lasting : this.#transient;
     const last = this.#refused.take(name) ? undefined : received.get(key);
-    // A server that has closed its stream has read the last acknowledgement, unless it says that the message is old.
-    const isInDoubt =
-      last !== undefined
-      && Math.abs(at - last.at) <= WINDOW_MS
-      && (content.length < children.length || !this.#closed.has(last.stream));
+    const isInDoubt = last !== undefined && Math.abs(at - last.at) <= WINDOW_MS;
     const isSameStream = isInDoubt && last.stream === stream;
     const count = isSameStream ? last.count + 1 : 1;
     const earlier = !isInDoubt ? 0 : Math.max(last.earlier, isSameStream ? 0 : last.count);
@@ -64,24 +72,22 @@ export class Duplicates {
   noteOutbound({ name, attrs: { from, to, id, type } }: Element): void {
     if (name === 'message' && type === 'error') this.#refused.set(nameOf(to, from, id), true);
   }
-
-  /** Notes that the other server has sent the closing tag of a stream. */
-  noteClosed(stream: StreamId): void {
-    this.#closed.set(stream, true);
-  }
 }
 
 const nameOf = (from = '', to = '', id = ''): string => JSON.stringify([from, to, id]);
 
-/** A room's subject, what a node announces, and the error for a second attempt are rightly said again. */
-function isRecognizable(stanza: Element): boolean {
-  const { from = '', id, type } = stanza.attrs;
-  if (stanza.name !== 'message' || id === undefined || type === 'error') return false;
-  if (type === 'groupchat') return isLasting(stanza) && childElements(stanza).some(isText);
-  const isFromClient = from.includes('/');
-  return isFromClient || (type !== 'headline' && isLasting(stanza));
+/** A room's subject and history, and the error for a second attempt, are rightly said again. */
+function isRecognizable(stanza: Element, to: Jid): boolean {
+  const { from = '', type } = stanza.attrs;
+  if (stanza.name !== 'message' || type === 'error') return false;
+  const children = childElements(stanza);
+  const ids = children.filter(({ attrs }) => attrs.xmlns === NS.stanzaIds && attrs.id !== undefined);
+  const hasOriginId = ids.some(({ name }) => name === 'origin-id');
+  if (type !== 'groupchat' || to.resource === undefined) return hasOriginId;
+  const isLive = children.some(isText) && !children.some(({ attrs }) => attrs.xmlns === NS.delay);
+  return isLive && (hasOriginId || ids.some(({ attrs }) => attrs['by'] === from.split('/', 1)[0]));
 }
 
-/** A server may stamp what it sends again (XEP-0203). A room's own stamp marks its history, which is no repetition. */
+/** A server may stamp what it sends again (XEP-0203). */
 const isServerStamp = ({ name, attrs: { xmlns, from = '@' } }: Element): boolean =>
   name === 'delay' && xmlns === NS.delay && !from.includes('@');

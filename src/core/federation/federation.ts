@@ -46,17 +46,20 @@ export class Federation {
   readonly #components = new Map<string, ComponentService>();
   readonly #lanes = new Lanes();
   readonly #answers = new Answers();
-  readonly #duplicates = new Duplicates();
+  readonly #duplicates: Duplicates;
   readonly #failures = new LinkFailures();
   readonly #resumptions: Resumptions;
   readonly #goodbyes: Goodbyes;
   readonly #outages: Outages;
+  /** At a stop, the links that wait for the answer to a ping. It may come over a stream of the other server. */
+  #awaitingPing = new Set<Link>();
   #lastStream = 0;
   #lastStanza = 0;
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
     federations.set(kernel, this);
+    this.#duplicates = new Duplicates(kernel);
     this.#goodbyes = new Goodbyes(kernel);
     this.#outages = new Outages(kernel);
     this.#resumptions = new Resumptions(kernel, this.#outages, () => [...this.#links.values()]);
@@ -160,8 +163,13 @@ export class Federation {
   /** Says goodbye to other servers and to components: no client is left. */
   stop(): void {
     this.#resumptions.stop();
-    for (const stream of [...this.#streams.values()]) stream.stop();
+    this.#awaitingPing = new Set([...this.#links.values()].filter((link) => link.isAwaitingPing));
+    this.#stopStreams();
     for (const link of [...this.#links.values()]) link.stop();
+  }
+
+  #stopStreams(): void {
+    if (this.#awaitingPing.size === 0) for (const stream of [...this.#streams.values()]) stream.stop();
   }
 
   #linkOf(pair: Pair, federation: FederationConfig, secret: string): Link | undefined {
@@ -182,6 +190,7 @@ export class Federation {
       nextStream: () => this.#nextStream(),
       isHosted: (domain) => this.#isHosted(domain),
       rested: (rested) => void this.#links.delete(rested.name),
+      stopped: (stopped) => void (this.#awaitingPing.delete(stopped) && this.#stopStreams()),
     }, pair);
     this.#links.set(name, link);
     return link;

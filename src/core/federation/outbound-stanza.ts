@@ -22,8 +22,8 @@ export interface OutboundStanza {
   readonly to: Jid;
   /** When it was given to its link, in milliseconds since the epoch. */
   readonly at?: number;
-  /** Whether the stanza was sent before, over a stream that was lost, and may have arrived. */
-  readonly isRepeated?: true;
+  /** How many streams have carried it, and ended without its acknowledgement. It may have arrived each time. */
+  readonly losses?: number;
   /** Its place among all stanzas for other servers. */
   readonly number: number;
   /** For a goodbye: keeps it when it can't be sent (beliefs/goodbyes.ts). */
@@ -54,6 +54,14 @@ export function isGoodbye(stanza: Element): boolean {
     ?.getChildren('status')
     .map(({ attrs }) => attrs['code']);
   return codes === undefined || (codes.includes('110') && !codes.includes('303'));
+}
+
+const bareOf = (jid = ''): string => jid.split('/', 1)[0] ?? '';
+
+/** The session and the room or contact that presence is between; the nick plays no part. */
+export function partiesOf(presence: Element): string {
+  const { from, to } = presence.attrs;
+  return childIn(presence, 'x', NS.mucUser) === undefined ? `${from}\n${bareOf(to)}` : `${bareOf(from)}\n${to}`;
 }
 
 /** Notes a message or a goodbye for the next core. The note is its sender's, so that the store removes it only
@@ -87,14 +95,14 @@ export function refuse(
   condition: StanzaErrorCondition,
   reason: FateReason,
 ): void {
-  const { stanza, to, isRepeated, keep, waitedMs } = outbound;
+  const { stanza, to, losses = 0, keep, waitedMs } = outbound;
   const { notes } = kernel;
   if (notes !== undefined && hasClosedLinks(kernel.shutdown) && notes.owedBy(stanza).length > 0) return;
   if (keep === undefined) notes?.release(stanza);
   else keep(outbound);
   if (stanza.name !== 'message') {
     if (!isOwnProbe(stanza) && waitedMs === undefined) reject(kernel, stanza, condition, reason);
-  } else if (isRepeated === true && isOfService(kernel, stanza)) {
+  } else if (losses > 0 && isOfService(kernel, stanza)) {
     settle(kernel, stanza, to, {
       fate: 'dropped',
       rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this',

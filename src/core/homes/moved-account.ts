@@ -31,6 +31,8 @@ export interface MovedAccount {
   /** The roster's state; absent where the roster was never loaded. */
   readonly roster: { readonly isBehind: boolean } | undefined;
   readonly believed?: Entries<readonly string[], BareJid> | undefined;
+  /** Those of `believed` that may have sent only directed presence. */
+  readonly believedDirected?: readonly string[] | undefined;
   readonly copied: Entries<true> | undefined;
   /** `Account.privateMessages`, under the name that the handoff format has for them. */
   readonly whispers:
@@ -40,8 +42,12 @@ export interface MovedAccount {
 type FromStore = 'exists' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended' | 'lastSeen';
 type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening';
 type NothingAtRest = 'isLeaving' | 'users';
+/** The next core checks all contacts anew. */
+type AskedAgain = 'probes';
 type Moved = keyof MovedAccount | 'privateMessages' | 'inbox';
-export type AccountFields = NoneUndecided<Exclude<keyof Account, Moved | FromStore | WorkedOut | NothingAtRest>>;
+export type AccountFields = NoneUndecided<
+  Exclude<keyof Account, Moved | FromStore | WorkedOut | NothingAtRest | AskedAgain>
+>;
 
 export function packAccount(kernel: Kernel, account: Account): MovedAccount {
   const { resources, backlog, roster, copied, privateMessages } = account;
@@ -55,6 +61,11 @@ export function packAccount(kernel: Kernel, account: Account): MovedAccount {
     messages: stanzas.messages,
     roster: roster && { isBehind: roster.isBehind },
     believed: account.believed && mapEntries(account.believed, (addresses) => [...addresses.keys()]),
+    believedDirected:
+      account.believed
+      && [...account.believed.values()].flatMap((beliefs) =>
+        [...beliefs].flatMap(([address, { isBroadcast }]) => (isBroadcast ? [] : address)),
+      ),
     copied: copied?.entries(),
     whispers:
       privateMessages
@@ -84,8 +95,9 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   const backlog = moved.backlog.map((held) => unpackHeld(kernel, account, held, { resources, stanzas }));
   stanzas.finish();
   if (account.roster !== undefined) account.roster.isBehind = moved.roster?.isBehind === true;
-  account.believed =
-    moved.believed && new Map(mapEntries(moved.believed, (all) => new Map(all.map((address) => [address, true]))));
+  const directed = new Set(moved.believedDirected);
+  const beliefIn = (address: string) => [address, { isConfirmed: true, isBroadcast: !directed.has(address) }] as const;
+  account.believed = moved.believed && new Map(mapEntries(moved.believed, (all) => new Map(all.map(beliefIn))));
   account.copied = moved.copied && refill(new Recent(MOST_COPIED), moved.copied);
   if (moved.whispers !== undefined)
     refill(

@@ -105,8 +105,13 @@ export interface Reconciliation {
   watchContacts(account: Account): void;
   /** An account or a room has no session any more. */
   unwatch(owner: BareJid): void;
-  /** Presence has arrived for an account. */
-  hear(presence: Element, from: Jid, to: Jid): void;
+  /** The server of an account's contact is about to say which of its resources are available. */
+  expectPresence(account: BareJid, contact: Jid): void;
+  /** Presence has arrived for an account.
+   *  @returns whether it belongs to a check, and is not for the clients */
+  hear(presence: Element, from: Jid, to: Jid): boolean;
+  /** Takes a stanza for a room, if it belongs to a check. */
+  takeForRoom(stanza: Element, from: Jid, to: Jid): boolean;
   /** Takes an iq for a session, if it belongs to a check. */
   takeIq(iq: Element, from: Jid, to: Jid): boolean;
   /** Stanzas to or from a domain may have been lost; without one, those of any. */

@@ -60,6 +60,7 @@ export function hearRoom(kernel: Kernel, to: Jid, presence: Element): void {
     resource?.parted?.delete(`${from.bare}/${from.resource}`); // it was put out, and came in anew meanwhile
     if (resource !== undefined) kernel.reconciler?.watch(resource.account.jid, from);
     farewell.nick = from.resource;
+    delete farewell.unreachableSince;
   } else if (event.type === 'room.refused' && farewell.state.value === 'present' && from.resource !== farewell.nick && resource !== undefined) {
     // It keeps its nick (XEP-0045 §7.6). A later visit may have asked for the refused one again.
     if (isPresentVisit(farewell)) forget(kernel, resource, `${from.bare}/${from.resource}`);
@@ -149,7 +150,11 @@ function noteSettled(kernel: Kernel, resource: Resource, room: BareJid): void {
 }
 
 /** What a room's presence says about the occupant that it is sent to. A new nick is no goodbye (XEP-0045 §7.6). */
-function eventOf({ attrs: { type }, children }: Element, from: Jid, { nick }: Pick<Farewell, 'nick'>): FarewellEvent | undefined {
+export function eventOf(
+  { attrs: { type }, children }: Element,
+  from: Jid,
+  { nick }: Pick<Farewell, 'nick'>,
+): FarewellEvent | undefined {
   if (type === 'error') return { type: 'room.refused' };
   const codes = children.flatMap((child) => (typeof child !== 'string' && child.name === 'x' && child.attrs.xmlns === NS.mucUser ? child.getChildren('status').map((status) => String(status.attrs.code)) : []));
   const isSelf = codes.includes('110') || (type === 'unavailable' && from.resource === nick);

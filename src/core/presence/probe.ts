@@ -48,11 +48,13 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
     const mayKnow = isOwn || isSubscriber(roster, from.bare);
     // Who may not must not learn from the order of the answers that somebody is coming (THEOREMS T5).
     if (mayKnow && isAnyComing(account)) return holdProbe(kernel, account, from, to, id);
-    if (mayKnow) answerSubscriber(account, seen, from, to, id, reply, lastSeenOf(kernel, account));
+    const resource = to.resource === undefined ? undefined : account.resources.get(to.resource);
+    const isKnown = resource && isTold(kernel, resource, from) && isAllowed(kernel, resource, 'other', from);
+    // A subscriber, too, may know of a resource by directed presence alone (RFC 6121 §4.6.6).
+    if (mayKnow && isKnown) reply(bare(resource, from));
+    else if (mayKnow) answerSubscriber(account, seen, from, to, id, reply, lastSeenOf(kernel, account));
     // One who has just been approved is about to be shown what it asks for (RFC 6121 §3.1.5).
     else if (!isApproved(roster, from.bare)) {
-      const resource = to.resource === undefined ? undefined : account.resources.get(to.resource);
-      const isKnown = resource !== undefined && isTold(kernel, resource, from) && isAllowed(kernel, resource, 'other', from);
       if (isKnown) reply(bare(resource, from));
       // A refusal would withdraw the prober's request on its side only, and a later approval would meet nothing.
       else if (!hasAsked(roster, from.bare)) yield* receiveSubscription(kernel, { type: 'unsubscribed', from: account.jid, to: from.bare, stanza: refusal(account.jid, from.bare, id) });

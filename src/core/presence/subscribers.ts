@@ -64,6 +64,7 @@ export function probe(kernel: Kernel, resource: Resource, contact: Jid): void {
       if (isShownTo(kernel, other, resource.account.jid) && other.lastPresence !== undefined && admits(kernel, resource, other.lastPresence)) show(kernel, other, resource);
     }
   } else if (mayProbe(kernel, resource, contact)) {
+    kernel.reconciler?.expectPresence(resource.account.jid, contact);
     deliver(kernel, presence({ from: resource.account.jid, to: contact.bare, type: 'probe' }), contact);
   }
 }

@@ -169,6 +169,7 @@ class Rooms implements Service, RoomsAtHome {
 
   #dispatch(received: Received): void {
     const { stanza, to } = received;
+    if (this.#kernel.reconciler?.takeForRoom(stanza, received.from, to) === true) return;
     const fault = stanza.name === 'iq' ? faultOf(stanza) : undefined;
     if (fault !== undefined) return this.#inbox.send(refuse(received, fault));
     if (!this.#directory.isListed || this.#inbox.isWaitingFor(this.domain)) {

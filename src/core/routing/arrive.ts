@@ -8,6 +8,7 @@ import { deliverCopy } from '../messages/deliver.ts';
 import { bounce } from '../messages/fate.ts';
 import { isForArchive } from '../messages/reach.ts';
 import { hearRoom, isLateWelcome, isSpokenFor } from '../presence/farewells.ts';
+import { takeAnswerToLostLeave } from '../presence/lost-leaves.ts';
 import { receiveForeignIq } from './iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -115,11 +116,12 @@ function arrivePresence(kernel: Kernel, stanza: Element, from: Jid, to: Jid): Ta
   if (to.local === undefined) return undefined; // RFC 6120 §10.5.1: the server has no use for it
   if (isSubscriptionType(type)) {
     if (type !== 'subscribe' && isNoResource(kernel, to)) return undefined; // RFC 6121 §8.5.3.2.2
+    if (type === 'subscribed') kernel.reconciler?.expectPresence(to.bare, from);
     return receiveSubscription(kernel, { type, from: from.bare, to: to.bare, stanza: readdressed(stanza, { to: to.bare }) }); // RFC 6121 §3.1.3
   }
   if (type === 'probe') return answerProbe(kernel, from, to, stanza.attrs.id);
   if (type === undefined || type === 'unavailable' || type === 'error') {
-    kernel.reconciler?.hear(stanza, from, to);
+    if (kernel.reconciler?.hear(stanza, from, to) === true || takeAnswerToLostLeave(kernel, to, stanza)) return;
     takePresence(kernel, to, stanza);
     if (type !== 'error' && to.resource === undefined && kernel.extensions.hasPresenceHooks) kernel.extensions.hasPassed({ stanza, from, resource: undefined, account: to.bare });
     return undefined;

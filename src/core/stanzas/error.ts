@@ -116,3 +116,7 @@ export function conditionOf(error: Element | undefined): StanzaErrorCondition {
   const named = children.find(({ name, attrs }) => attrs.xmlns === NS.stanzas && Object.hasOwn(errorTypes, name));
   return (named?.name ?? 'undefined-condition') as StanzaErrorCondition;
 }
+
+/** Whether a condition says that a server on the way could not be reached (RFC 6120 §8.3.3.16, §8.3.3.17). */
+export const isUnreachable = (condition: string): boolean =>
+  condition === 'remote-server-not-found' || condition === 'remote-server-timeout';

@@ -35,7 +35,24 @@ export interface Farewell {
   /** The `id` of the server's question whether the resource is still in, until the answer or the client's next
    *  presence to the room. */
   checkId?: string;
+  /** Since when each such question has had an error that the room can't be reached, in milliseconds since the epoch. */
+  unreachableSince?: number;
 }
+
+/** That an account's clients believe a resource of a contact in another domain to be available. */
+export interface Belief {
+  /** It has sent presence since the last check began. */
+  isConfirmed: boolean;
+  /** Its server shows it in answer to a probe, which it doesn't for one that has only sent directed presence. */
+  isBroadcast: boolean;
+}
+
+/** A question about a contact in another domain, which its server answers with presence. */
+export type OpenProbe =
+  /** A client has caused it, by its first presence or a subscription. `at` is in milliseconds since the epoch. */
+  | { readonly kind: 'client'; readonly at: number }
+  /** A check asks for the contact, or for single resources. */
+  | { readonly kind: 'contact' | 'resource' };
 
 /** Presence for a resource that does not hear any yet, in its order. */
 export interface AwaitedPresence {

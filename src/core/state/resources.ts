@@ -29,7 +29,7 @@ import type { ResourceView } from './resource-view.ts';
 import type { SessionPush } from './session-push.ts';
 import { StoreCursor } from './store-cursor.ts';
 import type { Login } from './login.ts';
-import type { AwaitedPresence, Parting, Roster } from './presence-records.ts';
+import type { AwaitedPresence, Belief, OpenProbe, Parting, Roster } from './presence-records.ts';
 import { BacklogOf } from './backlog.ts';
 import type { HeldMessageOf, HeldStanzaOf } from './backlog.ts';
 
@@ -157,9 +157,10 @@ export class Account {
   groups: SharedGroups | undefined;
   /** Absent until the roster is needed. */
   roster: Roster | undefined;
-  /** By contact in another domain, the resources that its clients believe to be available; false for one that has not
-   *  answered the last probe yet. */
-  believed: Map<BareJid, Map<string, boolean>> | undefined;
+  /** By contact in another domain, the resources that its clients believe to be available. */
+  believed: Map<BareJid, Map<string, Belief>> | undefined;
+  /** By contact in another domain, the last question about it. */
+  probes: Map<BareJid, OpenProbe> | undefined;
   /** What it publishes, once somebody has asked. */
   nodes: Collection | undefined;
   /** The hash of the picture that it publishes, once it is known, and the node that has it; empty when there is none. */

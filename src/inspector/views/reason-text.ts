@@ -156,6 +156,11 @@ const reasons: Table<FateReason, string> = {
     cause === undefined ? `No link to ${domain}.` : linkFailureText(domain, cause) + (linkKeys[cause.code] ?? ''),
     'RFC 6120 §10.4.3',
   ],
+  duplicate: () => [
+    'has arrived before',
+    'The other server has sent it again. The first copy, with the same unique id, has arrived.',
+    'XEP-0359 §2',
+  ],
   'link-lost': ({ domain }) => [
     'link was lost',
     `The link broke before ${domain} had acknowledged it, and it is not sent again. It may have arrived.`,

@@ -162,10 +162,11 @@ describe('two servers of this project', () => {
 
   test('an idle link ends with a last acknowledgement from each side, and nothing comes back or twice (XEP-0198 §4)', async () => {
     romeo.send(message('juliet@verona.test', 'a'));
+    await net.settle();
     for (let times = 0; times < 2; times += 1) here.fire('link verona.test mantua.test use');
     await net.settle();
     expect(net.said.slice(-4).map((line) => line.replace(/ xmlns="[^"]*"/, ''))).toEqual([
-      'verona.test → mantua.test: <a h="0"/>',
+      'verona.test → mantua.test: <a h="1"/>',
       'verona.test → mantua.test: </stream:stream>',
       'mantua.test → verona.test: <a h="1"/>',
       'mantua.test → verona.test: </stream:stream>',
@@ -176,6 +177,16 @@ describe('two servers of this project', () => {
       expect.objectContaining({ timers: 0, links: 0, peers: 0 }),
       expect.objectContaining({ timers: 0, links: 0, peers: 0 }),
     ]);
+  });
+
+  test('a link that only brings messages is not idle', async () => {
+    for (const id of ['a', 'b', 'c']) {
+      romeo.send(message('juliet@verona.test', id));
+      await net.settle();
+      here.fire('link verona.test mantua.test use');
+    }
+    await net.settle();
+    expect(net.said.join()).not.toContain('</stream:stream>');
   });
 
   test('a link that comes up during a stop carries what was in doubt, and closes', async () => {
@@ -387,7 +398,7 @@ describe('a server that acknowledges, and resumes nothing', () => {
     expect(accept().read.at(-1)).toContain('id="a"');
   });
 
-  test('one that closes in order without a word: what was sent counts as arrived (RFC 6120 §4.4)', async () => {
+  test('one that closes in order without a word: what was sent is sent again (XEP-0198 §4)', async () => {
     juliet.send(message('romeo@mantua.test', 'a'));
     await world.settle();
     const link = accept(`<enabled xmlns="${sm}"/>`);
@@ -395,10 +406,11 @@ describe('a server that acknowledges, and resumes nothing', () => {
     link.says('</stream:stream>');
     world.lose(link.stream);
     await world.settle();
-    expect([asked, await heard(juliet)]).toEqual([[], []]);
+    expect(accept().read.at(-1)).toContain('id="a"');
+    expect(await heard(juliet)).toEqual([]);
   });
 
-  test('one that refuses to acknowledge and ignores pings has read all if it answers the closing tag', async () => {
+  test('one that refuses to acknowledge and ignores pings is sent all again, whatever its closing tag', async () => {
     const fates: string[] = [];
     world.core.observe({ onFate: ({ fate }) => void fates.push(fate) });
     const fire = (kind: RegExp) => world.fire([...world.timers.keys()].find((name) => kind.test(name)) ?? '');
@@ -412,7 +424,8 @@ describe('a server that acknowledges, and resumes nothing', () => {
     link.says('</stream:stream>');
     world.lose(link.stream);
     await world.settle();
-    expect([asked, fates, await heard(juliet)]).toEqual([[], ['routed'], []]);
+    expect(accept().read.at(-1)).toContain('id="a"');
+    expect([fates, await heard(juliet)]).toEqual([[], []]);
   });
 
   test('one that acknowledges nothing is given up when too much is on its way; the limit is of the configuration (XEP-0198 §4)', async () => {

@@ -18,8 +18,9 @@ const channel = {
   certified: ['mantua.test'],
 };
 const wire = { write: () => {}, startTls: () => {}, disconnect: () => {} };
+const originId = '<origin-id xmlns="urn:xmpp:sid:0" id="5f1c"/>';
 const message = (text: string, more = '', attrs = 'from="romeo@mantua.test/orchard" type="chat"'): string =>
-  `<message ${attrs} to="juliet@verona.test/balcony" id="1"><body>${text}</body>${more}</message>`;
+  `<message ${attrs} to="juliet@verona.test/balcony" id="1"><body>${text}</body>${originId}${more}</message>`;
 const delay = (from: string): string => `<delay xmlns="urn:xmpp:delay" from="${from}" stamp="2026-01-01T00:00:00Z"/>`;
 const ofRoom = 'from="garden@mantua.test/romeo" type="groupchat"';
 const subject = `<message ${ofRoom} to="juliet@verona.test/balcony" id="1"><subject>Roses</subject></message>`;
@@ -27,7 +28,9 @@ const error = message('Yes', '', 'from="romeo@mantua.test" type="error"');
 const noStore = '<no-store xmlns="urn:xmpp:hints"/>';
 const transient = message('Yes', noStore);
 const headline = message('Yes', '', 'from="romeo@mantua.test/orchard" type="headline"');
-const notification = message('Yes', '', 'from="romeo@mantua.test" type="headline"');
+const alert = (more = '', attrs?: string): string => message('Door open', more, attrs).replace(originId, '');
+const notification = alert('', 'from="romeo@mantua.test" type="headline"');
+const identifiedBy = (by: string): string => alert(`<stanza-id xmlns="urn:xmpp:sid:0" by="${by}" id="7"/>`, ofRoom);
 
 let world: InProcess;
 let juliet: Client;
@@ -80,9 +83,11 @@ describe.each([
     { what: 'so is one that is stamped', streams: [yes, message('Yes', delay('mantua.test'))], reads: [1, 0] },
     { what: 'other content under the same id arrives', streams: [yes, yes + no], reads: [1, 1] },
     { what: 'equal messages on one stream are distinct', streams: [yes + yes, yes + yes + yes], reads: [2, 1] },
-    { what: 'after a closing tag an equal message is new', streams: [yes + end, yes], reads: [1, 1] },
-    { what: 'unless it is stamped', streams: [yes + end, message('Yes', delay('mantua.test'))], reads: [1, 0] },
-    { what: 'without an id all arrive', streams: [yes, yes].map((xml) => xml.replace(' id="1"', '')), reads: [1, 1] },
+    { what: 'a closing tag makes no difference', streams: [yes + end, yes], reads: [1, 0] },
+    { what: 'without a unique id all arrive', streams: [alert(), alert() + end, alert()], reads: [1, 1, 1] },
+    { what: 'also one that has waited', streams: [alert(), alert(delay('mantua.test'))], reads: [1, 1] },
+    { what: "a room's stanza id is unique", streams: Array(2).fill(identifiedBy('garden@mantua.test')), reads: [1, 0] },
+    { what: "anybody else's is not", streams: Array(2).fill(identifiedBy('romeo@mantua.test')), reads: [1, 1] },
     { what: 'a second attempt gets its error too', streams: [error, error], reads: [1, 1] },
     { what: 'a repetition of what is never stored is dropped', streams: [transient, transient], reads: [1, 0] },
     { what: "so is one of a client's headline", streams: [headline, headline], reads: [1, 0] },
@@ -90,8 +95,10 @@ describe.each([
     { what: "a room's subject comes again", streams: [subject, subject], reads: [1, 1] },
     {
       what: "a room's history is no repetition",
-      streams: ['', '', delay('garden@mantua.test')].map((more) => message('Yes', more, ofRoom)),
-      reads: [1, 0, 1],
+      streams: ['', '', delay('garden@mantua.test'), delay('garden@mantua.test'), delay('mantua.test')].map((more) =>
+        message('Yes', more, ofRoom),
+      ),
+      reads: [1, 0, 1, 1, 1],
     },
   ])('$what', async ({ streams, reads }) => {
     const counts = [];

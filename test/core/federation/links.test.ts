@@ -189,6 +189,8 @@ describe('links: the closing tag (RFC 6120 §4.4)', () => {
     const { juliet } = await begin({ ...verona, config: { streamManagement: false } }, mantua);
     juliet.send(message('romeo@mantua.test/orchard', 'one'));
     await net.settle();
+    here.fire([...here.timers.keys()].find((name) => name.endsWith(' ask')) ?? '');
+    await net.settle();
     here.fire('link verona.test mantua.test use');
     there.feed({ type: 'stream.silent', stream: 'server-2' });
     await net.settle();
@@ -213,7 +215,7 @@ describe('links: the closing tag (RFC 6120 §4.4)', () => {
     expect(there.effects.slice(before)).toMatchObject([{ type: 'send', stream, xml: answer }]);
   });
 
-  test('what the other server has sent before it saw ours arrives', async () => {
+  test('what the other server has sent before it saw ours arrives, and is sent again for want of a receipt', async () => {
     const { juliet, romeo } = await begin(verona, mantua);
     juliet.send(message('romeo@mantua.test/orchard', 'one'));
     await net.settle();
@@ -221,8 +223,8 @@ describe('links: the closing tag (RFC 6120 §4.4)', () => {
     idle();
     romeo.send(message('juliet@verona.test/balcony', 'two'));
     await net.settle();
-    expect(String(await juliet.next())).toContain('two');
-    expect(net.lines).toEqual([]);
+    for (let copies = 0; copies < 2; copies += 1) expect(String(await juliet.next())).toContain('two');
+    expect(net.lines).toEqual(['mantua.test verona.test']);
   });
 
   test.each([

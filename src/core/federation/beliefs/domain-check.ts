@@ -1,7 +1,7 @@
 /** When this core checks what its users believe about one other domain, and how fast. A round begins when the domain
  *  answers a ping, and each batch of checks waits for the answer to a ping behind the one before. Spec: XEP-0199 §4.3,
- *  XEP-0410 §3.2, THEOREMS T17. Not here: the checks (rooms.ts, contacts.ts), who needs them (reconciler.ts).
- *  @module */
+ *  XEP-0410 §3.2, THEOREMS T17. Not here: the checks (rooms.ts, contacts.ts, guests.ts), who needs them
+ *  (reconciler.ts). @module */
 import { Element } from 'ltx';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { request } from '../../routing/questions.ts';
@@ -14,7 +14,7 @@ import { pauseAfter, SHORT_OUTAGE_MS } from './backoff.ts';
 const BATCH = 50;
 const BATCH_PAUSE_MS = 500;
 /** How long after the last ping a server may still answer a probe. */
-const GRACE_MS = 5_000;
+export const GRACE_MS = 5_000;
 /** A server whose connections break all the time is checked no more often. */
 const LEAST_INTERVAL_MS = 10_000;
 /** Contacts are probed at every fourth routine check: there are more of them than of rooms. */
@@ -28,8 +28,11 @@ export type Scope = 'rooms' | 'beliefs' | 'all';
 export interface Check {
   /** Asks it, unless it has become pointless. */
   ask(): void;
-  /** Draws the conclusion from a missing answer. */
-  conclude?(): void;
+  /** Draws the conclusion from what the domain has said, or has not, before it answered a ping.
+   *  @returns the further questions that this leaves open */
+  conclude?(): readonly Check[];
+  /** No answer is expected any more, to this question or to those that have followed from it. */
+  end?(): void;
   /** Draws the conclusion from a domain that stays away. */
   giveUp?(): void;
 }
@@ -53,6 +56,8 @@ export class DomainCheck {
   #turn = 0;
   /** While it is `doubted`: a connection has come up since the last failure. */
   #isConnected = false;
+  /** The first questions of the last round that has not come to its end. */
+  #round: readonly Check[] = [];
   #routineRounds = 0;
   /** The pauses since the domain last answered. */
   #waitedMs = 0;
@@ -88,10 +93,16 @@ export class DomainCheck {
 
   end(): void {
     this.#enter('trusted');
+    this.#replaceRound([]);
+  }
+
+  #replaceRound(checks: readonly Check[]): void {
+    for (const check of this.#round) check.end?.();
+    this.#round = checks;
   }
 
   #trust(): void {
-    this.#enter('trusted');
+    this.end();
     const routine = (): void => {
       this.#routineRounds += 1;
       this.#reach(this.#routineRounds % ROUNDS_PER_PROBE === 0 ? 'beliefs' : 'rooms');
@@ -123,7 +134,8 @@ export class DomainCheck {
   #begin(): void {
     this.#enter('checking');
     this.#checkedAt = this.#kernel.at;
-    this.#ask(this.#believers.checksOf(this.#scope), 0, true);
+    this.#replaceRound(this.#believers.checksOf(this.#scope));
+    this.#ask(this.#round, 0, true);
   }
 
   /** @param areAnswered the domain has answered the pings so far. From silence follows nothing where it does not. */
@@ -134,10 +146,14 @@ export class DomainCheck {
     this.#ping((isAnswered) => {
       const isSure = areAnswered && isAnswered;
       const conclude = (): void => {
-        this.#trust();
-        for (const check of isSure ? checks : []) check.conclude?.();
+        const further = isSure ? checks.flatMap((check) => check.conclude?.() ?? []) : [];
+        if (turn !== this.#turn) return;
+        if (further.length > 0) this.#ask(further, 0, true);
+        else this.#trust();
       };
-      if (first + BATCH >= checks.length) this.#kernel.startTimer(this.#timer, '', conclude, GRACE_MS);
+      // Silence decides nothing after the first questions, so the further ones need no grace.
+      const graceMs = checks === this.#round ? GRACE_MS : BATCH_PAUSE_MS;
+      if (first + BATCH >= checks.length) this.#kernel.startTimer(this.#timer, '', conclude, graceMs);
       else this.#kernel.startTimer(this.#timer, '', () => this.#ask(checks, first + BATCH, isSure), BATCH_PAUSE_MS);
     });
   }

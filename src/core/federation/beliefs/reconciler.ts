@@ -10,10 +10,11 @@ import { roomsOf } from '../../rooms/service.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import type { Account } from '../../state/resources.ts';
-import { contactsOf, noteBelief } from './contacts.ts';
+import { contactsOf, expectPresence, noteBelief, takeAnswerToProbe } from './contacts.ts';
 import { DomainCheck } from './domain-check.ts';
 import type { Check, Scope } from './domain-check.ts';
-import { guestsOf, RoomChecks } from './rooms.ts';
+import { GuestChecks } from './guests.ts';
+import { RoomChecks } from './rooms.ts';
 
 interface Watched {
   readonly check: DomainCheck;
@@ -24,12 +25,14 @@ interface Watched {
 export class Reconciler implements Reconciliation {
   readonly #kernel: Kernel;
   readonly #rooms: RoomChecks;
+  readonly #guests: GuestChecks;
   readonly #watched = new Map<string, Watched>();
   readonly #domainsOf = new Map<BareJid, Set<string>>();
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
     this.#rooms = new RoomChecks(kernel);
+    this.#guests = new GuestChecks(kernel);
   }
 
   watch(owner: BareJid, other: Jid): void {
@@ -60,12 +63,24 @@ export class Reconciler implements Reconciliation {
     this.#domainsOf.delete(owner);
   }
 
-  hear(presence: Element, from: Jid, to: Jid): void {
+  expectPresence(jid: BareJid, contact: Jid): void {
+    const account = this.#kernel.accounts.get(jid);
+    if (account !== undefined && isForeign(this.#kernel, contact)) expectPresence(this.#kernel, account, contact);
+  }
+
+  hear(presence: Element, from: Jid, to: Jid): boolean {
     const account = to.resource === undefined ? this.#kernel.accounts.get(to.bare) : undefined;
     // The presence in which `noteBlocked` ends a belief comes from a domain that is no longer foreign.
-    if (account === undefined || !(isForeign(this.#kernel, from) || account.believed?.has(from.bare) === true)) return;
-    noteBelief(account, from, presence);
+    if (account === undefined || !(isForeign(this.#kernel, from) || account.believed?.has(from.bare) === true))
+      return false;
+    if (takeAnswerToProbe(account, from, presence)) return true;
+    noteBelief(this.#kernel, account, from, presence);
     if (account.believed?.has(from.bare) === true) this.watch(account.jid, from);
+    return false;
+  }
+
+  takeForRoom(stanza: Element, from: Jid, to: Jid): boolean {
+    return this.#guests.take(stanza, from, to);
   }
 
   takeIq(iq: Element, from: Jid, to: Jid): boolean {
@@ -158,6 +173,6 @@ export class Reconciler implements Reconciliation {
     if (account !== undefined) yield* this.#rooms.visitsOf(account, domain);
     if (scope === 'rooms') return;
     if (account !== undefined) yield* contactsOf(kernel, account, domain, scope);
-    if (room !== undefined) yield* guestsOf(kernel, room, domain);
+    if (room !== undefined) yield* this.#guests.guestsOf(room, domain);
   }
 }

@@ -1,5 +1,5 @@
-/** Checks of rooms: whether a session is still in a room of another domain, and whether a guest of a room here is still
- *  there. Spec: XEP-0410 §3.2, XEP-0045 §11.1, §18.1.2, THEOREMS T17. Not here: when (domain-check.ts). @module */
+/** Checks whether a session is still in a room of another domain. Spec: XEP-0410 §3.2, XEP-0045 §11.1, THEOREMS T17.
+ *  Not here: when (domain-check.ts), the guests of rooms here (guests.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { deliver } from '../../kernel/destination.ts';
@@ -7,22 +7,29 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import { endDirected } from '../../presence/directed.ts';
 import { endVisit } from '../../presence/farewells.ts';
 import { isAllowed } from '../../privacy/filter.ts';
-import type { Room } from '../../rooms/state/room.ts';
-import { conditionOf } from '../../stanzas/error.ts';
+import { conditionOf, isUnreachable } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { childIn, resultOf } from '../../stanzas/stanza.ts';
 import type { Farewell } from '../../state/presence-records.ts';
 import type { Account, Resource } from '../../state/resources.ts';
 import { NS } from '../../xml/namespaces.ts';
+import { SHORT_OUTAGE_MS } from './backoff.ts';
 import type { Check } from './domain-check.ts';
 
 /** The `id` of a question begins with one of these, so that no answer reaches the client, however late it comes. */
 const PING = 'waystate-ping-';
 const LOOKUP = 'waystate-info-';
 
-/** The errors of a room that doesn't count the asker among its occupants (XEP-0410 §3.2). */
-const absent: ReadonlySet<string> = new Set(['not-acceptable', 'not-allowed', 'bad-request', 'gone']);
+/** The errors of a client without pings, and of a service that is overloaded or broken. Any other says that the asker
+ *  is no occupant, or that the room can't be reached (XEP-0410 §3.2). */
+const inconclusive: ReadonlySet<string> = new Set([
+  'service-unavailable',
+  'feature-not-implemented',
+  'resource-constraint',
+  'policy-violation',
+  'internal-server-error',
+]);
 
 /** Asks rooms of other domains, in the name of the sessions that are in them. */
 export class RoomChecks {
@@ -38,7 +45,11 @@ export class RoomChecks {
     for (const resource of resources.values()) {
       for (const room of this.#kernel.farewells.get(resource.jid)?.keys() ?? []) {
         if (parseJid(room)?.domain !== domain || this.#visitOf(resource, room) === undefined) continue;
-        yield { ask: () => this.#ask(resource, room, PING), giveUp: () => this.#leave(resource, room) };
+        yield {
+          ask: () => this.#ask(resource, room, PING),
+          conclude: () => this.#leaveIfUnreachable(resource, room),
+          giveUp: () => this.#leave(resource, room),
+        };
       }
     }
   }
@@ -57,7 +68,10 @@ export class RoomChecks {
     if (isCurrent) delete visit.checkId;
     const error = type === 'error' ? iq.getChild('error') : undefined;
     const condition = error === undefined ? '' : conditionOf(error);
-    if (condition !== 'item-not-found' && (id.startsWith(LOOKUP) || !absent.has(condition))) return true;
+    if (isUnreachable(condition)) visit.unreachableSince ??= this.#kernel.at;
+    else delete visit.unreachableSince;
+    const isAbsent = error !== undefined && !isUnreachable(condition) && !inconclusive.has(condition);
+    if (!isAbsent || (id.startsWith(LOOKUP) && condition !== 'item-not-found')) return true;
     if (isCurrent) this.#conclude(resource, from.bare, condition, id.startsWith(PING));
     // The client may have entered anew behind the question.
     else if (visit.checkId === undefined) this.#ask(resource, from.bare, PING);
@@ -70,6 +84,15 @@ export class RoomChecks {
     else if (condition === 'item-not-found' || condition === 'not-acceptable')
       endVisit(this.#kernel, resource.jid, room);
     else this.#leave(resource, room);
+  }
+
+  /** The domain answers, and has just said again that it can't reach the room: so does a gateway that has lost its
+   *  network. The room then counts as away, as a domain does after the same time. */
+  #leaveIfUnreachable(resource: Resource, room: BareJid): [] {
+    const { at } = this.#kernel;
+    const { unreachableSince = at, checkId } = this.#visitOf(resource, room) ?? {};
+    if (checkId === undefined && Math.abs(at - unreachableSince) >= SHORT_OUTAGE_MS) this.#leave(resource, room);
+    return [];
   }
 
   #visitOf(resource: Resource, room: BareJid): Farewell | undefined {
@@ -104,20 +127,5 @@ export class RoomChecks {
     const told = [...(resource.directed?.keys() ?? [])].filter((address) => address.startsWith(`${room}/`));
     for (const address of told) endDirected(this.#kernel, resource, address);
     endVisit(this.#kernel, resource.jid, room);
-  }
-}
-
-/** One check for each session of another domain in a room here: an empty message, which comes back if the session is
- *  gone (RFC 6121 §8.5.3.2.1). A ping would wake a telephone, and its errors don't tell a client from its server. */
-export function* guestsOf(kernel: Kernel, room: Room, domain: string): Generator<Check> {
-  for (const address of room.sessions.keys()) {
-    const to = parseJid(address);
-    if (to?.domain !== domain) continue;
-    const ask = (): void => {
-      const message = new Element('message', { type: 'groupchat', from: room.jid.bare, to: address });
-      message.c('no-store', { xmlns: NS.hints });
-      if (room.sessions.has(address)) deliver(kernel, message, to);
-    };
-    yield { ask, giveUp: ask };
   }
 }

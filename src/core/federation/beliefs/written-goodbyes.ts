@@ -1,11 +1,8 @@
 /** The goodbyes that were lately written to a component. It acknowledges nothing, and many answer no ping, so they are
  *  said again if its connection turns out to be dead. Spec: XEP-0114 §3, THEOREMS T17. Not here: where they wait for
  *  its return (goodbyes.ts). @module */
-import type { Element } from 'ltx';
 import { Recent } from '../../recent.ts';
-import { childIn } from '../../stanzas/stanza.ts';
-import { NS } from '../../xml/namespaces.ts';
-import { isGoodbye } from '../outbound-stanza.ts';
+import { isGoodbye, partiesOf } from '../outbound-stanza.ts';
 import type { OutboundStanza } from '../outbound-stanza.ts';
 
 const MOST_GOODBYES = 10_000;
@@ -18,8 +15,8 @@ export class WrittenGoodbyes {
   /** Notes presence that is written. Available presence makes an earlier goodbye untrue. */
   note(outbound: OutboundStanza): void {
     const { stanza } = outbound;
-    if (isGoodbye(stanza)) this.#written.set(keyOf(stanza), outbound);
-    else if (stanza.attrs.type === undefined && this.#written.size > 0) this.#written.take(keyOf(stanza));
+    if (isGoodbye(stanza)) this.#written.set(partiesOf(stanza), outbound);
+    else if (stanza.attrs.type === undefined && this.#written.size > 0) this.#written.take(partiesOf(stanza));
   }
 
   /** Forgets all, and hands over those that a dead connection may have swallowed. */
@@ -28,12 +25,4 @@ export class WrittenGoodbyes {
     this.#written = new Recent(MOST_GOODBYES);
     return all.filter(({ at = now }) => now - at < DOUBT_MS);
   }
-}
-
-const bareOf = (jid = ''): string => jid.split('/', 1)[0] ?? '';
-
-/** A session and a room or a contact; the nick plays no part. */
-function keyOf(presence: Element): string {
-  const { from, to } = presence.attrs;
-  return childIn(presence, 'x', NS.mucUser) === undefined ? `${from}\n${bareOf(to)}` : `${bareOf(from)}\n${to}`;
 }

@@ -60,8 +60,6 @@ export class Inbound implements PeerStream, Resumable {
   #state = stepPeer.initial;
   /** This server has said goodbye, and takes the stanzas that were on their way (RFC 6120 §4.4). */
   #isParting = false;
-  /** The peer has sent a stream error, which may still wait for its turn. */
-  #hasFailed = false;
 
   constructor(kernel: Kernel, host: InboundHost, opening: Opening) {
     const { stream } = opening;
@@ -165,9 +163,9 @@ export class Inbound implements PeerStream, Resumable {
       case 'stream.element':
         return this.#receive(input.element);
       case 'stream.ended':
-        if (this.isEstablished && !this.#hasFailed) this.#noteClosed();
+        if (this.#inbox.isOvertaken) this.#noteBroken();
         this.#management.retire();
-        return this.#later(() => this.#advance({ type: 'stream.ended' }));
+        return this.#later(() => this.#answerClosingTag());
       case 'stream.broken':
         this.#noteBroken();
         this.#management.retire();
@@ -181,11 +179,12 @@ export class Inbound implements PeerStream, Resumable {
     }
   }
 
-  /** The peer has closed its stream in order. */
-  #noteClosed(): void {
-    this.#management.counts?.settleIfRecent();
-    this.#host.duplicates.noteClosed(this.#name);
-    if (this.#inbox.isOvertaken) this.#noteBroken();
+  /** Answers the peer's closing tag once the last acknowledgement counts all its stanzas; it would repeat the rest. */
+  #answerClosingTag(): void {
+    const close = (): void => this.#advance({ type: 'stream.ended' });
+    const { counts } = this.#management;
+    if (counts === undefined || this.#isOver) close();
+    else counts.whenDrained(() => this.isEstablished && close());
   }
 
   /** The peer may have lost stanzas on their way here, or have stopped. */
@@ -207,7 +206,6 @@ export class Inbound implements PeerStream, Resumable {
 
   #receive(element: Element): void {
     if (element.attrs.xmlns === NS.streamManagement) return this.#manage(element);
-    this.#hasFailed ||= isStreamError(element);
     if (element.attrs.xmlns !== undefined) return this.#later(() => this.#negotiate(element));
     const from = domainOf(element.attrs.from ?? '')?.domain ?? '';
     const to = domainOf(element.attrs.to ?? '')?.domain ?? '';
@@ -269,7 +267,7 @@ export class Inbound implements PeerStream, Resumable {
       const sign = isBidirectional && counts === undefined && this.isEstablished ? signOfLifeFor(stanza) : undefined;
       if (sign !== undefined) return void this.#stream.say(sign);
       const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
-      if (addresses === undefined || this.#host.duplicates.isDuplicate(stanza, stream, this.#kernel.at)) return;
+      if (addresses === undefined || this.#host.duplicates.drop(stanza, addresses.to, stream)) return;
       stanza.attrs.from = addresses.from.full ?? addresses.from.bare;
       markLanguage(stanza, this.#stream.header.lang);
       return admit(this.#kernel, stanza, addresses.from, addresses.to);

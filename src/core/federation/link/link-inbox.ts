@@ -85,7 +85,7 @@ export class LinkInbox {
         if (isBlocked(this.#kernel, this.#peer)) return;
         const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
         const stream = counts?.name ?? this.#stream;
-        if (addresses === undefined || this.#host.duplicates.isDuplicate(stanza, stream, this.#kernel.at)) return;
+        if (addresses === undefined || this.#host.duplicates.drop(stanza, addresses.to, stream)) return;
         return admit(this.#kernel, stanza, addresses.from, addresses.to);
       },
       failed: () => rejectUnprocessed(this.#kernel, stanza),

@@ -18,7 +18,7 @@ const SLOWEST_RATE = 10;
 /** The link whose stanzas are counted. */
 export interface PingedLink extends Pair {
   readonly isUp: boolean;
-  /** Closes its stream in order. A server that answers the closing tag has read everything too. */
+  /** Closes its stream in order. */
   close(): void;
 }
 
@@ -34,6 +34,7 @@ export class LinkPings implements CountedStream {
   /** The characters that were sent since the last ping. */
   #length = 0;
   #stopExpecting: (() => void) | undefined;
+  #isFinishing = false;
 
   constructor(kernel: Kernel, answers: Answers, link: PingedLink, stream: CountedStream) {
     // Several links may share a stream that the other server has opened.
@@ -64,9 +65,24 @@ export class LinkPings implements CountedStream {
     this.#stopExpecting = this.#answers.expect({ from, to, id }, () => {
       this.#kernel.cancelTimer(this.#timer);
       this.counts.read(new Element('a', { h }));
+      if (this.#isFinishing) this.#askOrClose();
     });
     this.#kernel.startTimer(this.#timer, '', () => this.#link.close(), timeoutMs);
     this.#stream.say(pingXml(from, to, id));
+  }
+
+  /** Closes the link once all is acknowledged, or after `closeTimeout`. An answer may come over another stream, so it
+   *  can't be awaited behind the closing tag. */
+  finish(): void {
+    if (this.#isFinishing) return;
+    this.#isFinishing = true;
+    this.#kernel.startTimer(`${this.#timer} last`, 'closeTimeout', () => this.#link.close());
+    this.#askOrClose();
+  }
+
+  #askOrClose(): void {
+    if (this.counts.isAllAcknowledged) this.#link.close();
+    else this.counts.ask();
   }
 
   /** Too much waits for an answer. A link can't close a stream that the other server has opened. */
@@ -79,6 +95,7 @@ export class LinkPings implements CountedStream {
   release(): void {
     this.#stopExpecting?.();
     this.#kernel.cancelTimer(this.#timer);
+    this.#kernel.cancelTimer(`${this.#timer} last`);
     this.counts.release();
   }
 

@@ -163,7 +163,7 @@ export class LinkStream implements CountedStream {
     }
   }
 
-  /** Leaves what is not acknowledged to the other server (XEP-0198 §4). It would take a bare closing tag for the
+  /** Leaves what is not acknowledged to the other server (XEP-0198 §4). It may take a bare closing tag for the
    *  receipt of all, and a server that stops may be killed before it has stored that. */
   #refuseRest(): void {
     this.inbox.close();
@@ -197,9 +197,7 @@ export class LinkStream implements CountedStream {
         return isFault ? this.#failure(streamErrorXml('unsupported-stanza-type')) : event;
       }
       case 'stream.ended':
-        if (this.isHeard && this.isEnded) this.management.counts?.settle();
-        else if (this.isHeard) this.management.counts?.settleIfRecent();
-        if (this.isHeard) this.#host.duplicates.noteClosed(this.management.counts?.name ?? this.id);
+        // A closing tag is no receipt, even behind ours: a partition may have delayed it (DESIGN D16).
         return { type: 'stream.ended' };
       case 'stream.broken':
         return this.#failure(streamErrorXml(input.condition, input.text));
@@ -211,7 +209,7 @@ export class LinkStream implements CountedStream {
     }
   }
 
-  /** A peer that has sent stanzas takes a closing tag without an error for their receipt (RFC 6120 §4.4). */
+  /** A peer that has sent stanzas may take a closing tag without an error for their receipt (RFC 6120 §4.4). */
   #failure(error: string): LinkEvent | undefined {
     return this.isHeard ? void this.fail(error) : { type: 'stream.failed' };
   }

@@ -41,6 +41,8 @@ export interface LinkHost extends LinkStreamHost {
   nextStream(): StreamId;
   /** The link has nothing to do and nothing to wait for any more. */
   rested(link: Link): void;
+  /** The server stops, and the link is no longer up. */
+  stopped(link: Link): void;
 }
 
 /** What becomes of a stream that the other server has opened. `link.idle`: nothing more goes over it, and what comes now waits until the other server has read the rest, or
@@ -117,6 +119,11 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   get isUp(): boolean {
     return this.#state.value === 'up';
+  }
+
+  /** Whether stanzas are on their way that only the answer to a ping can acknowledge. */
+  get isAwaitingPing(): boolean {
+    return this.isUp && this.#pings?.counts.isAllAcknowledged === false;
   }
 
   /** Sends a stanza, or keeps it until it can be sent; behind whatever was there before. */
@@ -204,10 +211,13 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   /** Says goodbye, once; nothing more is to be carried. */
   stop(): void {
+    if (this.isAwaitingPing) return this.#pings?.finish();
     if (this.#isAdopted || this.#state.value === 'closing') return;
+    if (!this.isUp) return this.#advance({ type: 'stream.failed' });
     const stream = this.#stream;
-    if (!this.isUp) this.#advance({ type: 'stream.failed' });
-    else stream?.drain(() => this.#stream === stream && this.close());
+    // Not every server sends a last acknowledgement unasked.
+    if (stream?.management.counts?.isAllAcknowledged === false) stream.ask();
+    stream?.drain(() => this.#stream === stream && this.close());
   }
 
   /** Ends the link if its domain is blocked. What waits goes back at once, and what is on its way when the stream has
@@ -227,13 +237,10 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   }
 
   take(input: Extract<Input, { stream: StreamId }>): void {
+    // A message that crosses the closing tag comes twice, so a stream that brings messages is not idle.
+    this.#isUsed ||= input.type === 'stream.element' && input.element.name === 'message';
     if (input.type === 'stream.element' && isVerdict(input.element)) this.receiveVerdict(input.element);
-    else {
-      // A closing tag that comes first shows nothing: some servers read no further (RFC 6120 §4.4).
-      const isAnswer = input.type === 'stream.ended' && this.#stream?.isEnded === true && this.#stream.isHeard;
-      if (isAnswer) this.#pings?.counts.settle();
-      this.#follow(this.#stream?.take(input));
-    }
+    else this.#follow(this.#stream?.take(input));
   }
 
   ask(): void {
@@ -263,8 +270,10 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     if (state.value === 'idle') this.#rest(isBroken);
     else if (this.isUp) this.#flush();
     else if (isBroken) this.#host.outages.noteLost(this.to);
+    if (!hasClosedLinks(this.#kernel.shutdown)) return;
     // A stanza that comes after the goodbye opens the link again, which must not hold up the stop.
-    if (this.isUp && hasClosedLinks(this.#kernel.shutdown)) this.stop();
+    if (this.isUp) this.stop();
+    else this.#host.stopped(this);
   }
 
   #perform(effect: EffectOf<typeof stepLink.machine>, { before, event }: Cause): void {
@@ -346,6 +355,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
       stream.management.counts ?? (this.#pings ??= new LinkPings(this.#kernel, this.#host.answers, this, stream));
     this.#isUsed = true;
     this.#host.answers.ask(outbound.stanza);
+    this.#host.goodbyes.supersede(this.name, outbound.stanza);
     stream.say(xml);
     counts.track(outbound, this.#queue, xml.length);
   }

@@ -12,11 +12,12 @@ import type { OutboundStanza } from '../outbound-stanza.ts';
  *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost for the second
  *  time or asks for an answer that nobody can say whether it will come. Presence that newer presence makes void is in
  *  neither; a goodbye is never void, since the newer presence may fail. */
-export function sortLost(lost: readonly OutboundStanza[]): {
+export function sortLost(unacknowledged: readonly OutboundStanza[]): {
   readonly again: readonly OutboundStanza[];
   readonly failed: readonly OutboundStanza[];
 } {
-  const isFailed = ({ stanza, isRepeated }: OutboundStanza): boolean => isRepeated === true || isRequest(stanza);
+  const lost = unacknowledged.map((outbound) => ({ ...outbound, losses: (outbound.losses ?? 0) + 1 }));
+  const isFailed = ({ stanza, losses = 0 }: OutboundStanza): boolean => losses > 1 || isRequest(stanza);
   const newer = new Set<string>();
   const again = lost
     .filter((outbound) => !isFailed(outbound))
@@ -28,10 +29,7 @@ export function sortLost(lost: readonly OutboundStanza[]): {
       newer.add(pair);
       return !isVoid;
     });
-  return {
-    again: again.reverse().map((outbound) => ({ ...outbound, isRepeated: true })),
-    failed: lost.filter(isFailed),
-  };
+  return { again: again.reverse(), failed: lost.filter(isFailed) };
 }
 
 const isAvailability = ({ name, attrs: { type } }: Element): boolean =>
