@@ -60,6 +60,7 @@ test('a message that comes back late does not bring another one out of order', a
   await answersTo(romeo, chat('m1', '/tablet') + chat('m2'));
   const phone = await logIn('phone');
   await answersTo(romeo, chat('m3', '/phone'));
+  await phone.hears('id="m3"');
   tablet.socket.resetAndDestroy();
   await phone.hears('id="m1"');
   await logIn('watch', enable);
