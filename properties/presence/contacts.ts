@@ -97,10 +97,10 @@ export function probe(people: People, asker: Session, to: string): void {
   const [user, own, target] = [people.userAt(to), asker.user.jid, people.sessions.get(to)];
   const seen = seenBy(user, own);
   if (seen.length === 0 && !user.allows(own)) return;
-  if (user !== asker.user && !user.item(own).from) {
-    const isTold = target?.allows('other', own) === true && (target.told.has(own) || target.told.has(asker.jid));
-    if (isTold) asker.offer(to, 'available');
-    else if (!user.item(own).pendingIn) receive(people, asker.user, user.jid, 'unsubscribed');
+  const isTold = target?.allows('other', own) === true && (target.told.has(own) || target.told.has(asker.jid));
+  if (isTold) asker.offer(to, 'available');
+  else if (user !== asker.user && !user.item(own).from) {
+    if (!user.item(own).pendingIn) receive(people, asker.user, user.jid, 'unsubscribed');
   } else if (to !== user.jid) asker.offer(to, seen.some((each) => each === target) ? 'available' : 'unavailable');
   else if (seen.length === 0) asker.offer(to, 'unavailable');
   else for (const { jid, priority } of seen) asker.offer(jid, 'available', priority);

@@ -69,8 +69,7 @@ class History {
     }
     const denies = random.chance(0.2);
     const [shows, enters] = [random.chance(0.7), random.chance(0.4)];
-    // A subscriber's server takes a resource that answers no probe for gone, whatever it has said directly (T17).
-    const tells = !denies && random.chance(0.4) && (shows || this.#world.settings.contacts !== 'both');
+    const tells = !denies && random.chance(0.4);
     this.#run.say(`${device.jid} comes: ${JSON.stringify({ denies, shows, tells, enters })}`);
     if (tells || (shows && !denies && this.#world.settings.contacts === 'both')) this.#truth.add(device.jid);
     if (enters) this.#truth.add(occupant);

@@ -36,6 +36,8 @@ export function takeAnswerToProbe({ probes, believed }: Account, from: Jid, { at
   const belief = beliefs?.get(from.full ?? from.bare);
   if (attrs.type === 'unavailable' && from.full === undefined && belief === undefined) {
     for (const each of kind === 'contact' ? (beliefs?.values() ?? []) : []) each.isConfirmed = false;
+    // The answer is complete, so presence that follows is no part of it.
+    probes?.set(from.bare, { kind: 'resource' });
     return true;
   }
   const isEmpty = attrs.type === undefined && children.length === 0;
@@ -114,9 +116,8 @@ class ContactCheck implements Check {
     for (const [address, belief] of [...this.#beliefs]) {
       if (!this.#isAsked || belief.isConfirmed) continue;
       const resource = parseJid(address);
-      if (this.#isProbeFinal(belief)) this.#forget(address);
-      else if (resource?.full !== undefined) further.push(this.#checkOf(resource, resource.full));
-      belief.isBroadcast = false;
+      if (this.#isSubscribed && resource?.full !== undefined) further.push(this.#checkOf(resource, resource.full));
+      else if (this.#isProbeFinal(belief)) this.#forget(address);
     }
     return further;
   }
@@ -137,14 +138,17 @@ class ContactCheck implements Check {
 
   /** Requests may wake a telephone, so they follow only where its server doesn't answer a probe for the full JID. */
   #checkOf(resource: Jid, address: string): Check {
-    const ifInDoubt = (work: () => void) => (): void => {
-      if (this.#beliefs.get(address)?.isConfirmed === false && this.#mayAsk) work();
+    const ifInDoubt = (work: (belief: Belief) => void) => (): void => {
+      const belief = this.#beliefs.get(address);
+      if (belief?.isConfirmed === false && this.#mayAsk) work(belief);
     };
     const forget = ifInDoubt(() => this.#forget(address));
-    return {
-      ask: ifInDoubt(() => this.#probe(resource)),
-      conclude: () => [{ ask: ifInDoubt(() => askWhetherGone(this.#kernel, this.#account.jid, resource, forget)) }],
-    };
+    const decide = ifInDoubt((belief) => {
+      if (this.#isProbeFinal(belief)) return forget();
+      belief.isBroadcast = false;
+      askWhetherGone(this.#kernel, this.#account.jid, resource, forget);
+    });
+    return { ask: ifInDoubt(() => this.#probe(resource)), conclude: () => [{ ask: decide }] };
   }
 
   #probe(to: Jid): void {
