@@ -19,6 +19,7 @@ const SCHEMA = `
   PRAGMA busy_timeout = 5000;
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = FULL;
+  PRAGMA fullfsync = ON;
   CREATE TABLE IF NOT EXISTS states (user TEXT PRIMARY KEY, state TEXT NOT NULL);
   CREATE TABLE IF NOT EXISTS messages (
     position INTEGER PRIMARY KEY, user TEXT NOT NULL, id TEXT NOT NULL, json TEXT NOT NULL, UNIQUE (user, id)

@@ -54,6 +54,8 @@ export function openDatabase(options: SqliteStoreOptions): DatabaseSync {
     migrate(database);
     useWriteAheadLog(database, busyTimeoutMs);
     reach(database);
+    // On macOS a plain fsync leaves the data in the drive's cache. Other systems ignore this setting.
+    database.exec('PRAGMA fullfsync = ON');
     database.exec(`PRAGMA foreign_keys = ON; PRAGMA synchronous = ${synchronousFor(database, synchronous)}; ${memory}`);
     return database;
   } catch (error) {
