@@ -486,8 +486,8 @@ export interface ServerSettings {
   readonly nodeprep?: boolean | undefined;
   /** Deliver requests (iq) to a client even if the sender may not see the client's presence, as calls, file
    *  transfers and bots need. Blocking and privacy lists still apply. With false, the server refuses them,
-   *  as RFC 6121 §8.5.3.1 advises. By default, true on a new store, and false on a store that release 0.3.0
-   *  or earlier has created, or that a program implements. */
+   *  as RFC 6121 §8.5.3.1 advises. By default, true on a new store, and false on a store that an earlier
+   *  release has created, or that a program implements. */
   readonly strangersMayAsk?: boolean | undefined;
   /** Limits per connection, and timeouts (RFC 6120 §13.12). */
   readonly limits?:
