@@ -4,6 +4,7 @@
 import fc from 'fast-check';
 import { dialogueOf } from './arbitrary/history.ts';
 import type { History } from './arbitrary/history.ts';
+import { list, shrink } from './shrink.ts';
 import type { Run } from './world/run.ts';
 import { play } from './world/world.ts';
 import type { CoreMaker, Wanted } from './world/world.ts';
@@ -83,16 +84,11 @@ export function check(theorem: Theorem, { runs, seed, path, makeCore, progress }
   const outcome = fc.check(fc.property(theorem.given, (history) => faultOf(history) === undefined), { numRuns: runs, seed, ...(path === undefined ? {} : { path }) });
   const [found] = outcome.counterexample ?? [];
   if (found === undefined) return { theorem, runs: outcome.numRuns, premises, failure: undefined };
-  const history = smallest(found, (smaller) => faultOf(smaller) !== undefined);
+  // What fast-check leaves may still have an act to spare.
+  const history = shrink(found, list(), (smaller) => faultOf(smaller) !== undefined);
   const fault = judge(theorem, history, makeCore).fault ?? 'the history has another outcome each time';
   const failure = { fault, history, dialogue: dialogueOf(history), seed: outcome.seed, path: outcome.counterexamplePath ?? '' };
   return { theorem, runs: outcome.numRuns, premises, failure };
-}
-
-/** A history without any act that it can spare: what shrinking leaves may still have some. */
-function smallest(history: History, isFaulty: (history: History) => boolean): History {
-  const spared = history.findIndex((_, index) => isFaulty(history.toSpliced(index, 1)));
-  return spared < 0 ? history : smallest(history.toSpliced(spared, 1), isFaulty);
 }
 
 /** Plays a history on a core and says what is wrong with it; a core that throws is wrong, whatever was asked.

@@ -1,11 +1,12 @@
 /** Checks delivery and presence on a server of any protocol, over random histories. Not here: servers that speak XMPP
  *  (../server/check.ts). @module */
+import { shrinkAsync } from '../shrink.ts';
 import type { Awaitable } from '../server/tested-server.ts';
 import type { ChatHost, TestedChat } from './adapter.ts';
 import { createClock } from './clock.ts';
 import { failureOf } from './failure.ts';
 import type { ChatFailure } from './failure.ts';
-import { historiesOf, shrink } from './history.ts';
+import { historiesOf, historyShape } from './history.ts';
 import type { History } from './history.ts';
 import { Host } from './host.ts';
 import { play } from './play.ts';
@@ -86,7 +87,7 @@ export async function checkChat(
       if (found.has(name)) continue;
       // The story is that of a run that failed, so it is true even of a server that doesn't fail each time.
       found.set(name, failureOf(name, fault, world.steps));
-      await shrink(history, async (smaller) => {
+      await shrinkAsync(history, historyShape, async (smaller) => {
         const { faults, steps } = await run(smaller);
         const again = faults.get(name);
         if (again !== undefined) found.set(name, failureOf(name, again, steps));

@@ -1,6 +1,8 @@
 /** The random histories of `checkChat`. Any part of a history is a history too, so that one can be shrunk by leaving
  *  acts out: play.ts skips an act that is impossible, and connects a client that is missing. @module */
 import fc from 'fast-check';
+import { list } from '../shrink.ts';
+import type { Shape } from '../shrink.ts';
 import type { ChatStatus } from './adapter.ts';
 
 export const users = ['juliet', 'romeo', 'nurse'] as const;
@@ -144,28 +146,15 @@ export function historiesOf(seed: number, runs: number, most: number): readonly 
   return fc.sample(histories, { seed, numRuns: runs, unbiased: true }).map((each) => each.flat().slice(0, most));
 }
 
-/** Shrinks a history until it can spare no act, and none can be simpler. Halves are left out first, because each try
- *  costs a whole run of the server. */
-export async function shrink(history: History, fails: (history: History) => Promise<boolean>): Promise<void> {
-  let smallest = history;
-  const attempt = async (smaller: History): Promise<void> => {
-    if (await fails(smaller)) smallest = smaller;
-  };
-  for (let before: History | undefined; before !== smallest;) {
-    before = smallest;
-    for (let size = Math.ceil(smallest.length / 2); size >= 1; size = Math.floor(size / 2)) {
-      for (let start = smallest.length - size; start >= 0; start -= size)
-        await attempt(smallest.toSpliced(start, size));
+export const historyShape: Shape<History, Act> = {
+  ...list<Act>(),
+  *simplerThan(history) {
+    for (const [index, act] of history.entries()) {
+      for (const change of simplifications.map((simplify) => simplify(act)))
+        if (change) yield history.with(index, { ...act, ...change });
     }
-    for (const index of smallest.keys()) {
-      for (const simpler of simplifications) {
-        const act = smallest[index];
-        const change = act && simpler(act);
-        if (change) await attempt(smallest.with(index, { ...act, ...change }));
-      }
-    }
-  }
-}
+  },
+};
 
 const simplifications: readonly ((act: Act) => Partial<Act> | false)[] = [
   // The act may matter only because it connects its client.

@@ -1,5 +1,7 @@
 /** Generates the plan of a seed, and shrinks a plan that fails. Each seed has only some kinds of faults, so that rare
  *  ones meet. @module */
+import { shrink } from '../shrink.ts';
+import type { Shape } from '../shrink.ts';
 import { Random } from '../world/random.ts';
 import { play } from './play.ts';
 import type { PlayOptions } from './play.ts';
@@ -80,7 +82,7 @@ function clientActionOf(random: Random, names: readonly string[]): ClientAction 
   ]);
 }
 
-function* smallerThan(plan: Plan): Generator<Plan> {
+function* simplerThan(plan: Plan): Generator<Plan> {
   const { conditions, ...calm } = plan;
   const { script, people } = plan;
   if (conditions !== undefined) yield calm;
@@ -92,14 +94,15 @@ function* smallerThan(plan: Plan): Generator<Plan> {
       people: people.filter((other) => other.name !== name),
       script: script.filter(([, happening]) => !Object.values(happening).includes(name)),
     };
-  for (const length of [16, 4, 1])
-    for (let from = script.length - length; from >= 0; from -= length)
-      yield { ...plan, script: script.toSpliced(from, length) };
 }
+
+const shape: Shape<Plan, Plan['script'][number]> = {
+  stepsOf: ({ script }) => script,
+  withSteps: (plan, script) => ({ ...plan, script }),
+  simplerThan,
+};
 
 /** Shrinks a failing plan to one from which nothing more can be removed. */
 export function smallest(plan: Plan, options: PlayOptions): Plan {
-  for (const smaller of smallerThan(plan))
-    if (play(smaller, options).failure !== undefined) return smallest(smaller, options);
-  return plan;
+  return shrink(plan, shape, (smaller) => play(smaller, options).failure !== undefined);
 }

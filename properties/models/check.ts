@@ -1,4 +1,5 @@
 /** Plays a history of a model, and reduces and tells one that fails. @module */
+import { list, shrinkAsync } from '../shrink.ts';
 import { MAX_COLUMNS, MAX_LINES } from '../simulator/dialogue.ts';
 import { Livelock } from '../simulator/environment/event-loop.ts';
 import { quoted, wrapped } from '../simulator/finding.ts';
@@ -31,9 +32,14 @@ export async function checkModel(model: Model, seed: number, options?: RunOption
 /** Drops each step without which the history still fails, and tells the rest.
  *  @param isFull nothing is left out or cut off */
 export async function reportOfModel(model: Model, seed: number, found: ModelFailure, isFull = false): Promise<string> {
-  const dropped = new Set<number>();
-  for (let step = found.step; step > 0; step -= 1)
-    if ((await checkModel(model, seed, { dropped: dropped.add(step) })) === undefined) dropped.delete(step);
+  const steps: readonly number[] = Array.from({ length: found.step }, (_, index) => index + 1);
+  const allBut = (kept: readonly number[]): Set<number> => new Set(steps.filter((step) => !kept.includes(step)));
+  const needed = await shrinkAsync(steps, list(), async (kept) => {
+    const again = await checkModel(model, seed, { dropped: allBut(kept) });
+    // A later failure would bring in steps that are not being shrunk.
+    return again !== undefined && again.step <= found.step;
+  });
+  const dropped = allBut(needed);
   const lines: string[] = [];
   const { fault } = (await checkModel(model, seed, { dropped, onLine: (line) => lines.push(line) })) ?? found;
   const { number, name, statement, spec } = model;

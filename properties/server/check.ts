@@ -5,6 +5,7 @@ import { dialogueOf } from '../arbitrary/history.ts';
 import type { History } from '../arbitrary/history.ts';
 import { inOrder, oneFate, presenceDecidesNothing, reached } from '../message.property.ts';
 import { goodbyeFirst, noGhosts, noLeak } from '../presence.property.ts';
+import { list, shrinkAsync } from '../shrink.ts';
 import type { Theorem, Verdict } from '../theorem.ts';
 import type { Run } from '../world/run.ts';
 import { playOn } from './play.ts';
@@ -47,7 +48,7 @@ export async function checkServer(theorem: Theorem, makeServer: () => Awaitable<
   const outcome = await fc.check(fc.asyncProperty(given, async (history) => (await faultOf(history)) === undefined), { numRuns: runs, seed });
   const [found] = outcome.counterexample ?? [];
   if (found === undefined) return { theorem, runs: outcome.numRuns, premises, failure: undefined };
-  const history = await smallest(found, async (smaller) => (await faultOf(smaller)) !== undefined);
+  const history = await shrinkAsync(found, list(), async (smaller) => (await faultOf(smaller)) !== undefined);
   const fault = (await judgeOn(makeServer, theorem, history)).fault ?? 'the history has another outcome each time';
   return { theorem, runs: outcome.numRuns, premises, failure: { fault, history, dialogue: [...(history.length > 0 ? [dialogueOf(history)] : []), ending].join('\n'), seed: outcome.seed, path: outcome.counterexamplePath ?? '' } };
 }
@@ -66,13 +67,4 @@ async function judgeOn(makeServer: () => Awaitable<TestedServer>, theorem: Theor
   } catch (error) {
     return { ...(run && { run }), fault: `the server fails: ${String(error)}` };
   }
-}
-
-/** A history without any act that it can spare. */
-async function smallest(history: History, isFaulty: (history: History) => Promise<boolean>): Promise<History> {
-  for (const index of history.keys()) {
-    const smaller = history.toSpliced(index, 1);
-    if (await isFaulty(smaller)) return smallest(smaller, isFaulty);
-  }
-  return history;
 }

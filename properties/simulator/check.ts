@@ -1,4 +1,6 @@
 /** Checks every theorem on a history, and reduces one that fails. @module */
+import { shrinkAsync } from '../shrink.ts';
+import type { Shape } from '../shrink.ts';
 import type { Act } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
 import { plainProfile, plainSettings } from './generator/settings.ts';
@@ -52,58 +54,42 @@ export function causeOf({ theorem, fault }: Violation): string {
   return `${theorem.number}: ${general.trim()}`;
 }
 
-/** The simplest history that is found to break the same theorem in the same way. fast-check's own shrinking is not
- *  used: it would try to simplify each of forty acts before it has dropped the thirty-five that don't matter. */
+/** The simplest history that is found to break the same theorem in the same way. */
 export async function shrink(found: Counterexample, options: CheckOptions = {}): Promise<Counterexample> {
   const { wrapCore, wrapStore } = options;
   const narrow = { ...(wrapCore && { wrapCore }), ...(wrapStore && { wrapStore }), only: [found.theorem] };
   let smallest = found;
-  const attempt = async (history: History): Promise<boolean> => {
+  await shrinkAsync(found.history, shape, async (history) => {
     const again = await check(history, narrow);
     if (again !== undefined && causeOf(again) === causeOf(found)) smallest = again;
     return smallest === again;
-  };
-  for (let before: Counterexample | undefined; before !== smallest;) {
-    before = smallest;
-    for (let size = smallest.history.acts.length >> 1 || 1; size > 0; size >>= 1) {
-      for (let from = 0; from < smallest.history.acts.length;) {
-        const { settings, acts } = smallest.history;
-        if (!(await attempt({ settings, acts: acts.toSpliced(from, size) }))) from += size;
-      }
-    }
-    for (const simplify of simplificationsOf(smallest.history)) await attempt(simplify(smallest.history));
-  }
+  });
   return smallest;
 }
 
-/** Each replaces one setting or pause by the plainest. */
-function* simplificationsOf({ settings, acts }: History): Generator<(history: History) => History> {
-  const changed = (change: (of: Settings) => Partial<Settings>) => (history: History) => ({
-    ...history,
-    settings: { ...history.settings, ...change(history.settings) },
-  });
+const shape: Shape<History, Act> = {
+  stepsOf: ({ acts }) => acts,
+  withSteps: (history, acts) => ({ ...history, acts }),
+  simplerThan,
+};
+
+/** Each history has one setting or pause replaced by the plainest. */
+function* simplerThan({ settings, acts }: History): Generator<History> {
+  const changed = (change: Partial<Settings>): History => ({ settings: { ...settings, ...change }, acts });
+  const { config, profiles } = settings;
   for (const [key, plain] of Object.entries(plainSettings)) {
-    if (JSON.stringify(settings[key as keyof Settings]) !== JSON.stringify(plain))
-      yield changed(() => ({ [key]: plain }));
+    if (JSON.stringify(settings[key as keyof Settings]) !== JSON.stringify(plain)) yield changed({ [key]: plain });
   }
-  for (const key of Object.keys(settings.config)) {
-    yield changed(({ config }) => ({
-      config: Object.fromEntries(Object.entries(config).filter(([other]) => other !== key)),
-    }));
-  }
-  for (const [index, profile] of settings.profiles.entries()) {
+  for (const key of Object.keys(config))
+    yield changed({ config: Object.fromEntries(Object.entries(config).filter(([other]) => other !== key)) });
+  for (const [index, profile] of profiles.entries()) {
     const differences = Object.entries(plainProfile).filter(
       ([key, plain]) => profile[key as keyof typeof profile] !== plain,
     );
     const isUsed = acts.some((act) => Object.values(act).includes(index)) || differences.length < 2;
-    for (const change of isUsed ? differences.map(([key, plain]) => ({ [key]: plain })) : [plainProfile]) {
-      yield changed(({ profiles }) => ({
-        profiles: profiles.map((each, at) => (at === index ? { ...each, ...change } : each)),
-      }));
-    }
+    for (const change of isUsed ? differences.map(([key, plain]) => ({ [key]: plain })) : [plainProfile])
+      yield changed({ profiles: profiles.with(index, { ...profile, ...change }) });
   }
-  for (const [index, { then }] of acts.entries()) {
-    if (then !== 'rest')
-      yield (history) => ({ ...history, acts: history.acts.with(index, { ...(acts[index] as Act), then: 'rest' }) });
-  }
+  for (const [index, act] of acts.entries())
+    if (act.then !== 'rest') yield { settings, acts: acts.with(index, { ...act, then: 'rest' }) };
 }

@@ -6,6 +6,7 @@ import { playOn } from '../server/play.ts';
 import { isElsewhere } from '../server/elsewhere.ts';
 import { answers, historiesFor, isSame, outcomeOf, questions, theoremsOf } from '../server/profile.ts';
 import type { Choices, ProfileName, ServerTheorem } from '../server/profile.ts';
+import { list, shrinkAsync } from '../shrink.ts';
 import type { Run } from '../world/run.ts';
 import { forgetEachOther } from './accounts.ts';
 import { RemoteServer } from './remote-server.ts';
@@ -168,7 +169,7 @@ class Player {
     }
   }
 
-  /** Shrinks a failing history: it removes halves first, then single acts. */
+  /** Shrinks a history that fails again, as far as the budget of the search allows. */
   async smallest(theorem: ServerTheorem, found: Finding): Promise<Finding> {
     const again = { failed: 0, played: 0 };
     const judge = async (history: History, timeouts: Timeouts): Promise<Finding | undefined> => {
@@ -190,18 +191,12 @@ class Player {
     if (again.failed === 0) return { ...found, again };
     const whole = best;
     const until = this.#played + (this.#campaign.search ?? 100);
-    for (let size = Math.ceil(best.history.length / 2); size > 0;) {
-      const before = best.history.length;
-      for (let at = 0; at < best.history.length && this.#played < until && this.#campaign.isOver?.() !== true;) {
-        const smaller = await judge(best.history.toSpliced(at, size), hasty);
-        if (smaller === undefined) at += size;
-        else best = smaller;
-      }
-      if (this.#played >= until || this.#campaign.isOver?.() === true) break;
-      // An act that was needed before may be removable now.
-      if (size > 1) size = Math.floor(size / 2);
-      else if (best.history.length === before) break;
-    }
+    await shrinkAsync(whole.history, list(), async (history) => {
+      if (this.#played >= until || this.#campaign.isOver?.() === true) return false;
+      const smaller = await judge(history, hasty);
+      best = smaller ?? best;
+      return smaller !== undefined;
+    });
     // A failure found with short timeouts must also occur with long ones.
     return best === whole ? whole : ((await judge(best.history, patient)) ?? whole);
   }

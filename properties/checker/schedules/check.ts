@@ -1,6 +1,7 @@
 /** The check of a programme: every schedule is played and judged; of what is broken the shortest dialogue is
  *  kept. Checked within the bounds of the programme, not beyond. Not here: the programmes
  *  (programmes.ts), the search (schedules.ts). @module */
+import { list, shrink } from '../../shrink.ts';
 import { everyDevice } from './archive-theorem.ts';
 import { realCore } from './core-maker.ts';
 import type { CoreMaker } from './core-maker.ts';
@@ -87,13 +88,8 @@ function evidenceOf<P extends Programme, Move, R extends Run>({ programme, begin
 function shortened<P extends Programme, Move, R extends Run>(subject: Subject<P, Move, R>, theorem: ScheduleTheorem<P, R>, found: readonly Move[]): Broken {
   const faultOf = (moves: readonly Move[]): string | undefined =>
     theorem.fault(evidenceOf(subject, moves, replay(subject.begin, moves)), () => {});
-  let moves = found;
-  let fault = faultOf(moves);
-  for (let place = moves.length - 1; place >= 0; place -= 1) {
-    const fewer = moves.filter((_, index) => index !== place);
-    const still = faultOf(fewer);
-    if (still !== undefined) [moves, fault] = [fewer, still];
-  }
+  const moves = shrink(found, list(), (fewer) => faultOf(fewer) !== undefined);
+  const fault = faultOf(moves);
   return { fault: fault ?? 'it does not break again: the core is not deterministic', dialogue: dialogueOf(subject, moves) };
 }
 
