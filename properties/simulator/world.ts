@@ -43,7 +43,7 @@ const pushSecondsOf = (settings: Settings): number => (lastsDays(settings) ? 259
 const subscriptionStates = Object.keys(stepSubscription.machine.states) as SubscriptionState[];
 
 /** One iteration: hashing is not what is checked here. */
-const credentials: Credentials = {
+export const credentials: Credentials = {
   'SCRAM-SHA-1': await scramKeys('SCRAM-SHA-1', PASSWORD, Buffer.from('salt'), 1),
   'SCRAM-SHA-256': await scramKeys('SCRAM-SHA-256', PASSWORD, Buffer.from('salt'), 1),
 };

@@ -78,11 +78,14 @@ export interface Peer {
 /** Puts something around a core: a recorder, a counter, or a fault. */
 export type CoreWrapper = (core: Core, config: CoreConfig, settings: Config) => Core;
 
+/** The event loop as one process has it. */
+export type ProcessLoop = Pick<EventLoop, 'now' | 'clock' | 'thread'>;
+
 export interface ServerParts {
-  readonly loop: EventLoop;
+  readonly loop: ProcessLoop;
   readonly random: Random;
   readonly config: Config;
-  readonly disk: Disk;
+  readonly disk: Pick<Disk, 'open' | 'removed'>;
   readonly connect: Connect;
   /** The keys of the one password that everybody has. */
   readonly credentials: Credentials;
@@ -141,9 +144,7 @@ export class Server {
     this.#store = store;
     this.#entropy = entropy;
     this.#clock = loop.clock(() => random.below(parts.timerLatenessMs + 1));
-    this.core = new Monitors(core, {
-      onViolation: ({ theorem, sentence }) => onError('monitor', `${theorem}: ${sentence}`),
-    }).core;
+    this.core = config.monitors === false ? core : monitored(core, onError);
     const deriveCredentials = (): Promise<Credentials> => loop.thread(Promise.resolve(credentials));
     const options = { store, authenticator, deriveCredentials, log, clock: now, entropy, connect, recovers: true };
     const savesSessions = coreConfig.recovery?.acrossRestarts === true;
@@ -231,13 +232,19 @@ export class Server {
   }
 }
 
+function monitored(core: Core, onError: ServerParts['onError']): Core {
+  return new Monitors(core, {
+    onViolation: ({ theorem, sentence }) => onError('monitor', `${theorem}: ${sentence}`),
+  }).core;
+}
+
 /** The handshake takes no bytes, and the same socket goes on. */
 function secured(socket: SimulatedSocket, security: Security): Secured {
   return { socket: socket.removeAllListeners('end').resume() as unknown as Secured['socket'], security };
 }
 
 /** Hashing takes simulated time, or the order of events would depend on the machine. */
-function inThreadsOf(loop: EventLoop, authenticator: Authenticator): Authenticator {
+function inThreadsOf(loop: ProcessLoop, authenticator: Authenticator): Authenticator {
   return {
     ...authenticator,
     begin: (channel, mechanism, inTurn = (task) => task(), agent) =>
@@ -245,7 +252,7 @@ function inThreadsOf(loop: EventLoop, authenticator: Authenticator): Authenticat
   };
 }
 
-function logTo(onError: ServerParts['onError'], { removed }: Disk): Log {
+function logTo(onError: ServerParts['onError'], { removed }: ServerParts['disk']): Log {
   const error: Log['error'] = ({ err }, sentence) => {
     // A request for an account that has just been removed is refused by the store, and the core expects that.
     const owner = /^Error: (\S+) has no node /.exec(String(err))?.[1] ?? '';

@@ -6,6 +6,7 @@ import { withStoreDefaults } from '../../../src/config/store-defaults.ts';
 import { newOrigin } from '../../../src/core/store/origin.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
 import type { Disk } from './disk.ts';
+import type { EventLoop } from './event-loop.ts';
 import { Server } from './server.ts';
 import type { ServerParts } from './server.ts';
 
@@ -34,17 +35,22 @@ export function configOf(keys: Readonly<Record<string, unknown>>): Config {
   return config;
 }
 
+interface SiteParts extends ServerParts {
+  readonly loop: EventLoop;
+  readonly disk: Disk;
+}
+
 export class Site {
   readonly config: Config;
   readonly disk: Disk;
   server: Server;
   /** How far its time of day has jumped ahead. */
   clockSkewMs = 0;
-  readonly #parts: ServerParts;
+  readonly #parts: SiteParts;
   /** The failures that wait for their step. */
   readonly #aimed = new Set<{ steps: number; readonly isAtStore: boolean; readonly run: () => void }>();
 
-  constructor(parts: Omit<ServerParts, 'clockSkewMs' | 'beforeStep'>) {
+  constructor(parts: Omit<SiteParts, 'clockSkewMs' | 'beforeStep'>) {
     this.#parts = { ...parts, clockSkewMs: () => this.clockSkewMs, beforeStep: () => this.#beforeStep() };
     this.config = parts.config;
     this.disk = parts.disk;
