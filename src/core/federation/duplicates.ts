@@ -47,7 +47,7 @@ export class Duplicates {
   drop(stanza: Element, to: Jid, stream: StreamId): boolean {
     if (!isRecognizable(stanza, to) || !this.#isDuplicate(stanza, stream)) return false;
     const rule = 'XEP-0359 §2: a message with this unique id has arrived before';
-    settle(this.#kernel, stanza, to, { fate: 'dropped', rule, reason: { code: 'duplicate' } });
+    settle(this.#kernel, stanza, to, { fate: 'dropped', rule, reason: { code: 'extension', name: 'duplicates' } });
     return true;
   }
 

@@ -22,7 +22,9 @@ import type { MovedSession } from './moved-session.ts';
 import { StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
 import type { MovedMessage, MovedStanza } from './moved-stanzas.ts';
 
-type MovedHeld = { readonly xml: string; readonly to: string } | (MovedStanza & { readonly resourcepart: string });
+type MovedHeld =
+  | { readonly xml: string; readonly to: string; readonly at?: number }
+  | (MovedStanza & { readonly resourcepart: string });
 
 export interface MovedAccount {
   readonly resources: readonly MovedSession[];
@@ -82,7 +84,7 @@ function packHeld(held: HeldMessage | HeldStanza, stanzas: StanzaPacker): MovedH
   if ('resource' in held)
     return { ...stanzas.pack({ xml: held.xml, receipt: held.done }), resourcepart: held.resource.resourcepart };
   const xml = held.entry?.state.value === 'lost' ? held.entry.xml : held.written?.();
-  return xml === undefined ? undefined : { xml, to: packJid(held.to) };
+  return xml === undefined ? undefined : { xml, to: packJid(held.to), ...(held.entry && { at: held.entry.at }) };
 }
 
 /** Restores all sessions of an account, or none if it throws.
@@ -116,7 +118,7 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
  *  account's note (messages/unreceived.ts).
  *  @param at when the sessions were packed, in milliseconds since the epoch */
 export function abandonAccount(kernel: Kernel, { messages, backlog }: MovedAccount, at: number): void {
-  const held = backlog.flatMap((each) => ('to' in each ? { ...each, at } : []));
+  const held = backlog.flatMap((each) => ('to' in each ? { at, ...each } : []));
   for (const owed of [...messages, ...held]) {
     const [stanza, to] = [parse(owed.xml), unpackJid(owed.to)];
     if (stanza.name === 'message' && idIn(stanza, to.bare) === undefined)
@@ -136,7 +138,7 @@ function unpackHeld(
     const prober = stanza.name === 'presence' ? unpackJid(stanza.attrs.from ?? '') : undefined;
     if (prober !== undefined) return () => holdProbe(kernel, account, prober, to, stanza.attrs.id);
     return () => {
-      const entry = admit(kernel, stanza, to);
+      const entry = admit(kernel, stanza, to, { at: held.at ?? kernel.at });
       if (entry !== undefined) wait(kernel, entry, stanza);
     };
   }

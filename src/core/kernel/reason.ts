@@ -83,7 +83,5 @@ export type FateReason =
     }
   /** The link broke twice before the other server had acknowledged it, so it may have arrived. */
   | { readonly code: 'link-lost'; readonly domain: string }
-  /** Another server has sent it again: one with the same unique id (XEP-0359) and content has arrived before. */
-  | { readonly code: 'duplicate' }
   /** An IQ request to a session that shares no presence with the sender. The setting allows such requests. */
   | { readonly code: 'no-shared-presence'; readonly setting: 'strangersMayAsk' };

@@ -101,11 +101,10 @@ function isCopied(message: Element): boolean {
   if (childIn(message, 'result', NS.archive) !== undefined) return false;
   const type = messageTypeOf(message);
   if (type === 'chat') return true;
-  return (
-    type === 'normal'
-    && (hasWords(message)
-      || childElements(message).some(({ attrs: { xmlns } }) => xmlns !== undefined && xmlns !== NS.pubsubEvent))
-  );
+  // An identifier says nothing about the kind of a message.
+  const isPayload = ({ attrs: { xmlns } }: Element): boolean =>
+    xmlns !== undefined && xmlns !== NS.pubsubEvent && xmlns !== NS.stanzaIds;
+  return type === 'normal' && (hasWords(message) || childElements(message).some(isPayload));
 }
 
 /** An occupant of a room speaks to one other: the room sends that to each of its clients that has entered. */

@@ -19,9 +19,10 @@ import type { Account, Resource } from '../state/resources.ts';
 import { deliver, isLocal, route } from '../kernel/destination.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { takeAnswer } from './questions.ts';
-import { childElements, resultOf } from '../stanzas/stanza.ts';
+import { childElements, childIn, resultOf } from '../stanzas/stanza.ts';
 import { isTask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
+import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** An iq that a resource has sent, `from` stamped.
@@ -94,6 +95,9 @@ function deliverIq(kernel: Kernel, sender: Asker, iq: Element, to: Jid, isAdmitt
   if (recipient === undefined || recipient.isDraining) return withhold(kernel, sender, iq, { code: 'no-such-session' });
   const item = itemAgainst(kernel, recipient, iq);
   if (item !== undefined) return withhold(kernel, sender, iq, { code: 'blocked-by-recipient', item });
+  // Clients must ignore a roster push from somebody else (RFC 6121 §2.1.6), and some have failed to.
+  if (iq.attrs.type === 'set' && sender.jid.bare !== to.bare && childIn(iq, 'query', NS.roster) !== undefined)
+    return withhold(kernel, sender, iq, { code: 'extension', name: 'roster', text: 'Only the server pushes rosters.' });
   const isLimited = !isAdmitted && kernel.config.strangersMayAsk === true && !isTold(kernel, recipient, sender.jid);
   const admission = isLimited ? kernel.wiring.admitRequest(iq, sender.jid, to) : undefined;
   if (admission === undefined) return request(kernel, sender, recipient, iq);

@@ -115,15 +115,19 @@ const reasons: Table<FateReason, string> = {
     'The queue of its detached session has overflowed, and keeps no messages of rooms and no headlines.',
     'XEP-0198 §5',
   ],
-  extension: ({ name, text }, to) =>
-    name === 'strangers'
-      ? [
-          'limit on strangers',
-          `${bareOf(to)} has had as many messages from strangers in this hour as the key `
-            + 'accounts.strangerMessagesPerHour allows.',
-          '',
-        ]
-      : [`extension ${name}`, `The extension ${name} has stopped it${text === undefined ? '.' : `: "${text}"`}`, ''],
+  extension: ({ name, text }, to) => {
+    if (name === 'duplicates') {
+      const sentence = 'The other server has sent it again. The first copy, with the same unique id, has arrived.';
+      return ['has arrived before', sentence, 'XEP-0359 §2'];
+    }
+    if (name === 'strangers') {
+      const sentence =
+        `${bareOf(to)} has had as many messages from strangers in this hour as the key `
+        + 'accounts.strangerMessagesPerHour allows.';
+      return ['limit on strangers', sentence, ''];
+    }
+    return [`extension ${name}`, `The extension ${name} has stopped it${text === undefined ? '.' : `: "${text}"`}`, ''];
+  },
   'no-such-room': (_, to) => ['no such room', `There is no room ${bareOf(to)}.`, 'XEP-0045 §7.4'],
   'room-refused': ({ rule = '', text }, to) => {
     const [spec = '', why] = rule.split(': ');
@@ -155,11 +159,6 @@ const reasons: Table<FateReason, string> = {
     cause === undefined ? 'other server is unreachable' : `no link: ${cause.code.replaceAll('-', ' ')}`,
     cause === undefined ? `No link to ${domain}.` : linkFailureText(domain, cause) + (linkKeys[cause.code] ?? ''),
     'RFC 6120 §10.4.3',
-  ],
-  duplicate: () => [
-    'has arrived before',
-    'The other server has sent it again. The first copy, with the same unique id, has arrived.',
-    'XEP-0359 §2',
   ],
   'link-lost': ({ domain }) => [
     'link was lost',

@@ -114,8 +114,12 @@ export function* listOpen(domain: string, at: number): Task<readonly Invitation[
 /** The invitations whose issuers are revoked. The store is asked once for each issuer. */
 function* revokedAmong(domain: string, invitations: readonly Invitation[]): Task<readonly Invitation[]> {
   const revoked: Invitation[] = [];
-  for (const group of Map.groupBy(invitations, ({ issuer }) => JSON.stringify(issuer)).values())
-    if (yield* isRevoked(domain, group[0]?.issuer)) revoked.push(...group);
+  const verdicts = new Map<string, boolean>();
+  for (const invitation of invitations) {
+    const key = JSON.stringify(invitation.issuer);
+    if (!verdicts.has(key)) verdicts.set(key, yield* isRevoked(domain, invitation.issuer));
+    if (verdicts.get(key) === true) revoked.push(invitation);
+  }
   return revoked;
 }
 

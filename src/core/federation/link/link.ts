@@ -237,8 +237,9 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   }
 
   take(input: Extract<Input, { stream: StreamId }>): void {
-    // A message that crosses the closing tag comes twice, so a stream that brings messages is not idle.
-    this.#isUsed ||= input.type === 'stream.element' && input.element.name === 'message';
+    // A message or presence that crosses the closing tag comes twice, so a stream that brings them is not idle.
+    const name = input.type === 'stream.element' ? input.element.name : undefined;
+    this.#isUsed ||= name === 'message' || name === 'presence';
     if (input.type === 'stream.element' && isVerdict(input.element)) this.receiveVerdict(input.element);
     else this.#follow(this.#stream?.take(input));
   }
