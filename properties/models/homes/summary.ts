@@ -64,6 +64,7 @@ export class Summaries {
 
   /** After a block, one core shows a session whoever has told its full JID of itself, even before it began. */
   #isStrayReminder(session: Session, { name, attrs: { type, id, from }, children }: Element): boolean {
+    if (type === 'unavailable' && id === 'directed') this.#told.delete(`${session.name} ${from}`);
     if (name !== 'presence' || type !== undefined) return false;
     if (id === 'directed') this.#told.add(`${session.name} ${from}`);
     // A contact is shown with its broadcast presence, also to a session that is not available.

@@ -35,8 +35,8 @@ export const lostStreams: Model = {
     'A stanza for another server is kept until that server acknowledges it or answers a ping behind it; a closing '
     + 'tag is no receipt. After a resumption the '
     + 'rest is sent again. Otherwise a request bounces, replaced presence is left out, and all else is sent once more, '
-    + 'and bounces when it is lost again. A goodbye that bounces is kept for the next stream, until three have lost it. '
-    + 'A request gets one answer. A wrong count, an answer that was not asked for, '
+    + 'and bounces when it is lost again. A goodbye that bounces is kept for the next stream, until three have lost '
+    + 'it. A request gets one answer. A wrong count, an answer that was not asked for, '
     + 'or too much that is unacknowledged ends the stream.',
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'RFC 6120 §8.2.3', 'RFC 6120 §10.1'],
   histories: 90,

@@ -91,7 +91,8 @@ class Contacts {
     this.user.answerProbe(probe, contact, id);
   }
 
-  /** What concerns one contact comes in order, but for the order of the user's sessions. */
+  /** What concerns one contact comes in order, but for the order of the user's sessions. The answer that she is away
+   *  reads its time from the store, so it may follow a change that is being written. */
   judge(): void {
     const { run } = this.#stage;
     const { owed, clients, left } = this.user;
@@ -99,7 +100,9 @@ class Contacts {
     const ordered = (all: readonly Presence[]): string[] =>
       [FRIAR, PARIS].flatMap((contact) => {
         const own = all.filter(({ to }) => to.startsWith(contact));
-        const types = own.flatMap(({ type }) => (type === 'probe' ? [] : type));
+        const types = own.flatMap(({ type, from }) =>
+          type === 'probe' || (type === 'unavailable' && from === JULIET) ? [] : type,
+        );
         return [...own.map(wordsOf).sort(), ...types];
       });
     run.expect('the contacts read', ordered(presencesIn(heard)), ordered(owed.splice(0)));

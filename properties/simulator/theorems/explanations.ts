@@ -118,8 +118,8 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
     case 'session-ended':
     case 'session-queue-full':
       return (type !== 'chat' && type !== 'normal') || !contents[content].isStored;
-    case 'duplicate':
-      return message.hasOriginId === true;
+    case 'extension':
+      return reason.name === 'duplicates' && message.hasOriginId === true;
     case 'federation-off':
     case 'server-denied':
     case 'too-many-links':

@@ -214,7 +214,7 @@ describe.runIf(isInstalled)("why didn't this message arrive, in a browser", () =
   }, 60_000);
 
   test('all of it fits 1440 and 390 pixels, light and dark', async () => {
-    await look(await start());
+    await look(await start({ strangersMayAsk: false }));
     romeo.send(
       chat('juliet@localhost', 'a') + chat('julet@localhost', 'b') + chat('paris@mantua.example', 'c') + version,
     );

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
-import { restartChangesNothing } from '../../../properties/models/homes/moved.ts';
+import { homesLookLikeOneCore, restartChangesNothing } from '../../../properties/models/homes/moved.ts';
+import { contactsElsewhere } from '../../../properties/models/presence/contacts.ts';
 import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.ts';
 
 test.each([
@@ -10,6 +11,9 @@ test.each([
   ['each message that a socket gives back takes its former position', deadSocket, 1812469231],
   ['a last activity may differ by milliseconds', restartChangesNothing, 1172841297],
   ['a store that fails does not tell of a block', followsTheTables, 1173006814],
+  ['a held message keeps its time when its home moves', homesLookLikeOneCore, 510438224],
+  ['unavailable presence to a bare JID leaves that to a full JID', homesLookLikeOneCore, 1812472842],
+  ['the answer to a probe may wait for the store', contactsElsewhere, 510433821],
 ])('%s', async (_what, model, seed) => {
   expect(await checkModel(model, seed)).toBeUndefined();
 });
