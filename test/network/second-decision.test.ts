@@ -84,3 +84,12 @@ test.each([
   await desk.hears('id="m2"');
   expect(idsIn(desk)).toEqual(expected);
 });
+
+test('an origin-id does not make the event of a node worth a carbon', async () => {
+  const desk = await logIn('desk', `<iq type='set' id='c'><enable xmlns='${NS.carbons}'/></iq>`);
+  await logIn('phone');
+  const event = `<event xmlns='${NS.pubsubEvent}'/><origin-id xmlns='${NS.stanzaIds}' id='1'/>`;
+  romeo.send(`<message to='juliet@localhost/phone' id='m1'>${event}</message>${chat('m2', '/phone')}`);
+  await desk.hears('id="m2"');
+  expect(idsIn(desk)).toEqual(['m2']);
+});

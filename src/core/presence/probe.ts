@@ -40,7 +40,7 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
   const account = yield* acquire(kernel, to.bare);
   try {
     const roster = yield* rosterOf(account);
-    if (isSubscriber(roster, from.bare)) yield* loadStamp(kernel, account, from);
+    if (to.resource === undefined && isSubscriber(roster, from.bare)) yield* loadStamp(kernel, account, from);
     const reply = (answer: Element): void => replyTo(kernel, from, answer);
     const isOwn = from.bare === account.jid;
     const seen = isOwn ? [...account.shown()] : shownTo(kernel, account, from);

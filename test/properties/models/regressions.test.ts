@@ -14,6 +14,7 @@ test.each([
   ['a held message keeps its time when its home moves', homesLookLikeOneCore, 510438224],
   ['unavailable presence to a bare JID leaves that to a full JID', homesLookLikeOneCore, 1812472842],
   ['the answer to a probe may wait for the store', contactsElsewhere, 510433821],
+  ['that to a probe for a full JID has no time to wait for', contactsElsewhere, 510435626],
 ])('%s', async (_what, model, seed) => {
   expect(await checkModel(model, seed)).toBeUndefined();
 });
