@@ -3,6 +3,7 @@
  *  @module */
 import type { NoteOperations } from '../../src/core/shards.ts';
 import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
+import type { OfflinePage } from '../../src/core/store/store.ts';
 import { DiskFailure } from '../simulator/environment/disk.ts';
 import { accountsOf } from '../world/contents.ts';
 
@@ -33,8 +34,7 @@ type Perform = (request: AnyRequest) => Promise<unknown>;
 
 /** The later requests of an account wait behind one that is held, as the store promises. The world can rest meanwhile.
  *  @example
- *  const faults = new StoreFaults();
- *  await run.start({}, { wrapStore: faults.wrapStore });
+ *  const { faults } = await new Stage(run).start();
  *  faults.hold('account.read', { account: 'juliet@verona.test' });
  *  await run.rest();
  *  faults.release();
@@ -45,6 +45,9 @@ export class StoreFaults {
   /** The stores without these faults, in the order of the sites if they are memory stores. Read through these:
    *  `disk.direct` is wrapped, and would wait behind what is held. */
   readonly stores: FullStore[] = [];
+  /** How many messages the store gives at a time, as if they were that long; and the last page of stored ones. */
+  pageSize = Infinity;
+  lastPage: OfflinePage = { messages: [], more: false };
   #rules: Rule[] = [];
   readonly #held: { readonly request: AnyRequest; readonly proceed: (isFailed: boolean) => void }[] = [];
 
@@ -54,7 +57,7 @@ export class StoreFaults {
       const queues = accountsOf(request as Parameters<typeof accountsOf>[0]);
       const earlier = queues.map((queue) => lastOf.get(queue) ?? Promise.resolve());
       const answer = Promise.all([this.#isFailed(request, queues), ...earlier]).then(([isFailed]) => {
-        if (!isFailed) return (store.perform as Perform)(request);
+        if (!isFailed) return this.#perform(store, request);
         this.failed.push(request);
         throw new DiskFailure(`the disk fails at ${request.op}`);
       });
@@ -92,6 +95,14 @@ export class StoreFaults {
   heal(): void {
     this.#rules = [];
     this.release();
+  }
+
+  async #perform(store: FullStore, request: AnyRequest): Promise<unknown> {
+    const size = this.pageSize;
+    if (request.op === 'archive.read') return store.perform({ ...request, limit: Math.min(request.limit, size) });
+    if (request.op !== 'offline.read') return (store.perform as Perform)(request);
+    const { messages, more } = await store.perform(request);
+    return (this.lastPage = { messages: messages.slice(0, size), more: more || messages.length > size });
   }
 
   /** The oldest rule that is not used up decides. */

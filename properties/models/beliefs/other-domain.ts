@@ -10,10 +10,7 @@ import { Line } from '../../simulator/environment/line.ts';
 import type { Site } from '../../simulator/environment/site.ts';
 import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
-
-export const JULIET = 'juliet@verona.test';
-/** A room of the server that is checked. */
-export const HALL = 'hall@rooms.verona.test';
+import { JULIET, ROOM } from '../cast.ts';
 
 /** Where servers differ. */
 export interface Habits {
@@ -120,7 +117,7 @@ export class OtherDomain {
   }
 
   enterHall(): void {
-    this.#say?.(`<presence from="${this.guest}" to="${HALL}/guest"><x xmlns="${NS.muc}"/></presence>`);
+    this.#say?.(`<presence from="${this.guest}" to="${ROOM}/guest"><x xmlns="${NS.muc}"/></presence>`);
   }
 
   #hear(stanza: Element, say: (xml: string) => void): void {

@@ -1,19 +1,16 @@
 /** T17 beside a domain that is no Waystate, and so makes up for nothing that it has lost. Not here: two Waystates,
  *  which the general simulation judges (T6). @module */
-import type { BareJid } from '../../../machines/vocabulary.ts';
-import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf, presenceOf } from '../../../src/judges/presence.ts';
 import { bounds } from '../../simulator/bounds.ts';
-import type { Device } from '../../simulator/client/device.ts';
 import type { Session } from '../../simulator/client/session.ts';
-import { firstConfigurations } from '../../simulator/client/stanzas.ts';
-import type { Site } from '../../simulator/environment/site.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
-import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { HALL, JULIET, OtherDomain } from './other-domain.ts';
+import { Stage } from '../stage.ts';
+import { joinXml } from '../stanzas.ts';
+import { OtherDomain } from './other-domain.ts';
 
 const MINUTE = 60_000;
 /** After so long without an answer a domain counts as gone, and the routine checks take this long at most. */
@@ -22,60 +19,47 @@ const [GONE_MS, ROOMS_MS, CONTACTS_MS] = [17 * MINUTE, 16 * MINUTE, 61 * MINUTE]
 const profile = { ...plainProfile, management: 'resumption', presence: 0 } as const;
 
 /** Juliet's two devices, and what each of their sessions believes by the bytes that it has read. */
-class Scene {
-  readonly other: OtherDomain;
-  readonly #run: ModelRun;
-  readonly #world: World;
-  readonly #devices: readonly Device[];
+class Scene extends Stage {
+  other!: OtherDomain;
   readonly #beliefs = new Map<Session, Set<string>>();
   /** The messages that the server has acknowledged, and that have not come back. */
   readonly #sent = new Set<string>();
 
-  constructor(run: ModelRun, world: World, other: OtherDomain) {
-    this.#run = run;
-    this.#world = world;
-    this.other = other;
-    this.#devices = world.devices.filter(({ account }) => account === JULIET);
-  }
-
   get #sessions(): Session[] {
-    return this.#devices.flatMap(({ session }) => session ?? []);
+    return this.world.devices.flatMap(({ session }) => session ?? []);
   }
 
-  async logIn(devices = 2): Promise<void> {
-    for (const device of this.#devices.slice(0, devices)) if (device.session === undefined) device.logIn(true);
-    await this.#run.rest();
+  async comeOnline(count = 2): Promise<void> {
+    const absent = this.world.devices.slice(0, count).filter(({ session }) => session === undefined);
+    await this.logInAll(...absent.map((device) => [device] as const));
   }
 
   /** The other domain's guest enters a room here in which Juliet is. */
   async invite(): Promise<void> {
-    // A session chooses a new room's configuration by the world's next number, and the first ones are the default.
-    while (this.#world.nextNumber() % firstConfigurations.length !== 0);
-    this.#sessions[0]?.send(`<presence to="${HALL}/juliet"><x xmlns="${NS.muc}"/></presence>`);
-    await this.#run.rest();
+    for (const session of this.#sessions.slice(0, 1)) await this.enter(session);
     this.other.enterHall();
-    await this.#run.rest();
+    await this.run.rest();
   }
 
   /** One thing that a client or the other domain does. */
-  async act(random: Random): Promise<void> {
+  async step(random: Random): Promise<void> {
     const { other } = this;
     const session = this.#sessions.length > 0 ? random.pick(this.#sessions) : undefined;
     const occupant = `${random.pick(['club', 'inn'])}@${other.domain}/${session?.jid.split('/')[1]}`;
     const what = random.pick(['enters', 'enters', 'leaves', 'writes', 'closes', 'sees a contact', 'sees a contact']);
-    this.#run.say(`${session?.name}: ${what} (${occupant})`);
-    if (what === 'enters') session?.send(`<presence to="${occupant}"><x xmlns="${NS.muc}"/></presence>`);
+    this.run.say(`${session?.name}: ${what} (${occupant})`);
+    if (what === 'enters') session?.send(joinXml(occupant));
     else if (what === 'leaves') session?.send(`<presence to="${occupant}" type="unavailable"/>`);
-    else if (what === 'writes') this.write();
+    else if (what === 'writes') this.writeToContact();
     else if (what === 'closes') session?.stream.close();
     else other.toggle(random.pick(['a', 'b']), false);
-    await this.#run.rest(what === 'closes' ? this.#world.config.drainTimeoutMs : 0);
+    await this.run.rest(what === 'closes' ? this.world.config.drainTimeoutMs : 0);
   }
 
   /** A component acknowledges nothing and is not asked to, so only messages for a server are followed. */
-  write(): void {
+  writeToContact(): void {
     const [session] = this.#sessions;
-    const id = `m${this.#world.nextNumber()}`;
+    const id = `m${this.world.nextNumber()}`;
     session?.send(`<message to="${this.other.contact}" type="chat" id="${id}"><body>x</body></message>`);
     if (session !== undefined && !this.other.isComponent) this.#sent.add(id);
   }
@@ -84,11 +68,11 @@ class Scene {
   beliefsOf(session: Session): Set<string> {
     const beliefs = this.#beliefs.get(session) ?? new Set<string>();
     this.#beliefs.set(session, beliefs);
-    for (const heard of this.#run.take(session)) {
+    for (const heard of this.run.take(session)) {
       if (typeof heard === 'string') continue;
       const { id = '', from = '', type } = heard.attrs;
       if (heard.name === 'message' && type === 'error') this.#sent.delete(id);
-      this.#run.check(heard.name === 'iq' && from.includes(this.other.domain) && `${session.name} reads a check`);
+      this.run.check(heard.name === 'iq' && from.includes(this.other.domain) && `${session.name} reads a check`);
       if (heard.name !== 'presence' || type === 'error' || !from.includes(`@${this.other.domain}/`)) continue;
       const belief = presenceOf(heard).codes?.includes('110') ? `${bareOf(from)} ${session.jid}` : from;
       beliefs[type === undefined ? 'add' : 'delete'](belief);
@@ -97,31 +81,30 @@ class Scene {
   }
 
   judge(): void {
-    const [run, { other }, sessions] = [this.#run, this, this.#sessions];
+    const [run, { other }, sessions] = [this.run, this, this.#sessions];
     const visits = sessions.flatMap((session) => [...this.beliefsOf(session)].filter((each) => each.includes(' ')));
     run.expect('the visits that clients believe in', visits.sort(), [...other.occupants].sort());
     for (const session of sessions) {
       const resources = [...this.beliefsOf(session)].filter((each) => !each.includes(' '));
       run.expect(`the resources that ${session.name} sees`, resources.sort(), [...other.resources].sort());
-      const hall = session.view.rooms.get(HALL);
+      const hall = session.view.rooms.get(ROOM);
       if (hall?.nick !== undefined) run.expect('the guest is seen', hall.occupants.has('guest'), other.isGuestInside);
     }
     const jids = sessions.map(({ jid }) => jid);
     run.expect('the resources that the other domain sees', [...other.seen].sort(), jids.sort());
-    for (const session of this.#world.sessions) this.beliefsOf(session);
+    for (const session of this.world.sessions) this.beliefsOf(session);
     const lost = [...this.#sent].filter((id) => !other.read.has(id));
     run.expect('messages that are neither delivered nor returned', lost, []);
   }
 
   /** A domain that stays away is believed in no more. */
   judgeAbsence(): void {
-    for (const session of this.#sessions)
-      this.#run.expect(`${session.name} believes`, [...this.beliefsOf(session)], []);
+    for (const session of this.#sessions) this.run.expect(`${session.name} believes`, [...this.beliefsOf(session)], []);
   }
 }
 
 /** Something fails, people go on meanwhile, and it heals. */
-async function fail(run: ModelRun, world: World, scene: Scene, random: Random): Promise<void> {
+async function fail(run: ModelRun, scene: Scene, random: Random): Promise<void> {
   const { other } = scene;
   const failure = random.pick([
     'it crashes',
@@ -138,12 +121,12 @@ async function fail(run: ModelRun, world: World, scene: Scene, random: Random): 
   other.disconnect(failure === 'its line goes dead' || (mayBeDead && random.chance(0.5)) ? 'silence' : 'reset');
   if (failure === 'it crashes') other.forget();
   else if (random.chance(0.5)) other.occupants.clear();
-  scene.write();
+  scene.writeToContact();
   await run.rest();
-  for (let left = random.below(4); left > 0; left -= 1) await scene.act(random);
-  if (failure === 'SIGTERM' || failure === 'SIGKILL') (world.siteOf(JULIET) as Site).restart(failure, () => {});
+  for (let left = random.below(4); left > 0; left -= 1) await scene.step(random);
+  if (failure === 'SIGTERM' || failure === 'SIGKILL') scene.site.restart(failure, () => {});
   await run.rest();
-  await scene.logIn(failure === 'SIGKILL' ? random.between(1, 2) : 2);
+  await scene.comeOnline(failure === 'SIGKILL' ? random.between(1, 2) : 2);
   await run.rest(awayMs + (awayMs === GONE_MS ? 3 * MINUTE : 0));
   if (awayMs === GONE_MS) scene.judgeAbsence();
   run.say('it is back');
@@ -156,7 +139,7 @@ async function fail(run: ModelRun, world: World, scene: Scene, random: Random): 
 /** The contact shows one resource to Juliet alone, which outlasts a check. Then it goes without a word. */
 async function hide(run: ModelRun, scene: Scene, random: Random): Promise<void> {
   const { other } = scene;
-  scene.write();
+  scene.writeToContact();
   await run.rest(MINUTE);
   run.say('the contact sends directed presence');
   other.showHidden();
@@ -197,31 +180,23 @@ export const nobodyLeftBelieving: Model = {
       refusal: chance.pick(['not-acceptable', 'not-allowed', 'recipient-unavailable']),
     };
     const config = { 'resumption.acrossRestarts': chance.chance(0.5) };
-    const world = await run.start({ config, latencyMs: chance.pick([0, 2, 30]), profiles: [profile, profile] });
-    run.say(JSON.stringify(habits));
-    const other = new OtherDomain(world, habits, chance.fork());
-    const record = {
-      jid: other.contact as BareJid,
-      groups: [],
-      subscription: 'both',
-      approved: false,
-      listed: true,
-    } as const;
-    await (world.siteOf(JULIET) as Site).disk.direct.perform({
-      op: 'roster.write',
-      account: JULIET as BareJid,
-      record,
+    const scene = await new Scene(run).start({
+      config,
+      latencyMs: chance.pick([0, 2, 30]),
+      profiles: [profile, profile],
     });
-    const scene = new Scene(run, world, other);
+    run.say(JSON.stringify(habits));
+    const other = (scene.other = new OtherDomain(scene.world, habits, chance.fork()));
+    await scene.addContact(JULIET, other.contact, 'both');
     await Promise.all([other.connect(), run.rest()]);
-    await scene.logIn();
+    await scene.comeOnline();
     for (const random of run.steps(4)) {
-      scene.write();
+      scene.writeToContact();
       await run.rest();
       if (random.chance(0.4)) await scene.invite();
-      for (let left = random.between(1, 5); left > 0; left -= 1) await scene.act(random);
-      await scene.logIn();
-      if (random.chance(0.8)) await fail(run, world, scene, random);
+      for (let left = random.between(1, 5); left > 0; left -= 1) await scene.step(random);
+      await scene.comeOnline();
+      if (random.chance(0.8)) await fail(run, scene, random);
       else {
         const isOfRooms = random.chance(0.5);
         run.say(`it forgets ${isOfRooms ? 'its occupants' : 'its guest, and a contact changes,'} without a word`);

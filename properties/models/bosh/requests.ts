@@ -1,17 +1,16 @@
 /** A client without stream management over BOSH, whose requests and answers are late, lost and doubled. Spec: XEP-0124
  *  §13, §14, XEP-0206, DESIGN D5, D7, D8. @module */
 import type { Element } from 'ltx';
-import { Device } from '../../simulator/client/device.ts';
+import type { Device } from '../../simulator/client/device.ts';
 import type { Session } from '../../simulator/client/session.ts';
-import type { Site } from '../../simulator/environment/site.ts';
-import { plainProfile } from '../../simulator/generator/settings.ts';
+import type { Settings } from '../../simulator/generator/settings.ts';
 import { enter } from '../../simulator/perform/clients.ts';
-import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
+import { DOMAIN, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
-import type { ModelRun } from '../run.ts';
+import { Stage } from '../stage.ts';
 
-const [JULIET, ROMEO, ROOMS] = ['juliet@verona.test', 'romeo@verona.test', 'rooms.verona.test'];
+const ROOMS = `rooms.${DOMAIN}`;
 /** Longer than a request is held, and a session then waits for the next. */
 const GIVEN_UP_MS = 140_000;
 /** Longer than a session that has ended is kept. */
@@ -33,29 +32,26 @@ class Mail {
   }
 }
 
-class Scene {
+class Scene extends Stage {
   readonly toHer = new Mail();
   readonly toHim = new Mail();
-  readonly #run: ModelRun;
-  readonly #world: World;
-  readonly #hers: Device;
-  readonly #his: Device;
+  #hers!: Device;
+  #his!: Device;
   /** The messages of an answer that she has read and could not acknowledge. */
   #mayRepeat = new Set<string>();
 
-  constructor(run: ModelRun, world: World) {
-    const { random } = run;
+  override async start(settings?: Partial<Settings>): Promise<this> {
+    await super.start(settings);
+    const { random } = this.run;
     const bosh = {
       usesAcks: random.chance(0.3),
       mishaps: random.pick([0, 0.2, 0.6]),
       retryMs: random.pick([1, 50, 400]),
     };
     const login = random.pick(['plain', 'scram', 'sasl2'] as const);
-    run.say(`juliet logs in by ${login}, with ${JSON.stringify(bosh)}`);
-    this.#run = run;
-    this.#world = world;
-    this.#hers = new Device(world, JULIET, 'web', { ...plainProfile, transport: 'bosh', bosh, login, presence: 0 });
-    this.#his = new Device(world, ROMEO, 'desk', { ...plainProfile, presence: 0 });
+    this.#hers = this.device(`${JULIET}/web`, { transport: 'bosh', bosh, login, presence: 0 });
+    this.#his = this.device(`${ROMEO}/desk`, { presence: 0 });
+    return this;
   }
 
   get juliet(): Session {
@@ -68,15 +64,11 @@ class Scene {
 
   /** Both log in unless they are there, and she makes a room. */
   async arrive(): Promise<void> {
-    for (const device of [this.#his, this.#hers].filter(({ session }) => session === undefined)) {
-      device.logIn(false);
-      await this.#run.rest();
-      this.#run.check(device.session === undefined && `${device.account} can't log in`);
-    }
+    for (const device of [this.#his, this.#hers]) await this.online(device);
     // A client destroys some of the rooms that it has made.
     for (let attempt = 0; attempt < 20 && this.juliet.view.rooms.size === 0; attempt += 1) {
-      enter(this.juliet, `hall${this.#world.nextNumber()}@${ROOMS}`, 'Juliet');
-      await this.#run.rest();
+      enter(this.juliet, `hall${this.world.nextNumber()}@${ROOMS}`, 'Juliet');
+      await this.run.rest();
     }
   }
 
@@ -90,7 +82,7 @@ class Scene {
   /** Takes what a session has read.
    *  @returns the words of how it has ended */
   take(session: Session): string[] {
-    const heard = this.#run.take(session);
+    const heard = this.run.take(session);
     const elements = heard.filter((each): each is Element => typeof each !== 'string');
     const { read } = session.account === JULIET ? this.toHer : this.toHim;
     for (const { name, attrs } of elements) {
@@ -110,11 +102,11 @@ class Scene {
    *  @param lateFrom from this one on, his messages may have changed places */
   async judge(lateFrom = Infinity): Promise<void> {
     await this.arrive();
-    for (const session of this.#world.sessions) this.take(session);
+    for (const session of this.world.sessions) this.take(session);
     const { read, sent } = this.toHer;
     read.push(...read.splice(lateFrom).sort((a, b) => sent.indexOf(a) - sent.indexOf(b)));
-    this.#run.expect('juliet has read', read, sent);
-    this.#run.expect('romeo has read', this.toHim.read, this.toHim.sent);
+    this.run.expect('juliet has read', read, sent);
+    this.run.expect('romeo has read', this.toHim.read, this.toHim.sent);
     this.#mayRepeat.clear();
   }
 }
@@ -131,9 +123,11 @@ export const boshRequests: Model = {
   histories: 8,
   async play(run) {
     const { random } = run;
-    const world = await run.start({ latencyMs: random.pick([0, 2, 30]), storeLatencyMs: random.pick([0, 2, 40]) });
-    const [site] = world.sites as [Site];
-    const scene = new Scene(run, world);
+    const scene = await new Scene(run).start({
+      latencyMs: random.pick([0, 2, 30]),
+      storeLatencyMs: random.pick([0, 2, 40]),
+    });
+    const { world, site } = scene;
     await scene.arrive();
     for (const chance of run.steps(6)) {
       const { juliet, romeo } = scene;

@@ -1,9 +1,9 @@
 /** Several messages of one sender at once. @module */
+import { GATEWAY, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { JULIET, ROMEO } from './message.ts';
 import type { Message } from './message.ts';
 import { MALFORMED } from './prediction.ts';
-import { GATEWAY, NOBODY, Scene } from './scene.ts';
+import { NOBODY, Scene } from './scene.ts';
 import { denies } from './verdict.ts';
 
 const ELSEWHERE = [NOBODY, MALFORMED, 'verona.test', 'bots.verona.test'];
@@ -19,7 +19,7 @@ export const slowStoreChangesNothing: Model = {
   histories: 35,
   async play(run) {
     const hasFilter = run.random.chance(0.3);
-    const scene = await Scene.start(run, {
+    const scene = await new Scene(run).start({
       hasFilter,
       servers: run.random.chance(0.3) ? 2 : 1,
       storeLatencyMs: run.random.pick([0, 5, 40]),
@@ -32,7 +32,7 @@ export const slowStoreChangesNothing: Model = {
       if (random.chance(0.5)) await scene.changeAccount(random.pick([recipient, recipient, ROMEO]), random);
       if (random.chance(0.15))
         await scene.toggleBlock(await scene.clientOf(recipient, random), random.pick([ROMEO, NOBODY]));
-      if (random.chance(0.25)) for (const client of account.clients) await scene.leave(client);
+      if (random.chance(0.25)) for (const client of account.clients) await scene.removeClient(client);
       if (random.chance(0.4)) continue;
 
       const others = recipient === JULIET ? (['component', 'program'] as const) : [];
@@ -48,7 +48,7 @@ export const slowStoreChangesNothing: Model = {
         const filter =
           hasFilter && origin !== 'program' ? random.pick(['waits', 'waits', 'refuses', '', ''] as const) : '';
         const message = scene.draw(random, { origin, from, to, ...(filter && { filter }) });
-        scene.send(withoutRelay(message));
+        scene.transmitAndPredict(withoutRelay(message));
         // Directed presence needs no store, and must not overtake a message either.
         const reader = account.clients.find(({ jid }) => jid === to);
         if (!sender || !reader || denies(sender, 'everything', to) || denies(reader, 'everything', from)) continue;

@@ -1,8 +1,7 @@
 /** Messages whose recipient changes while they are on their way. @module */
-import type { BareJid } from '../../../machines/vocabulary.ts';
+import { JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { withoutRelay } from './bursts.ts';
-import { JULIET, ROMEO } from './message.ts';
 import { MALFORMED } from './prediction.ts';
 import { NOBODY, Scene } from './scene.ts';
 import { isRefusal, refusal, verdictOf, withoutLists } from './verdict.ts';
@@ -18,7 +17,7 @@ export const decidedWhenArchived: Model = {
   histories: 40,
   async play(run) {
     const hasLimit = run.random.chance(0.35);
-    const scene = await Scene.start(run, { config: hasLimit ? { 'offline.limit': 1 } : {} });
+    const scene = await new Scene(run).start({ config: hasLimit ? { 'offline.limit': 1 } : {} });
     const juliet = scene.account(JULIET);
     for (const random of run.steps(8)) {
       if (random.chance(0.7)) await scene.changeAccount(JULIET, random);
@@ -32,23 +31,26 @@ export const decidedWhenArchived: Model = {
       const before = clients.length > 0 ? verdictOf(juliet, first) : withoutLists([], first);
       await scene.begin();
       scene.faults.hold('archive.append');
-      for (const message of [first, ...later, ...last]) scene.submit(message);
+      for (const message of [first, ...later, ...last]) scene.transmit(message);
       await run.rest();
       run.expect('requests to the archive', scene.witness.archiving, 1 + later.length);
 
       const isFailed = random.chance(0.3);
       const isRemoved = before.eligible.length > 0 && !isFailed && last.length === 0 && random.chance(0.08);
-      if (isRemoved) remove(scene, run.say.bind(run));
+      if (isRemoved) {
+        juliet.clients = [];
+        await scene.order({ type: 'account.removing', account: JULIET });
+      }
       // A login needs the store, which is free for an account that the message has not reached.
       else if (isRefusal(before) && to !== JULIET && !clients.some(({ jid }) => jid === to))
-        await scene.logIn(to, random);
+        await scene.addClient(to, random);
       else if (clients.length > 0)
         await scene.changeClient(random.pick([...before.eligible, ...clients]), random, false);
       await run.rest();
       // What is sent now finds the account changed, and must not overtake the others on the way to the store.
       if (before.eligible.length > 0 && !isRemoved && !hasLimit) {
         const late = scene.draw(random, { ...given, parts: random.pick([['text'], ['text', 'no-permanent-store']]) });
-        scene.submit(late);
+        scene.transmit(late);
         last.push(late);
         await run.rest();
       }
@@ -77,12 +79,6 @@ export const decidedWhenArchived: Model = {
   },
 };
 
-function remove(scene: Scene, say: (words: string) => void): void {
-  say(`the operator removes ${JULIET}`);
-  scene.account(JULIET).clients = [];
-  scene.world.siteOf(JULIET)?.server.driver.feed({ type: 'account.removing', account: JULIET as BareJid });
-}
-
 export const decidedAgain: Model = {
   number: 'T3',
   name: 'what nobody has acknowledged goes where it would go without that client',
@@ -94,14 +90,14 @@ export const decidedAgain: Model = {
   async play(run) {
     const config = run.random.pick([{}, {}, { 'offline.limit': 1 }, { 'archive.accounts': false }]);
     const hasLimit = 'offline.limit' in config;
-    const scene = await Scene.start(run, { hasAcks: true, config });
+    const scene = await new Scene(run).start({ hasAcks: true, config });
     for (const random of run.steps(6)) {
       for (let left = random.below(3); left > 0; left -= 1) await scene.changeAccount(JULIET, random);
       const romeo = await scene.clientOf(ROMEO, random);
       const deaf = await scene.clientOf(JULIET, random);
       // With this message each client has had what is stored, so that nothing is held back for it.
       for (const { jid: to } of scene.account(JULIET).clients)
-        scene.submit(scene.draw(random, { origin: 'program', from: 'verona.test', to, type: 'headline' }));
+        scene.transmit(scene.draw(random, { origin: 'program', from: 'verona.test', to, type: 'headline' }));
       await run.rest();
       await scene.begin();
       run.say(`${deaf.jid} stops reading`);
@@ -113,12 +109,12 @@ export const decidedAgain: Model = {
         const [from, to] = isSender
           ? [deaf.jid, random.pick([NOBODY, MALFORMED, `${ROMEO}/none`])]
           : [romeo.jid, random.pick([deaf.jid, deaf.jid, JULIET])];
-        scene.send(withoutRelay(scene.draw(random, { origin: 'client', from, to })));
+        scene.transmitAndPredict(withoutRelay(scene.draw(random, { origin: 'client', from, to })));
         // Behind a message on its way to the archive, another would be stored beyond the limit.
         if (isSender || hasLimit) await run.rest();
       }
       await run.rest();
-      await scene.leave(deaf, 'loses');
+      await scene.removeClient(deaf, 'cut');
       scene.predicted.decideAgain();
       await scene.judge(/^(decision|copies|stored messages are)/);
     }

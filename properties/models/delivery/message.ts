@@ -4,9 +4,7 @@
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../world/random.ts';
-
-export const JULIET = 'juliet@verona.test';
-export const ROMEO = 'romeo@verona.test';
+import { ROMEO } from '../cast.ts';
 
 const empty = (name: string, xmlns: string): string => `<${name} xmlns="${xmlns}"/>`;
 const ofRoom = (children: string): string => `<x xmlns="${NS.mucUser}">${children}</x>`;

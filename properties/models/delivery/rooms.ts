@@ -1,12 +1,10 @@
 /** Messages of rooms, for a user with several clients in them. @module */
-import { NS } from '../../../src/core/xml/namespaces.ts';
+import { GATEWAY, JULIET, ROMEO, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { JULIET, ROMEO } from './message.ts';
 import type { Part } from './message.ts';
-import { GATEWAY, RESOURCES, Scene } from './scene.ts';
+import { RESOURCES, Scene } from './scene.ts';
 import type { Client } from './verdict.ts';
 
-const OWN_ROOM = 'hall@rooms.verona.test';
 /** A room elsewhere sends one stanza for each client. */
 const OTHER_ROOM = `hall@${GATEWAY}`;
 
@@ -21,20 +19,19 @@ export const archivedOnce: Model = {
   histories: 25,
   async play(run) {
     const config = run.random.pick([{}, {}, {}, { 'archive.accounts': false }]);
-    const scene = await Scene.start(run, { config, storeLatencyMs: run.random.pick([0, 5, 40]) });
+    const scene = await new Scene(run).start({ config, storeLatencyMs: run.random.pick([0, 5, 40]) });
     const juliet = scene.account(JULIET);
-    const enter = async (jid: string, nick: string): Promise<Client> => {
-      const client = await scene.logIn(jid, run.random);
-      client.session.send(`<presence to="${OWN_ROOM}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
-      await run.rest();
+    const enter = async (jid: string): Promise<Client> => {
+      const client = await scene.addClient(jid, run.random);
+      await scene.enter(client.session);
       return client;
     };
-    const romeo = await enter(`${ROMEO}/desk`, 'romeo');
-    for (const resource of RESOURCES.slice(run.random.below(3))) await enter(`${JULIET}/${resource}`, 'juliet');
+    const romeo = await enter(`${ROMEO}/desk`);
+    for (const resource of RESOURCES.slice(run.random.below(3))) await enter(`${JULIET}/${resource}`);
     await scene.connectGateway();
     for (const random of run.steps(6)) {
       const isOwn = random.chance(0.5);
-      const from = `${isOwn ? OWN_ROOM : OTHER_ROOM}/romeo`;
+      const from = `${isOwn ? ROOM : OTHER_ROOM}/romeo`;
       if (random.chance(0.25)) await scene.toggleBlock(random.pick(juliet.clients), from);
       const isBlocked = juliet.blocked.has(from);
       await scene.begin();
@@ -55,11 +52,11 @@ export const archivedOnce: Model = {
         // An occupant may say the same twice, even under one `id`.
         for (let times = random.chance(0.2) && !isOwn ? 2 : 1; times > 0; times -= 1) {
           if (isOwn)
-            scene.submit({ ...said, origin: 'client', from: romeo.jid, to: isToAll ? OWN_ROOM : `${OWN_ROOM}/juliet` });
+            scene.transmit({ ...said, origin: 'client', from: romeo.jid, to: isToAll ? ROOM : `${ROOM}/juliet` });
           if (predicted.isForArchive(said) && !isBlocked && !isFailing) predicted.archive(juliet, said);
           for (const client of juliet.clients) {
             const message = { ...said, to: client.jid };
-            if (!isOwn) scene.submit(message);
+            if (!isOwn) scene.transmit(message);
             if (!(isBlocked && isOwn && isToAll)) predicted.deliver(juliet, message, 'none');
             else predicted.refuse(message, { reach: 'drop', reasons: ['blocked-by-recipient'] });
           }

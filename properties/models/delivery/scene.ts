@@ -1,20 +1,14 @@
-/** The world of a model of delivery: it changes clients and accounts, both really and in the model, sends messages,
+/** The scene of a model of delivery: it changes clients and accounts, both really and in the model, sends messages,
  *  and compares what has happened with the prediction. @module */
 import { parse } from 'ltx';
-import type { BareJid, MessageType } from '../../../machines/vocabulary.ts';
+import type { MessageType } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
-import { Device } from '../../simulator/client/device.ts';
-import { shakeHands } from '../../simulator/client/scripted-peers.ts';
-import type { ClientStream } from '../../simulator/client/stream.ts';
-import type { Site } from '../../simulator/environment/site.ts';
-import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
-import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
-import type { ModelRun } from '../run.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { JULIET, ROMEO, drawParts, xmlOf } from './message.ts';
+import { JULIET, ROMEO } from '../cast.ts';
+import { Stage } from '../stage.ts';
+import { drawParts, xmlOf } from './message.ts';
 import type { Message } from './message.ts';
 import { Prediction } from './prediction.ts';
 import type { Premises } from './prediction.ts';
@@ -22,7 +16,6 @@ import { Account, LISTS } from './verdict.ts';
 import type { Client } from './verdict.ts';
 import { Witness, filter } from './witness.ts';
 
-export const GATEWAY = 'gateway.verona.test';
 export const NOBODY = 'nobody@verona.test';
 export const RESOURCES = ['phone', 'desk', 'tablet'];
 
@@ -32,37 +25,26 @@ export interface SceneOptions extends Partial<Settings> {
   readonly hasFilter?: boolean;
 }
 
-export class Scene {
-  readonly faults = new StoreFaults();
+export class Scene extends Stage {
   readonly witness = new Witness();
   readonly accounts = new Map<string, Account>();
-  world!: World;
   /** Of the present step. */
   predicted!: Prediction;
-  readonly #run: ModelRun;
   #premises!: Premises;
-  #gateway: ClientStream | undefined;
   #sent: Message[] = [];
   #count = 0;
 
-  private constructor(run: ModelRun) {
-    this.#run = run;
-  }
-
-  static async start(run: ModelRun, { hasAcks = false, hasFilter, ...settings }: SceneOptions): Promise<Scene> {
-    const scene = new Scene(run);
-    const { faults, witness, accounts } = scene;
-    scene.world = await run.start(settings, {
-      wrapStore: (store) => witness.wrapStore(faults.wrapStore(store)),
-      extensions: hasFilter === true ? [witness.extension, filter] : [witness.extension],
-    });
-    for (const { server } of scene.world.sites) server.core.observe(witness.observer);
-    for (const jid of [...scene.world.accounts, NOBODY])
+  override async start({ hasAcks = false, hasFilter, ...settings }: SceneOptions = {}): Promise<this> {
+    const { witness, accounts } = this;
+    const extensions = hasFilter === true ? [witness.extension, filter] : [witness.extension];
+    await super.start(settings, { wrapStore: witness.wrapStore, extensions });
+    for (const { server } of this.world.sites) server.core.observe(witness.observer);
+    for (const jid of [...this.world.accounts, NOBODY])
       accounts.set(jid, Object.assign(new Account(jid, jid === ROMEO ? JULIET : ROMEO), { exists: jid !== NOBODY }));
     const hasArchive = settings.config?.['archive.accounts'] !== false;
-    scene.#premises = { accounts, hasAcks, hasArchive, offlineLimit: scene.world.config.offline.limit };
-    scene.predicted = new Prediction(scene.#premises);
-    return scene;
+    this.#premises = { accounts, hasAcks, hasArchive, offlineLimit: this.world.config.offline.limit };
+    this.predicted = new Prediction(this.#premises);
+    return this;
   }
 
   account(jid: string): Account {
@@ -72,22 +54,16 @@ export class Scene {
   /** One of the connected clients of an account; if there is none, one logs in. */
   async clientOf(jid: string, random: Random): Promise<Client> {
     const { clients } = this.account(jid);
-    return clients.length > 0 ? random.pick(clients) : this.logIn(`${jid}/${random.pick(RESOURCES)}`, random);
+    return clients.length > 0 ? random.pick(clients) : this.addClient(`${jid}/${random.pick(RESOURCES)}`, random);
   }
 
-  async logIn(jid: string, random: Random): Promise<Client> {
+  async addClient(jid: string, random: Random): Promise<Client> {
     const account = this.account(jid);
     const presence = random.pick([null, null, 0, 0, 1, -1]);
     const carbons = random.chance(0.6);
     const management = this.#premises.hasAcks ? 'acks' : 'none';
-    const profile = { ...plainProfile, presence, carbons, management } as const;
-    const device = new Device(this.world, account.jid, jid.slice(jid.indexOf('/') + 1), profile);
-    this.#run.say(`${jid} logs in (priority ${presence}, carbons ${carbons}, acknowledgements: ${management})`);
-    device.logIn(false);
-    await this.#run.rest();
-    const { session } = device;
-    this.#run.check(session === undefined && `${jid} can't log in`);
-    const client = { jid, account, session, priority: presence ?? undefined, hasCarbons: carbons } as Client;
+    const session = await this.logIn(jid, { presence, carbons, management });
+    const client = { jid, account, session, priority: presence ?? undefined, hasCarbons: carbons };
     account.clients.push(client);
     return client;
   }
@@ -97,7 +73,7 @@ export class Scene {
     const account = this.account(jid);
     const address = `${jid}/${random.pick(RESOURCES)}`;
     const client = account.clients.find((each) => each.jid === address);
-    if (client === undefined) await this.logIn(address, random);
+    if (client === undefined) await this.addClient(address, random);
     else if (random.chance(0.25)) await this.toggleBlock(client, account.foe);
     else await this.changeClient(client, random);
   }
@@ -112,27 +88,21 @@ export class Scene {
       session.request(['set', `<${client.hasCarbons ? 'enable' : 'disable'} xmlns="${NS.carbons}"/>`]);
     } else if (change === 'list' && (account.hasLists || mayWriteLists))
       activate(client, random.pick([...LISTS, 'none']));
-    else return this.leave(client);
-    this.#run.say(`${jid}: priority ${client.priority}, carbons ${client.hasCarbons}, list denies ${client.list}`);
-    await this.#run.rest();
+    else return this.removeClient(client);
+    this.run.say(`${jid}: priority ${client.priority}, carbons ${client.hasCarbons}, list denies ${client.list}`);
+    await this.run.rest();
   }
 
   async toggleBlock({ account, session }: Client, jid: string): Promise<void> {
-    const verb = account.blocked.delete(jid) ? 'unblock' : 'block';
-    if (verb === 'block') account.blocked.add(jid);
-    this.#run.say(`${account.jid} ${verb}s ${jid}`);
-    session.request(['set', `<${verb} xmlns="${NS.blocking}"><item jid="${jid}"/></${verb}>`]);
-    await this.#run.rest();
+    if (!account.blocked.delete(jid)) account.blocked.add(jid);
+    await this.block(session, jid, account.blocked.has(jid));
   }
 
-  async leave(client: Client, how: 'closes' | 'loses' = 'closes'): Promise<void> {
-    const { account, session, jid } = client;
-    this.#run.say(`${jid} ${how} its stream`);
-    if (how === 'closes') session.stream.close();
-    else session.stream.cut('reset');
+  async removeClient(client: Client, how?: 'cut'): Promise<void> {
+    const { account, session } = client;
     account.clients = account.clients.filter((each) => each !== client);
     if (account.clients.length === 0) account.copied.clear();
-    await this.#run.rest();
+    await this.leave(session, how);
   }
 
   /** A message with a new `id`, and by chance its type and content unless they are given. */
@@ -149,36 +119,29 @@ export class Scene {
 
   /** Forgets what the changes have caused; what follows is judged. */
   async begin(): Promise<void> {
-    for (const session of this.world.sessions) this.#run.take(session);
+    for (const session of this.world.sessions) this.run.take(session);
     this.witness.take();
     this.#sent = [];
     this.predicted = new Prediction(this.#premises);
-    for (const account of this.accounts.values()) account.stored = await this.#storedFor(account);
+    for (const account of this.accounts.values()) account.stored = await this.storedCount(account.jid);
   }
 
   /** Until the step is judged. */
   fail(operation: NonNullable<Prediction['failing']>): void {
-    this.#run.say(`the store fails at ${operation}`);
+    this.run.say(`the store fails at ${operation}`);
     this.predicted.failing = operation;
     this.faults.fail(operation, { count: Infinity });
   }
 
-  async connectGateway(): Promise<void> {
-    if (this.#gateway !== undefined) return;
-    this.#gateway = this.world.connect('verona.test', { kind: 'component', transport: 'starttls' });
-    void shakeHands(this.#gateway as ClientStream, GATEWAY);
-    await this.#run.rest();
-  }
-
   /** Hands a message to the server, and predicts nothing. */
-  submit(message: Message): void {
+  transmit(message: Message): void {
     const { origin, from, to, type, id, parts, filter: verdict = '' } = message;
     const xml = xmlOf(message);
     this.#sent.push(message);
-    this.#run.say(
+    this.run.say(
       `${from} (${origin}) → ${message.isUnaddressed ? '' : to}: ${type} ${id} [${parts.join(', ')}] ${verdict}`,
     );
-    if (origin === 'component') this.#gateway?.send(xml);
+    if (origin === 'component') this.gateway?.send(xml);
     else if (origin === 'client')
       this.account(from)
         .clients.find(({ jid }) => jid === from)
@@ -186,23 +149,23 @@ export class Scene {
     else this.world.siteOf(from)?.server.driver.feed({ type: 'stanza.submitted', element: parse(xml) });
   }
 
-  send(message: Message): void {
-    this.submit(message);
+  transmitAndPredict(message: Message): void {
+    this.transmit(message);
     this.predicted.send(message);
   }
 
   /** Comes to rest, where all must be as predicted, and the server must have let go of all else.
    *  @param unless the subjects of which the model says nothing */
   async judge(unless?: RegExp): Promise<void> {
-    const run = this.#run;
+    const run = this.run;
     await run.rest();
     for (const session of this.world.sessions)
-      for (const heard of run.take(session))
-        if (typeof heard !== 'string') this.witness.noteRead(session, heard, this.#sent);
+      for (const heard of this.stanzas(session, 'message', 'presence'))
+        this.witness.noteRead(session, heard, this.#sent);
     this.faults.heal();
     for (const account of this.accounts.values()) {
       this.predicted.facts.add(`stored messages of ${account.jid}`, String(account.stored));
-      this.witness.facts.add(`stored messages of ${account.jid}`, String(await this.#storedFor(account)));
+      this.witness.facts.add(`stored messages of ${account.jid}`, String(await this.storedCount(account.jid)));
     }
     // The server's own errors are judged by where they end up.
     const isOwnError = (subject: string): boolean =>
@@ -217,11 +180,6 @@ export class Scene {
       const present = [...this.accounts.values()].filter(({ jid, clients }) => jid.endsWith(domain) && clients[0]);
       run.expect(`in the memory of ${domain}`, { accounts, held }, { accounts: present.length, held: 0 });
     }
-  }
-
-  async #storedFor({ jid }: Account): Promise<number> {
-    const { direct } = (this.world.siteOf(jid) as Site).disk;
-    return (await direct.perform({ op: 'account.read', account: jid as BareJid })).offline;
   }
 }
 

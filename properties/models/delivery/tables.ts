@@ -1,10 +1,10 @@
 /** Single messages in a quiet world. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Random } from '../../world/random.ts';
+import { GATEWAY, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { JULIET, ROMEO } from './message.ts';
 import type { Message } from './message.ts';
-import { GATEWAY, NOBODY, Scene } from './scene.ts';
+import { NOBODY, Scene } from './scene.ts';
 
 export const followsTheTables: Model = {
   number: 'T1',
@@ -15,7 +15,7 @@ export const followsTheTables: Model = {
   spec: ['RFC 6121 §8.5', 'XEP-0016 §2.2', 'XEP-0280 §6', 'XEP-0313 §6.1', 'XEP-0334', 'XEP-0359'],
   histories: 45,
   async play(run) {
-    const scene = await Scene.start(run, {
+    const scene = await new Scene(run).start({
       servers: run.random.chance(0.3) ? 2 : 1,
       hasAcks: run.random.chance(0.2),
       config: run.random.pick([{}, {}, { 'offline.limit': 1 }, { 'archive.accounts': false }]),
@@ -33,7 +33,7 @@ export const followsTheTables: Model = {
       if (message.origin !== 'component' && bareOf(message.from).includes('@')) sent.push(message);
       await scene.begin();
       if (random.chance(0.08)) scene.fail('offline.append');
-      scene.send(message);
+      scene.transmitAndPredict(message);
       await scene.judge();
     }
   },

@@ -11,8 +11,8 @@ import type { AnyRequest, FullStore } from '../../../src/core/store/operations.t
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';
+import { ROMEO } from '../cast.ts';
 import { Facts, nameOf, readingOf, subjectOf } from './facts.ts';
-import { ROMEO } from './message.ts';
 import type { Message } from './message.ts';
 
 type Perform = (request: AnyRequest) => Promise<unknown>;

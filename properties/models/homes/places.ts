@@ -4,10 +4,11 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
+import { DOMAIN, GATEWAY, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { DOMAIN, GATEWAY, JULIET, Stage, presencesIn } from '../presence/stage.ts';
+import { Stage } from '../stage.ts';
+import { presencesIn } from '../stanzas.ts';
 import { SingleNode } from './single-node.ts';
-import { startOn } from './spread.ts';
 
 const [ROMEO, NURSE, FRIAR] = [`romeo@${DOMAIN}`, `nurse@${DOMAIN}`, `friar@${GATEWAY}`];
 const ADDRESSES = [ROMEO, `${ROMEO}/phone`, `${ROMEO}/desk`, NURSE, `${NURSE}/phone`, FRIAR];
@@ -43,7 +44,10 @@ export const placesOfUsers: Model = {
       run.random.chance(0.8) ? new SingleNode(run.random.pick([2, 3, 3])) : undefined,
       run.random.between(1, 3),
     ];
-    const stage = await Stage.of(run, await startOn(run, node, { config: { 'accounts.directedLimit': limit } }));
+    const stage = await new Stage(run).start(
+      { config: { 'accounts.directedLimit': limit } },
+      { node, hasGateway: true },
+    );
     const juliet = await stage.logIn(0);
     const [told, wereAvailable] = [new Set<string>(), new Set<string>()];
     const [sessions, available] = [new Map<number, Session>(), new Set<Session>()];

@@ -5,10 +5,12 @@ import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import { deviceOf } from '../../simulator/perform/cast.ts';
 import type { Random } from '../../world/random.ts';
+import { DOMAIN, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { DOMAIN, JULIET, Stage, presencesIn } from '../presence/stage.ts';
+import { Stage } from '../stage.ts';
+import { presencesIn } from '../stanzas.ts';
 import type { SingleNode } from './single-node.ts';
-import { someHomes, startOn } from './spread.ts';
+import { someHomes } from './spread.ts';
 
 const ROMEO = `romeo@${DOMAIN}`;
 
@@ -134,7 +136,7 @@ export const sightBetweenHomes: Model = {
   spec: ['RFC 6121 §3.2.2', 'RFC 6121 §4.6', 'XEP-0191 §3.3', 'XEP-0191 §3.4'],
   histories: 32,
   async play(run) {
-    const stage = await Stage.of(run, await startOn(run, someHomes(run), {}));
+    const stage = await new Stage(run).start({}, { node: someHomes(run), hasGateway: true });
     const sight = new Sight(stage, await stage.logIn(0));
     for (const index of [0, 1]) await sight.logIn(index);
     for (const random of run.steps(45)) {
@@ -179,7 +181,7 @@ export const answeredAgain: Model = {
     const node = someHomes(run);
     const profile = { ...plainProfile, roster: true, presence: 0, management: 'resumption' } as const;
     const settings = { profiles: [profile, profile, profile], config: { 'resumption.acrossRestarts': true } };
-    const stage = await Stage.of(run, await startOn(run, node, settings));
+    const stage = await new Stage(run).start(settings, { node, hasGateway: true });
     const [juliet, romeo] = [deviceOf(stage.world, 0), await stage.logIn(2)];
     await stage.logIn(0);
     let [isSubscribed, believes] = [false, false];

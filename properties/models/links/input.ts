@@ -2,7 +2,6 @@
 import { ping } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
-import { StoreFaults } from '../store-faults.ts';
 import { JULIET, TYBALT, answers, closes, hurries, receive, resets, sends, writes } from './acts.ts';
 import type { ExpectedLink } from './expected-link.ts';
 import { soundOffer } from './negotiation.ts';
@@ -19,19 +18,16 @@ export const inputOfLinks: Model = {
     + 'its fault, and nothing is taken after it. A link in one direction takes no stanza.',
   spec: ['XEP-0288 §2.2', 'RFC 6120 §8.1', 'RFC 6120 §10.1', 'XEP-0220 §2.2.2'],
   histories: 50,
-  play(run) {
-    const faults = new StoreFaults();
-    return play(run, {
+  play: (run) =>
+    play(run, {
       config: {},
-      wrapStore: faults.wrapStore,
       steps: 20,
       offerOf: (random) => soundOffer(random, { bidi: random.chance(0.85), sm: random.chance(0.6) }),
-      choicesOf: (link) => choicesOf(link, faults),
-    });
-  },
+      choicesOf,
+    }),
 };
 
-function choicesOf({ state, isOpening, stream, lost }: ExpectedLink, faults: StoreFaults): Choice[] {
+function choicesOf({ state, isOpening, stream, lost }: ExpectedLink): Choice[] {
   const isUp = state === 'up';
   // It may send as soon as it has accepted the proof, which is before it reads `<enable/>`.
   const mayWrite = stream?.isBidirectional === true && (isUp || (state === 'opening.managing' && lost === undefined));
@@ -44,7 +40,7 @@ function choicesOf({ state, isOpening, stream, lost }: ExpectedLink, faults: Sto
     [mayWrite && 3, pings],
     [mayWrite && 3, asksAboutKey],
     [mayWrite && 4, sendsWrongStanza],
-    [mayWrite && isUp && 2, (scene, random) => waitsForStore(scene, random, faults)],
+    [mayWrite && isUp && 2, waitsForStore],
     [isUp && stream?.counts !== undefined && 3, asksForCount],
     [(state === 'closing' || (isUp && !mayWrite)) && 4, writesInVain],
     [isUp && 1, closes],
@@ -109,16 +105,16 @@ function writesInVain(scene: Scene): void {
 }
 
 /** A message waits behind a request that needs the store, which answers or fails. */
-async function waitsForStore(scene: Scene, random: Random, faults: StoreFaults): Promise<void> {
+async function waitsForStore(scene: Scene, random: Random): Promise<void> {
   const [request, id] = [`i${scene.world.nextNumber()}`, `i${scene.world.nextNumber()}`];
   const outcome = random.pick(['perform', 'fail'] as const);
-  faults.hold('document.read');
+  scene.faults.hold('document.read');
   receive(scene, `<iq type="get" id="${request}" from="${TYBALT}" to="nurse@${OURS}"><vCard xmlns="vcard-temp"/></iq>`);
   receive(scene, `<message id="${id}" from="${TYBALT}" to="${JULIET}/phone"><body>x</body></message>`);
   scene.queued.push(id);
   await scene.check();
   scene.run.say(`the store goes on: ${outcome}`);
-  faults.release(outcome);
+  scene.faults.release(outcome);
   scene.queued.pop();
   expectAnswer(scene, request, TYBALT, outcome === 'fail' ? 'internal-server-error' : 'service-unavailable');
   scene.link.outbox.dueReads.push(`phone: message ${id}`);

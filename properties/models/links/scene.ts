@@ -5,11 +5,10 @@ import type { ConnectFailure, StreamId } from '../../../src/core/input.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { Line } from '../../simulator/environment/line.ts';
 import type { Peer, Server } from '../../simulator/environment/server.ts';
-import type { Site } from '../../simulator/environment/site.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
-import type { World, Wrappers } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
 import type { ModelRun } from '../run.ts';
+import { Stage } from '../stage.ts';
 import { ExpectedLink } from './expected-link.ts';
 import type { Offer, Turn } from './negotiation.ts';
 import { Outbox, isMessage } from './outbox.ts';
@@ -22,7 +21,7 @@ export type Act = (scene: Scene, random: Random) => void | Promise<void>;
 /** An act, and how often it is chosen; never for false. */
 export type Choice = readonly [weight: number | false, act: Act];
 
-export interface Script extends Wrappers {
+export interface Script {
   readonly config: Settings['config'];
   readonly steps: number;
   /** What the other server offers on a new connection. */
@@ -33,10 +32,7 @@ export interface Script extends Wrappers {
 
 /** Plays one history. */
 export async function play(run: ModelRun, script: Script): Promise<void> {
-  const world = await run.start({ config: script.config }, script);
-  for (const device of world.devices.slice(0, 2)) device.logIn(false);
-  await world.loop.rest(1);
-  const scene = new Scene(run, world, script);
+  const scene = await new Scene(run, script).start();
   for (const random of run.steps(script.steps)) {
     const choices = script.choicesOf(scene.link).map(([weight, act]) => [Number(weight), act] as const);
     if (choices.every(([weight]) => weight === 0)) return;
@@ -49,12 +45,10 @@ export async function play(run: ModelRun, script: Script): Promise<void> {
   run.expect('timers without a link', scene.server.core.census().timers, 0);
 }
 
-export class Scene {
-  readonly run: ModelRun;
-  readonly world: World;
+export class Scene extends Stage {
   readonly script: Script;
-  readonly server: Server;
-  readonly link: ExpectedLink;
+  server!: Server;
+  link!: ExpectedLink;
   /** The server's last attempt to connect. */
   attempt: { readonly stream: StreamId; readonly settle: (failure?: ConnectFailure) => void } | undefined;
   /** What the other server offers on the connection that it has accepted last, and the turns that it has left. */
@@ -65,11 +59,15 @@ export class Scene {
   readonly #wires: Wire[] = [];
   readonly #fates: object[] = [];
 
-  constructor(run: ModelRun, world: World, script: Script) {
-    this.run = run;
-    this.world = world;
+  constructor(run: ModelRun, script: Script) {
+    super(run);
     this.script = script;
-    this.server = (world.sites[0] as Site).server;
+  }
+
+  override async start(): Promise<this> {
+    const { world, site } = await super.start({ config: this.script.config });
+    await this.logInAll([0], [1]);
+    this.server = site.server;
     this.link = new ExpectedLink(new Outbox(world.config.s2s.queueLimit), world.loop);
     world.network.scripted.set(THEIRS, ({ stream, from }) => {
       return new Promise((settle) => (this.attempt = from === OURS ? { stream, settle } : undefined));
@@ -81,6 +79,7 @@ export class Scene {
         if (to.includes(THEIRS)) this.#fates.push({ id, fate, condition, reason: modelled });
       },
     });
+    return this;
   }
 
   get sessions(): readonly Session[] {

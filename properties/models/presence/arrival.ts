@@ -2,11 +2,10 @@
  *  Not here: messages that do. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { BareJid } from '../../../machines/vocabulary.ts';
+import { DOMAIN, GATEWAY, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { DOMAIN, GATEWAY, JULIET, Stage } from './stage.ts';
-import type { Presence } from './stage.ts';
+import { Stage } from '../stage.ts';
+import type { Presence } from '../stanzas.ts';
 
 const [FRIAR, STRANGER] = [`friar@${GATEWAY}`, `tybalt@${GATEWAY}`];
 const speakers = [FRIAR, `${FRIAR}/cell`, `${FRIAR}/garden`, `${STRANGER}/street`];
@@ -21,10 +20,9 @@ export const presenceOnArrival: Model = {
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.3.2', 'RFC 6121 §8.5.2.1.2'],
   histories: 60,
   async play(run) {
-    const faults = new StoreFaults();
-    const stage = await Stage.of(run, await run.start({ contacts: 'both' }, { wrapStore: faults.wrapStore }));
-    const record = { jid: FRIAR as BareJid, groups: [], subscription: 'from', approved: false, listed: true } as const;
-    await stage.site.disk.direct.perform({ op: 'roster.write', account: JULIET as BareJid, record });
+    const stage = await new Stage(run).start({ contacts: 'both' }, { hasGateway: true });
+    const { faults } = stage;
+    await stage.addContact(JULIET, FRIAR, 'from');
     const [juliet, romeo] = [await stage.logIn(0), await stage.logIn(2)];
     // A stranger's probe is answered at once if the roster is at hand.
     const isBehindWrite = run.random.chance(0.6);
@@ -62,6 +60,6 @@ export const presenceOnArrival: Model = {
     const error = { from: '', to: juliet.jid, type: 'error', condition: 'internal-server-error' };
     stage.expect(juliet, isFailing ? [error] : [own, ...(ofRomeo ? [ofRomeo] : []), ...waiting]);
     stage.expect('elsewhere', isFailing ? [] : [{ ...own, to: FRIAR }, ...answers]);
-    run.expect('stanzas held back', stage.site.server.core.census().held, 0);
+    run.expect('stanzas held back', stage.census.held, 0);
   },
 };

@@ -7,10 +7,11 @@ import type { Heard } from '../../simulator/client/stream.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
+import { GATEWAY, JULIET, patience } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { GATEWAY, JULIET, Stage, patience, presencesIn, wordsOf } from './stage.ts';
-import type { Presence } from './stage.ts';
+import { Stage } from '../stage.ts';
+import { presencesIn, wordsOf } from '../stanzas.ts';
+import type { Presence } from '../stanzas.ts';
 import { TYPES, isKept, received, sent } from './subscription.ts';
 import type { Outcome, SubscriptionType } from './subscription.ts';
 import { User } from './user.ts';
@@ -21,12 +22,10 @@ const [FRIAR, PARIS] = [`friar@${GATEWAY}`, `paris@${GATEWAY}`];
 class Contacts {
   readonly user = new User();
   readonly #stage: Stage;
-  readonly #faults: StoreFaults;
   readonly #limit: number;
 
-  constructor(stage: Stage, faults: StoreFaults, limit: number) {
+  constructor(stage: Stage, limit: number) {
     this.#stage = stage;
-    this.#faults = faults;
     this.#limit = limit;
   }
 
@@ -68,18 +67,20 @@ class Contacts {
 
   async remove(contact: string, random: Random): Promise<void> {
     const item = this.user.item(contact);
-    let answer: string | undefined = 'none';
+    let answer = (): string => 'none';
     const query = `<query xmlns="${NS.roster}"><item jid="${contact}" subscription="remove"/></query>`;
-    const act = (): Promise<void> => this.#stage.set(this.#phone.session, query, (condition) => (answer = condition));
+    const act = (): Promise<void> => {
+      answer = this.#stage.request(this.#phone.session, ['set', query]);
+      return this.#stage.settle();
+    };
     const owed = item.isListed
       ? await this.#change(contact, sent(item, 'remove'), {}, act, random)
       : await act().then(() => 'item-not-found');
-    this.#stage.run.expect('the error of the removal', answer, owed);
+    this.#stage.run.expect('the error of the removal', answer(), owed ?? 'result');
   }
 
   async toggleBlock(contact: string): Promise<void> {
-    const name = this.user.blocked.has(contact) ? 'unblock' : 'block';
-    await this.#stage.set(this.#phone.session, `<${name} xmlns="${NS.blocking}"><item jid="${contact}"/></${name}>`);
+    await this.#stage.block(this.#phone.session, contact, !this.user.blocked.has(contact));
     this.user.toggleBlock(contact);
   }
 
@@ -138,7 +139,7 @@ class Contacts {
     const isWritten = !isDeepStrictEqual(before, after);
     const [isSlow, isFailing] = [isWritten && random.chance(0.3), isWritten && random.chance(0.2)];
     const isHidden = before.from && !after.from;
-    if (isSlow || isFailing) this.#faults.hold(isKept(after) ? 'roster.write' : 'roster.remove');
+    if (isSlow || isFailing) this.#stage.faults.hold(isKept(after) ? 'roster.write' : 'roster.remove');
     await act();
     if (isHidden) user.owed.push(...user.presencesTo(contact, false));
     if (isSlow) {
@@ -155,7 +156,8 @@ class Contacts {
       else await this.probe(contact, random);
     }
     const end = isFailing ? 'fail' : 'perform';
-    if (isSlow || isFailing) await this.#stage.act(`the store is told to ${end}`, () => this.#faults.release(end));
+    if (isSlow || isFailing)
+      await this.#stage.act(`the store is told to ${end}`, () => this.#stage.faults.release(end));
     if (!isFailing) return void user.commit(contact, before, outcome, stanza);
     user.items.set(contact, before);
     if (isHidden) user.owed.push(...user.presencesTo(contact, true));
@@ -180,11 +182,11 @@ export const contactsElsewhere: Model = {
   spec: ['RFC 6121 §2.5', 'RFC 6121 §3', 'RFC 6121 §4.3.2', 'RFC 6121 §A', 'XEP-0191 §3.3'],
   histories: 150,
   async play(run) {
-    const [faults, limit] = [new StoreFaults(), run.random.pick([1, 2, 2, 2])];
+    const limit = run.random.pick([1, 2, 2, 2]);
     const profiles = [run.random.chance(0.8), run.random.chance(0.5)].map((roster) => ({ ...plainProfile, roster }));
     const config = { ...patience, 'accounts.rosterLimit': limit };
-    const stage = await Stage.of(run, await run.start({ config, profiles }, { wrapStore: faults.wrapStore }));
-    const contacts = new Contacts(stage, faults, limit);
+    const stage = await new Stage(run).start({ config, profiles }, { hasGateway: true });
+    const contacts = new Contacts(stage, limit);
     const { user } = contacts;
     for (const [number, { roster }] of profiles.entries())
       user.clients.push({ session: await stage.logIn(number), isInterested: roster, owed: [], pushes: [] });

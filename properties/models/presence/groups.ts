@@ -1,15 +1,14 @@
 /** Shared groups while accounts come and go. Spec: RFC 6121 §2.1.6, §2.6, XEP-0077 §3.2. Not here: the order of what
  *  clients read (../../presence/). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyOrder } from '../../../src/core/input.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
-import { someHomes, startOn } from '../homes/spread.ts';
+import { someHomes } from '../homes/spread.ts';
 import type { Model } from '../model.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { Stage, presencesIn } from './stage.ts';
+import { Stage } from '../stage.ts';
+import { presencesIn } from '../stanzas.ts';
 
 /** One of the three users, with one client. */
 interface Member {
@@ -29,15 +28,13 @@ class Members {
   #groups: Readonly<Record<string, readonly string[]>> = {};
   #names: Readonly<Record<string, string>> = {};
   readonly #stage: Stage;
-  readonly #faults: StoreFaults;
   /** Several homes look for accounts after each removal. */
   readonly #isSpread: boolean;
 
-  constructor(stage: Stage, faults: StoreFaults, isSpread: boolean) {
+  constructor(stage: Stage, isSpread: boolean) {
     this.#isSpread = isSpread;
     const { accounts, settings } = stage.world;
     this.#stage = stage;
-    this.#faults = faults;
     this.all = accounts.map((jid, index) => {
       const friends = accounts.filter((other) => other !== jid && settings.contacts === 'both');
       const contacts = new Map(friends.map((other) => [other, 'both'] as const));
@@ -54,7 +51,7 @@ class Members {
     this.#names = Object.fromEntries(
       this.all.flatMap(({ jid }) => (random.chance(0.6) ? [[jid, random.pick(['Ann', 'Bo & <Co>'])]] : [])),
     );
-    await this.#feed({ type: 'groups.changed', groups: this.#groups, names: this.#names });
+    await this.#stage.order({ type: 'groups.changed', groups: this.#groups, names: this.#names });
     this.#notice();
   }
 
@@ -66,7 +63,7 @@ class Members {
   }
 
   async logOut(member: Member): Promise<void> {
-    await this.#stage.act(`${member.jid} logs out`, () => member.session?.stream.close());
+    await this.#stage.leave(member.session);
     member.session = undefined;
   }
 
@@ -93,7 +90,7 @@ class Members {
     const { session } = member;
     const asker = random.chance(0.5) ? session : undefined;
     if (random.chance(0.4)) {
-      this.#faults.fail('account.remove');
+      this.#stage.faults.fail('account.remove');
       await this.#askRemoval(member, asker);
       await this.#expectAccount(member, true);
       if (asker !== undefined) await this.#stage.send(asker, { type: 'unavailable' });
@@ -104,20 +101,20 @@ class Members {
       run.expect('the session goes on', session?.stream.state === 'open', asker !== undefined);
     }
     // The store lists the account until it is removed, and that must not bring it back into a group.
-    this.#faults.hold('account.remove');
+    this.#stage.faults.hold('account.remove');
     await this.#askRemoval(member, asker);
     if (random.chance(0.5)) await this.regroup(random);
-    await this.#stage.act('the store removes it', () => this.#faults.release());
+    await this.#stage.act('the store removes it', () => this.#stage.faults.release());
     await this.#expectAccount(member, false);
     this.#forget(member);
   }
 
   /** A write for a contact fails the removal of an account, unless that contact has been removed meanwhile. */
   async removeBoth(member: Member, contact: Member, isOvertaken: boolean): Promise<void> {
-    this.#faults.hold('roster.write', { account: contact.jid });
+    this.#stage.faults.hold('roster.write', { account: contact.jid });
     await this.#askRemoval(member);
     if (isOvertaken) await this.#askRemoval(contact);
-    await this.#stage.act(`the write for ${contact.jid} fails`, () => this.#faults.release('fail'));
+    await this.#stage.act(`the write for ${contact.jid} fails`, () => this.#stage.faults.release('fail'));
     await this.#expectAccount(member, !isOvertaken);
     for (const each of isOvertaken ? [] : [member, contact]) await this.#askRemoval(each);
     for (const each of [member, contact]) {
@@ -175,12 +172,9 @@ class Members {
   }
 
   async #askRemoval({ jid }: Member, asker?: Session): Promise<void> {
-    if (asker !== undefined) await this.#stage.set(asker, `<query xmlns="${NS.register}"><remove/></query>`);
-    else await this.#feed({ type: 'account.removing', account: jid as BareJid });
-  }
-
-  async #feed(order: AnyOrder): Promise<void> {
-    await this.#stage.act(`the operator: ${JSON.stringify(order)}`, () => this.#stage.site.server.driver.feed(order));
+    if (asker === undefined) return this.#stage.order({ type: 'account.removing', account: jid as BareJid });
+    this.#stage.request(asker, ['set', `<query xmlns="${NS.register}"><remove/></query>`]);
+    await this.#stage.settle();
   }
 
   async #expectAccount({ jid }: Member, isOwed: boolean): Promise<void> {
@@ -199,12 +193,11 @@ export const groupMembers: Model = {
   spec: ['RFC 6121 §2.1.6', 'RFC 6121 §2.6', 'RFC 6121 §3.2.2', 'XEP-0077 §3.2'],
   histories: 70,
   async play(run) {
-    const faults = new StoreFaults();
     const profiles = Array.from({ length: 6 }, () => ({ ...plainProfile, roster: true, presence: 0 }));
     const settings = { contacts: run.random.pick(['none', 'both'] as const), config: { registration: true }, profiles };
     const node = run.random.chance(0.35) ? someHomes(run) : undefined;
-    const stage = await Stage.of(run, await startOn(run, node, settings, { wrapStore: faults.wrapStore }));
-    const members = new Members(stage, faults, node !== undefined);
+    const stage = await new Stage(run).start(settings, { node });
+    const members = new Members(stage, node !== undefined);
     for (const random of run.steps(14)) {
       const [member, other] = [random.pick(members.all), random.pick(members.all)];
       const [isThere, areFriends] = [member.account !== 'none', member.contacts.get(other.jid) === 'both'];

@@ -4,9 +4,10 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
+import { DRAIN_MS, GATEWAY, JULIET, patience } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { DRAIN_MS, GATEWAY, JULIET, Stage, patience } from './stage.ts';
-import type { Presence } from './stage.ts';
+import { Stage } from '../stage.ts';
+import type { Presence } from '../stanzas.ts';
 
 const rooms = ['hall', 'hall2', 'tomb', 'cell'].map((name) => `${name}@${GATEWAY}/jule`);
 const people = [`friar@${GATEWAY}`, `friar@${GATEWAY}/cell`, `paris@${GATEWAY}/home`, `tybalt@${GATEWAY}`];
@@ -70,8 +71,7 @@ class Places {
 
   /** A block ends what was told, and the client hears no more: the server speaks for the other (XEP-0191 §3.3). */
   async blockBriefly(jid: string): Promise<void> {
-    for (const name of ['block', 'unblock'])
-      await this.#stage.set(this.#session, `<${name} xmlns="${NS.blocking}"><item jid="${jid}"/></${name}>`);
+    for (const isOn of [true, false]) await this.#stage.block(this.#session, jid, isOn);
     for (const from of new Set([...this.told, ...this.visits.keys()].filter((each) => bareOf(each) === jid))) {
       this.#end(from, this.told.has(from));
       this.visits.delete(from);
@@ -117,7 +117,7 @@ class Places {
   judge(): void {
     this.#stage.expect(this.#session, this.#forClient.splice(0));
     this.#stage.expect('elsewhere', this.#forOthers.splice(0));
-    this.#stage.run.expect('addresses kept', this.#stage.site.server.core.census().directed, this.told.size);
+    this.#stage.run.expect('addresses kept', this.#stage.census.directed, this.told.size);
   }
 
   /** No more have parted than there are places. Only those are told who don't know. */
@@ -151,7 +151,10 @@ export const limitedPlaces: Model = {
   histories: 140,
   async play(run) {
     const limit = run.random.between(1, 3);
-    const stage = await Stage.of(run, await run.start({ config: { ...patience, 'accounts.directedLimit': limit } }));
+    const stage = await new Stage(run).start(
+      { config: { ...patience, 'accounts.directedLimit': limit } },
+      { hasGateway: true },
+    );
     const places = new Places(stage, await stage.logIn(0), limit);
     const cast = run.random.pick([rooms, people, [...rooms, ...people]]);
     await places.broadcast(['available']);

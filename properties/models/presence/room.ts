@@ -2,7 +2,7 @@
  *  §7.14, §8.2, RFC 6120 §10.1. Not here: what the server must make of it (visits.ts). @module */
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
-import type { Presence } from './stage.ts';
+import type { Presence } from '../stanzas.ts';
 
 interface Request {
   /** `join` begins a visit. `again` is any other available presence: a repeated join, a status, a new nick. */

@@ -3,8 +3,8 @@
 import { noItem } from '../../presence/people.ts';
 import type { Item } from '../../presence/people.ts';
 import type { Session } from '../../simulator/client/session.ts';
-import { JULIET } from './stage.ts';
-import type { Presence } from './stage.ts';
+import { JULIET } from '../cast.ts';
+import type { Presence } from '../stanzas.ts';
 import { textOf } from './subscription.ts';
 import type { Outcome } from './subscription.ts';
 

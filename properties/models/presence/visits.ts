@@ -4,11 +4,13 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
-import { someHomes, startOn } from '../homes/spread.ts';
+import { DRAIN_MS, GATEWAY, patience } from '../cast.ts';
+import { someHomes } from '../homes/spread.ts';
 import type { Model } from '../model.ts';
+import { Stage } from '../stage.ts';
+import { presencesIn, wordsOf } from '../stanzas.ts';
+import type { Presence } from '../stanzas.ts';
 import { Room } from './room.ts';
-import { DRAIN_MS, GATEWAY, Stage, patience, presencesIn, wordsOf } from './stage.ts';
-import type { Presence } from './stage.ts';
 
 const NICKS = ['jule', 'jule', 'capulet'];
 
@@ -184,7 +186,7 @@ export const lateRooms: Model = {
   histories: 250,
   async play(run) {
     const node = run.random.chance(0.15) ? someHomes(run) : undefined;
-    const stage = await Stage.of(run, await startOn(run, node, { config: patience }));
+    const stage = await new Stage(run).start({ config: patience }, { node, hasGateway: true });
     const visits = new Visits(stage, await stage.logIn(0), run.random.pick([['hall'], ['hall', 'hall2']]));
     const ending = run.random.fork();
     for (const random of run.steps(run.random.between(3, 14))) {

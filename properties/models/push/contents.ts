@@ -1,12 +1,13 @@
 /** Which stanzas wake a device that has not acknowledged them, and what its push service learns of them. Not here:
  *  which devices (devices.ts), and when (timing.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { bounds } from '../../simulator/bounds.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
-import { bounds } from '../../simulator/bounds.ts';
+import { JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { CALL, JULIET, ROOM, SERVICE, Stage, resumingProfile } from './stage.ts';
+import { CALL, SERVICE, Scene, resumingProfile } from './scene.ts';
 
 const PUSH_DELAY_MS = 15_000;
 const MOST_CHARACTERS = 200;
@@ -64,8 +65,8 @@ function summaryOf({ type, sender, body, meanings }: Sent, isOpen: boolean): Rec
   };
 }
 
-function send(stage: Stage, random: Random, situation: Situation): Sent {
-  const { phone, desk, romeo } = stage;
+function send(scene: Scene, random: Random, situation: Situation): Sent {
+  const { phone, desk, romeo } = scene;
   const isInRoom = (situation === 'detached' || situation === 'frozen') && random.chance(0.45);
   const type = isInRoom ? 'groupchat' : random.pick(['chat', 'chat', 'chat', 'normal', 'normal', 'headline', 'error']);
   const isOwn = situation !== 'unregistered' && situation !== 'absent' && random.chance(0.12);
@@ -78,24 +79,24 @@ function send(stage: Stage, random: Random, situation: Situation): Sent {
   const padding = situation === 'unsent' ? `<pad xmlns="urn:example:other">${'x'.repeat(40_000)}</pad>` : '';
   const xml = `${body === undefined ? '' : `<body>${body}</body>`}${chosen.map(([, each]) => each).join('')}${padding}`;
   const hasSession = situation !== 'unregistered' && situation !== 'absent';
-  const id = stage.write(isInRoom ? ROOM : hasSession ? phone.jid : JULIET, type, xml, isOwn ? desk : romeo);
+  const id = scene.write(isInRoom ? ROOM : hasSession ? phone.jid : JULIET, type, xml, isOwn ? desk : romeo);
   const sender = isOwn ? undefined : isInRoom ? `${ROOM}/romeo` : romeo.jid;
   return { id, type, sender, body, meanings: chosen.map(([meaning]) => meaning) };
 }
 
 /** A room's history and subject wake nobody, nor does a room that the device is not in. */
-async function enterUnread(run: ModelRun, stage: Stage): Promise<void> {
-  const { phone, desk, romeo } = stage;
-  await stage.openRoom();
-  stage.write(ROOM, 'groupchat', '<body>history</body>');
-  await stage.enter(desk);
+async function enterUnread(run: ModelRun, scene: Scene): Promise<void> {
+  const { phone, desk, romeo } = scene;
+  await scene.enter(await scene.online(romeo));
+  scene.write(ROOM, 'groupchat', '<body>history</body>');
+  await scene.enter(await scene.online(desk));
   phone.session?.stream.readAt(0);
-  await stage.enter(phone);
-  stage.write(phone.jid, 'groupchat', '<body>from no room</body>', romeo);
+  await scene.enter(await scene.online(phone));
+  scene.write(phone.jid, 'groupchat', '<body>from no room</body>', romeo);
   await run.rest(PUSH_DELAY_MS);
   phone.session?.stream.readAt(Infinity);
   await run.rest();
-  run.expect('notifications on entering a room', stage.take(), []);
+  run.expect('notifications on entering a room', scene.take(), []);
 }
 
 export const worthwhile: Model = {
@@ -117,32 +118,33 @@ export const worthwhile: Model = {
     ]);
     const isOpen = run.random.chance(0.7);
     const profile = { ...resumingProfile, management: situation === 'unsent' ? 'none' : 'resumption' } as const;
-    const stage = await Stage.start(run, { profiles: [profile], isPushDiscreet: !isOpen });
-    const { phone, desk } = stage;
+    const scene = await new Scene(run).start({ profiles: [profile], isPushDiscreet: !isOpen });
+    const { phone, desk } = scene;
     const hasSession = situation !== 'unregistered' && situation !== 'absent';
-    if (situation !== 'unregistered') await stage.register(phone);
-    if (hasSession) await stage.online(desk);
-    if (situation === 'detached' || situation === 'frozen') await enterUnread(run, stage);
-    if (situation === 'absent' || situation === 'detached') await stage.leave(phone, hasSession ? 'cut' : 'close');
+    if (situation !== 'unregistered') await scene.register(phone);
+    if (hasSession) await scene.online(desk);
+    if (situation === 'detached' || situation === 'frozen') await enterUnread(run, scene);
+    if (situation === 'absent' || situation === 'detached')
+      await scene.leave(phone.session, hasSession ? 'cut' : 'close');
     for (const random of run.steps(situation === 'unsent' || situation === 'frozen' ? 5 : 12)) {
       // No step is part of a burst.
       await run.rest(bounds.pushSpacingMs.value);
-      const stream = situation === 'frozen' || situation === 'unsent' ? (await stage.online(phone)).stream : undefined;
+      const stream = situation === 'frozen' || situation === 'unsent' ? (await scene.online(phone)).stream : undefined;
       stream?.readAt(0);
-      const sent = send(stage, random, situation);
+      const sent = send(scene, random, situation);
       const worth = summaryOf(sent, isOpen);
       await run.rest(situation === 'frozen' ? PUSH_DELAY_MS : 0);
-      if (situation === 'unsent') await stage.leave(phone, 'cut');
+      if (situation === 'unsent') await scene.leave(phone.session, 'cut');
       if (situation === 'frozen') stream?.readAt(Infinity);
       if (situation === 'frozen') await run.rest();
       const summary = situation === 'unregistered' ? undefined : worth;
-      const told = stage.take().map((each) => each.summary);
+      const told = scene.take().map((each) => each.summary);
       run.expect('the service is told', told, summary === undefined ? [] : [summary]);
       // Both reasons are true then.
       if (situation === 'unregistered' && worth === undefined) continue;
       const isStored = !hasSession && (sent.type === 'chat' || sent.type === 'normal');
       const skipped = isStored ? [`push-skipped ${situation === 'absent' ? 'not-worthwhile' : 'no-device'}`] : [];
-      run.expect('observers', stage.explanationsOf(sent.id), summary ? [`push-sent ${SERVICE}`] : skipped);
+      run.expect('observers', scene.explanationsOf(sent.id), summary ? [`push-sent ${SERVICE}`] : skipped);
     }
   },
 };

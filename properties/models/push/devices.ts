@@ -1,12 +1,14 @@
 /** Which of an account's devices a message wakes. Not here: which messages (contents.ts), and devices that are frozen
  *  (timing.ts). @module */
+import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { messageIn } from '../../world/copies.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { CALL, JULIET, SERVICE, Stage, TEXT, resumingProfile } from './stage.ts';
+import { CALL, SERVICE, Scene, TEXT, resumingProfile } from './scene.ts';
 
 const NO_STORE = `<no-store xmlns="${NS.hints}"/>`;
 
@@ -33,27 +35,27 @@ interface Arranged {
 
 const privacy = (child: string): string => `<query xmlns="${NS.privacy}">${child}</query>`;
 
-async function arrange(run: ModelRun, stage: Stage, device: Device, byDefault: List | undefined): Promise<Arranged> {
+async function arrange(run: ModelRun, scene: Scene, device: Device, byDefault: List | undefined): Promise<Arranged> {
   const { random } = run;
   const state = random.pick(['absent', 'awake', 'detached'] as const);
   const isRegistered = random.chance(0.8);
-  const session = await stage.online(device);
-  if (isRegistered) await stage.register(device);
+  const session = await scene.online(device);
+  if (isRegistered) await scene.register(device);
   const active = byDefault && state !== 'absent' ? random.pick(['allow', 'allow', 'deny'] as const) : undefined;
-  if (active) run.expect('the answer', await stage.ask(session, privacy(`<active name="${active}"/>`)), 'result');
-  if (state !== 'awake') await stage.leave(device, state === 'absent' ? 'close' : 'cut');
+  if (active) await scene.set(session, privacy(`<active name="${active}"/>`));
+  if (state !== 'awake') await scene.leave(device.session, state === 'absent' ? 'close' : 'cut');
   return { device, state, isRegistered, admits: (active ?? byDefault) !== 'deny' };
 }
 
-async function makeLists(run: ModelRun, stage: Stage, byDefault: List): Promise<void> {
-  const session = await stage.online(stage.phone);
+async function makeLists(scene: Scene, byDefault: List): Promise<void> {
+  const session = await scene.online(scene.phone);
   const listOf = (name: List): string =>
     `<list name="${name}"><item action="${name}" order="1"><message/></item></list>`;
   for (const child of [listOf('allow'), listOf('deny'), `<default name="${byDefault}"/>`])
-    run.expect('the answer', await stage.ask(session, privacy(child)), 'result');
+    await scene.set(session, privacy(child));
 }
 
-async function step(run: ModelRun, stage: Stage, random: Random, all: readonly Arranged[], byDefault?: List) {
+async function step(run: ModelRun, scene: Scene, random: Random, all: readonly Arranged[], byDefault?: List) {
   const sessions = all.filter(({ state }) => state !== 'absent');
   const addressee = sessions.length > 0 && random.chance(0.6) ? random.pick(sessions) : undefined;
   const eligible = sessions.filter(({ device }) => (device.profile.presence ?? 0) >= 0);
@@ -63,30 +65,25 @@ async function step(run: ModelRun, stage: Stage, random: Random, all: readonly A
     isStored ? mayBe : addressee !== undefined || isForOthers;
   const kind = random.pick(kinds.filter(fits));
   const type = random.pick(['chat', 'chat', 'normal']);
-  const id = stage.write(addressee?.device.jid ?? JULIET, type, kind.xml);
+  const id = scene.write(addressee?.device.jid ?? JULIET, type, kind.xml);
   await run.rest();
 
   const isAccepted = isStored
     ? byDefault !== 'deny'
     : (addressee ? [addressee] : eligible).some(({ admits }) => admits);
   const isForAccount = addressee === undefined || (type === 'chat' && kind.isForOthers);
+  const isSent = (stanza: Element): boolean => messageIn(stanza, JULIET)?.message.attrs.id === id;
   const isWoken = (each: Arranged): boolean => {
     const { device, state, admits } = each;
-    if (state === 'awake') return kind.isCall && hasRead(run, device, id);
+    if (state === 'awake') return kind.isCall && scene.stanzas(device.session, 'message').some(isSent);
     const hasCopy = state === 'detached' && device.profile.carbons && kind.isCopied;
     return isAccepted && admits && (isForAccount || each === addressee || hasCopy);
   };
   const due = all.filter((each) => each.isRegistered && isWoken(each));
-  const woken = stage.take().map(({ node }) => node);
+  const woken = scene.take().map(({ node }) => node);
   run.expect('woken are', woken.sort(), due.map(({ device }) => device.name).sort());
   const skipped = isStored && isAccepted ? ['push-skipped no-device'] : [];
-  run.expect('observers', stage.explanationsOf(id), due.length > 0 ? due.map(() => `push-sent ${SERVICE}`) : skipped);
-}
-
-/** Whether a device has read a message, or a copy of it. */
-function hasRead(run: ModelRun, { session }: Device, id: string): boolean {
-  const heard = session === undefined ? [] : run.take(session);
-  return heard.some((each) => typeof each !== 'string' && messageIn(each, JULIET)?.message.attrs.id === id);
+  run.expect('observers', scene.explanationsOf(id), due.length > 0 ? due.map(() => `push-sent ${SERVICE}`) : skipped);
 }
 
 export const addressed: Model = {
@@ -105,12 +102,12 @@ export const addressed: Model = {
     });
     const byDefault = random.pick<List | 'none'>(['none', 'none', 'none', 'allow', 'deny', 'deny']);
     const list = byDefault === 'none' ? undefined : byDefault;
-    const stage = await Stage.start(run, { profiles });
+    const scene = await new Scene(run).start({ profiles });
     run.say(
       profiles.map(({ presence, carbons }) => `priority ${presence}${carbons ? ' with carbons' : ''}`).join(', '),
     );
-    if (list !== undefined) await makeLists(run, stage, list);
-    const all = [await arrange(run, stage, stage.phone, list), await arrange(run, stage, stage.desk, list)];
-    for (const each of run.steps(6)) await step(run, stage, each, all, list);
+    if (list !== undefined) await makeLists(scene, list);
+    const all = [await arrange(run, scene, scene.phone, list), await arrange(run, scene, scene.desk, list)];
+    for (const each of run.steps(6)) await step(run, scene, each, all, list);
   },
 };

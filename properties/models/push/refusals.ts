@@ -1,9 +1,10 @@
 /** When the server forgets a push service that refuses its notifications. Not here: what else ends a registration
  *  (registrations.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { CALL, JULIET, SERVICE, Stage } from './stage.ts';
+import { CALL, SERVICE, Scene } from './scene.ts';
 
 const MOST_REFUSALS = 16;
 
@@ -22,16 +23,16 @@ const errorOf = (answer: Answer): string | undefined =>
   answer === 'result' ? undefined : `<error type="${errors[answer].type}"><${answer} xmlns="${NS.stanzas}"/></error>`;
 
 /** The service fails for the phone so many times in all, and then refuses it. */
-async function retries(run: ModelRun, stage: Stage, failures: number): Promise<void> {
-  const { phone, world } = stage;
+async function retries(run: ModelRun, scene: Scene, failures: number): Promise<void> {
+  const { phone, world } = scene;
   for (let retry = 1; retry <= failures; retry += 1) {
-    if (retry === failures) stage.errorOf = () => errorOf('forbidden');
+    if (retry === failures) scene.errorOf = () => errorOf('forbidden');
     await world.loop.pass(1_000 * 2 ** retry - 700);
-    run.expect('before the pause is over, the service is told', stage.take(), []);
+    run.expect('before the pause is over, the service is told', scene.take(), []);
     await world.loop.pass(800);
     run.expect(
       `retry ${retry} is for`,
-      stage.take().map(({ node }) => node),
+      scene.take().map(({ node }) => node),
       [phone.name],
     );
   }
@@ -47,17 +48,17 @@ export const refusals: Model = {
   spec: ['XEP-0357 §7.1'],
   histories: 12,
   async play(run) {
-    const stage = await Stage.start(run, {});
-    const { phone, desk } = stage;
+    const scene = await new Scene(run).start({});
+    const { phone, desk } = scene;
     for (const device of [desk, phone]) {
-      await stage.register(device);
-      await stage.leave(device);
+      await scene.register(device);
+      await scene.leave(device.session);
     }
     let count = 0;
     for (const random of run.steps(7)) {
       if (count === MOST_REFUSALS && random.chance(0.8)) {
-        await stage.register(phone);
-        await stage.leave(phone);
+        await scene.register(phone);
+        await scene.leave(phone.session);
         count = 0;
       }
       const answer = random.weighted<Answer>([
@@ -70,21 +71,21 @@ export const refusals: Model = {
       ]);
       const isRefusal = answer !== 'result' && errors[answer].isRefusal;
       run.say(`${SERVICE} answers for the phone: ${answer}`);
-      stage.errorOf = ({ node }) => (node === phone.name ? errorOf(answer) : undefined);
+      scene.errorOf = ({ node }) => (node === phone.name ? errorOf(answer) : undefined);
       for (let left = isRefusal ? random.between(5, 10) : 1; left > 0; left -= 1) {
-        const id = stage.write(JULIET, 'chat', CALL);
-        await stage.world.loop.pass(50);
+        const id = scene.write(JULIET, 'chat', CALL);
+        await scene.world.loop.pass(50);
         const isKnown = count < MOST_REFUSALS;
         const nodes = isKnown ? [desk.name, phone.name] : [desk.name];
         const refused = isKnown && answer !== 'result' ? [`push-refused ${SERVICE} ${answer}`] : [];
-        const told = stage.take().map(({ node }) => node);
+        const told = scene.take().map(({ node }) => node);
         run.expect('the nodes that are told', told.sort(), nodes);
-        run.expect(`observers of ${id}`, stage.explanationsOf(id), [
+        run.expect(`observers of ${id}`, scene.explanationsOf(id), [
           ...refused,
           ...nodes.map(() => `push-sent ${SERVICE}`),
         ]);
         if (!isKnown) break;
-        if (answer !== 'result' && !isRefusal) await retries(run, stage, random.between(1, 4));
+        if (answer !== 'result' && !isRefusal) await retries(run, scene, random.between(1, 4));
         count = answer === 'result' ? 0 : count + 1;
       }
     }

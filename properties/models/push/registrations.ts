@@ -1,6 +1,5 @@
 /** Which push services an account has: what adds a registration, and what ends one. A call after each step shows them,
  *  since it wakes every registered device at once. Not here: a service that refuses (refusals.ts). @module */
-import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AnyRequest } from '../../../src/core/store/operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
@@ -9,10 +8,10 @@ import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Profile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { CALL, JULIET, SERVICE, Stage, enabling } from './stage.ts';
+import { CALL, SERVICE, Scene, enabling } from './scene.ts';
 
 const MOST_SERVICES = 10;
 const MOST_CHARACTERS = 4_096;
@@ -35,26 +34,24 @@ class History {
   /** The oldest first. */
   #all: Registration[] = [];
   readonly #run: ModelRun;
-  readonly #stage: Stage;
-  readonly #faults: StoreFaults;
+  readonly #scene: Scene;
 
-  constructor(run: ModelRun, stage: Stage, faults: StoreFaults) {
+  constructor(run: ModelRun, scene: Scene) {
     this.#run = run;
-    this.#stage = stage;
-    this.#faults = faults;
+    this.#scene = scene;
   }
 
   /** The same service and node replace an earlier registration, and the oldest gives way to the eleventh. */
   async enable(random: Random, device = this.#deviceOf(random), node = random.pick(NODES)): Promise<void> {
-    const by = await this.#stage.online(device);
+    const by = await this.#scene.online(device);
     const [service, secret] = [random.pick(SERVICES), random.chance(0.5) ? random.text(4) : undefined];
     const field = `<field var="secret"><value>${secret}</value></field>`;
     const form = secret === undefined ? '' : `<x xmlns="${NS.dataForms}" type="submit">${field}</x>`;
     // Sometimes node and form are as long as they may be, or one character longer.
     const surplus = random.chance(0.15) ? random.below(2) : undefined;
     const padded = surplus === undefined ? node : node.padEnd(MOST_CHARACTERS + surplus - form.length, 'n');
-    if (surplus === 1) return this.#ask(by, enabling(padded, service, form), 'resource-constraint');
-    await this.#ask(by, enabling(padded, service, form));
+    if (surplus === 1) return this.#scene.set(by, enabling(padded, service, form), 'resource-constraint');
+    await this.#scene.set(by, enabling(padded, service, form));
     this.#drop(service, padded);
     this.#all = [...this.#all, { service, node: padded, secret, by }].slice(-MOST_SERVICES);
   }
@@ -64,21 +61,21 @@ class History {
   }
 
   async disable(random: Random): Promise<void> {
-    const session = await this.#stage.online(this.#deviceOf(random));
+    const session = await this.#scene.online(this.#deviceOf(random));
     const { service, node, attribute } = this.#named(random);
     const request = `<disable xmlns="${NS.push}" jid="${service}"${attribute}/>`;
     if (this.#all.some(isNamed(service, node)) && random.chance(0.3)) {
       this.#fail('document.write');
-      await this.#ask(session, request, 'internal-server-error');
+      await this.#scene.set(session, request, 'internal-server-error');
       return;
     }
-    await this.#ask(session, request);
+    await this.#scene.set(session, request);
     this.#drop(service, node);
   }
 
   async askWrongly(random: Random): Promise<void> {
     const request = `<${random.pick(['enable', 'disable'])} xmlns="${NS.push}"${random.pick(['', ' jid="a@@b"'])}/>`;
-    await this.#ask(await this.#stage.online(this.#deviceOf(random)), request, 'jid-malformed');
+    await this.#scene.set(await this.#scene.online(this.#deviceOf(random)), request, 'jid-malformed');
   }
 
   /** Only the service itself cancels a registration, and only by the affiliation `none` (§8). */
@@ -89,7 +86,7 @@ class History {
     const child = `<affiliation jid="${JULIET}" affiliation="${affiliation}"/>`;
     const pubsub = `<pubsub xmlns="${NS.pubsub}"${attribute}>${child}</pubsub>`;
     this.#run.say(`${from}: affiliation ${affiliation}${attribute}`);
-    this.#stage.service.send(`<message from="${from}" to="${JULIET}">${pubsub}</message>`);
+    this.#scene.service.send(`<message from="${from}" to="${JULIET}">${pubsub}</message>`);
     await this.#run.rest();
     if (affiliation === 'none') this.#drop(from, node);
   }
@@ -97,54 +94,54 @@ class History {
   /** What remains is what the session that sets the password has enabled itself, and what is enabled afterwards. */
   async changePassword(random: Random): Promise<void> {
     const device = this.#deviceOf(random);
-    const session = random.chance(0.7) ? await this.#stage.online(device) : undefined;
+    const session = random.chance(0.7) ? await this.#scene.online(device) : undefined;
     const failures = random.pick([0, 0, 1, 1, 2]);
     this.#fail('document.write', failures);
     const fields = `<username>juliet</username><password>${PASSWORD}</password>`;
-    if (session !== undefined) await this.#ask(session, `<query xmlns="${NS.register}">${fields}</query>`);
-    else await this.#order('password.changed');
+    if (session !== undefined) await this.#scene.set(session, `<query xmlns="${NS.register}">${fields}</query>`);
+    else await this.#scene.order({ type: 'password.changed', account: JULIET });
     const hasRoom = this.#all.length < MOST_SERVICES;
     this.#all = this.#all.filter(({ by }) => by === session);
     if (failures === 0) return;
     if (failures === 1) {
-      this.#faults.heal();
+      this.#scene.faults.heal();
       // The registrations that are to end still count towards the limit until the retry.
       if (hasRoom && random.chance(0.6)) await this.enable(random, device, 'later');
-      if (random.chance(0.5)) await this.#stage.leave(device);
+      if (random.chance(0.5)) await this.#scene.leave(device.session);
     }
     await this.#run.rest(failures * RETRY_MS);
   }
 
   async comeOrGo(random: Random): Promise<void> {
     const device = this.#deviceOf(random);
-    await (device.session === undefined ? this.#stage.online(device) : this.#stage.leave(device));
+    await (device.session === undefined ? this.#scene.online(device) : this.#scene.leave(device.session));
   }
 
   /** Registrations outlive a restart, also for a session that begins while the store can't read them. */
   async restart(random: Random): Promise<void> {
-    await this.#stage.restart();
+    await this.#scene.restart();
     if (random.chance(0.3)) return;
     if (random.chance(0.7)) this.#fail('document.read');
-    await this.#stage.online(this.#deviceOf(random));
+    await this.#scene.online(this.#deviceOf(random));
   }
 
   async removeAccount(): Promise<void> {
-    await this.#order('account.removing');
-    await this.#stage.site.addAccount(JULIET);
+    await this.#scene.order({ type: 'account.removing', account: JULIET });
+    await this.#scene.site.addAccount(JULIET);
     this.#all = [];
   }
 
   async probe(random: Random): Promise<void> {
-    this.#faults.heal();
-    const calls = Array.from({ length: random.pick([1, 1, 2]) }, () => this.#stage.write(JULIET, 'chat', CALL));
+    this.#scene.faults.heal();
+    const calls = Array.from({ length: random.pick([1, 1, 2]) }, () => this.#scene.write(JULIET, 'chat', CALL));
     await this.#run.rest();
-    const told = this.#stage.take().map(({ service, node, options }) => lineOf(service, node, options));
+    const told = this.#scene.take().map(({ service, node, options }) => lineOf(service, node, options));
     const due = this.#all.map(({ service, node, secret }) => lineOf(service, node, secret && { secret }));
     this.#run.expect('the services are told', told.sort(), calls.flatMap(() => due).sort());
   }
 
   #deviceOf(random: Random): Device {
-    return random.pick([this.#stage.phone, this.#stage.desk]);
+    return random.pick([this.#scene.phone, this.#scene.desk]);
   }
 
   /** A service with one node or with all; mostly one that is registered. */
@@ -161,17 +158,7 @@ class History {
 
   #fail(op: 'document.read' | 'document.write', count = 1): void {
     if (count > 0) this.#run.say(`the store is to refuse ${op} of the registrations, ${count} times`);
-    this.#faults.fail(op, { where, count });
-  }
-
-  async #ask(session: Session, payload: string, answer = 'result'): Promise<void> {
-    this.#run.expect('the answer', await this.#stage.ask(session, payload), answer);
-  }
-
-  async #order(type: 'password.changed' | 'account.removing'): Promise<void> {
-    this.#run.say(`the operator: ${type}`);
-    this.#stage.site.server.driver.feed({ type, account: JULIET as BareJid });
-    await this.#run.rest();
+    this.#scene.faults.fail(op, { where, count });
   }
 }
 
@@ -204,10 +191,9 @@ export const registrations: Model = {
   spec: ['XEP-0357 §5', 'XEP-0357 §6', 'XEP-0357 §8', 'XEP-0357 §9'],
   histories: 35,
   async play(run) {
-    const faults = new StoreFaults();
     const profileOf = (login: Profile['login']): Profile => ({ ...plainProfile, management: 'acks', login });
     const profiles = [profileOf(run.random.pick(['plain', 'plain', 'sasl2'])), profileOf('plain')];
-    const history = new History(run, await Stage.start(run, { profiles }, faults), faults);
+    const history = new History(run, await new Scene(run).start({ profiles }));
     for (const random of run.steps(2)) await history.enable(random);
     for (const random of run.steps(8)) {
       await history[random.weighted(acts)](random);

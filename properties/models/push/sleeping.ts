@@ -2,13 +2,13 @@
  *  ten seconds, and each time limit ends between two acts. @module */
 import type { Feature } from '../../../src/core/index.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Session } from '../../simulator/client/session.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { JULIET, ROOM, SERVICE, Stage, TEXT, resumingProfile } from './stage.ts';
+import { SERVICE, Scene, TEXT, resumingProfile } from './scene.ts';
 
 const STEP_SECONDS = 10;
 /** `resumption.seconds`. */
@@ -85,34 +85,34 @@ const acts = [
 ] as const;
 
 /** @returns whether the act wakes the phone */
-function perform(stage: Stage, sleeper: Sleeper, random: Random, longLine: number): boolean {
-  const { jid } = stage.phone;
+function perform(scene: Scene, sleeper: Sleeper, random: Random, longLine: number): boolean {
+  const { jid } = scene.phone;
   const act = sleeper.hasPush ? random.weighted(acts) : 'nothing';
   switch (act) {
     case 'line':
-      sleeper.queue(stage.write(ROOM, 'groupchat', TEXT), { wakes: true, isPassing: true });
+      sleeper.queue(scene.write(ROOM, 'groupchat', TEXT), { wakes: true, isPassing: true });
       return true;
     case 'long lines':
       for (let count = sleeper.isOverflowed ? 1 : random.between(1, 3); count > 0; count -= 1) {
-        const id = stage.write(ROOM, 'groupchat', `<body>${'x'.repeat(longLine)}</body>`);
+        const id = scene.write(ROOM, 'groupchat', `<body>${'x'.repeat(longLine)}</body>`);
         sleeper.queue(id, { wakes: true, isLong: true, isPassing: true });
       }
       return true;
     case 'headline':
-      sleeper.queue(stage.write(jid, 'headline', TEXT), { isPassing: true });
+      sleeper.queue(scene.write(jid, 'headline', TEXT), { isPassing: true });
       return false;
     case 'receipt':
-      sleeper.queue(stage.write(jid, 'chat', contents.receipt.xml), {});
+      sleeper.queue(scene.write(jid, 'chat', contents.receipt.xml), {});
       return false;
     // The desk receives the one, and not the other.
     case 'text for the account':
-      sleeper.queue(stage.write(JULIET, 'chat', TEXT), { wakes: true });
+      sleeper.queue(scene.write(JULIET, 'chat', TEXT), { wakes: true });
       return true;
     case 'text for the phone':
-      sleeper.queue(stage.write(jid, 'chat', TEXT), { wakes: true, isHidden: true });
+      sleeper.queue(scene.write(jid, 'chat', TEXT), { wakes: true, isHidden: true });
       return true;
     case 'disable':
-      stage.desk.session?.request(['set', `<disable xmlns="${NS.push}" jid="${SERVICE}"/>`]);
+      scene.desk.session?.request(['set', `<disable xmlns="${NS.push}" jid="${SERVICE}"/>`]);
       sleeper.losePush();
       return false;
     case 'nothing':
@@ -120,12 +120,9 @@ function perform(stage: Stage, sleeper: Sleeper, random: Random, longLine: numbe
   }
 }
 
-const elementsOf = (run: ModelRun, session: Session | undefined, name: string) =>
-  (session ? run.take(session) : []).flatMap((each) => (typeof each !== 'string' && each.name === name ? each : []));
-
 /** Observers learn until when a message waits, and why one is dropped.
  *  @param start when the connection was lost, by the world's clock */
-function checkExplanations(run: ModelRun, { world: { reports } }: Stage, sleeper: Sleeper, start: number): void {
+function checkExplanations(run: ModelRun, { world: { reports } }: Scene, sleeper: Sleeper, start: number): void {
   for (const { id, wait } of reports.waiting) {
     if (wait.code !== 'resumption') continue;
     const seconds = Math.round((wait.expiresAt - EPOCH - start) / 1_000);
@@ -144,13 +141,13 @@ function checkExplanations(run: ModelRun, { world: { reports } }: Stage, sleeper
   }
 }
 
-async function resume(run: ModelRun, stage: Stage, sleeper: Sleeper): Promise<void> {
-  const before = stage.phone.sessions.at(-1);
-  elementsOf(run, before, 'message');
-  const session = await stage.online(stage.phone);
+async function resume(run: ModelRun, scene: Scene, sleeper: Sleeper): Promise<void> {
+  const before = scene.phone.sessions.at(-1);
+  scene.stanzas(before, 'message');
+  const session = await scene.online(scene.phone);
   run.expect('the phone resumes', session === before, !sleeper.hasEnded && !sleeper.isOverflowed);
   if (session !== before) return;
-  const read = elementsOf(run, session, 'message').flatMap(({ attrs: { id = '' } }) => (/^m\d+$/.test(id) ? id : []));
+  const read = scene.stanzas(session, 'message').flatMap(({ attrs: { id = '' } }) => (/^m\d+$/.test(id) ? id : []));
   run.expect('the phone reads', read, sleeper.queued);
 }
 
@@ -178,46 +175,46 @@ export const sleeping: Model = {
     const reached = new Set<string | undefined>();
     const witness: Feature = { name: 'witness', reached: (_host, { message }) => void reached.add(message.attrs.id) };
     const profiles = [resumingProfile, resumingProfile];
-    const stage = await Stage.start(run, { config, profiles }, { extensions: [witness] });
-    const { phone, desk, romeo, world } = stage;
+    const scene = await new Scene(run).start({ config, profiles }, { extensions: [witness] });
+    const { phone, desk, romeo, world } = scene;
     const sleeper = new Sleeper(pushSeconds, bytes !== undefined);
-    await stage.register(phone);
-    await stage.online(desk);
-    await stage.openRoom();
-    await stage.enter(phone);
+    await scene.register(phone);
+    await scene.online(desk);
+    await scene.enter(await scene.online(romeo));
+    await scene.enter(await scene.online(phone));
     if (random.chance(0.15)) {
       run.say(`${phone.jid}: stops reading`);
       phone.session?.stream.readAt(0);
-      sleeper.queue(stage.write(phone.jid, 'chat', TEXT), { isHidden: true });
+      sleeper.queue(scene.write(phone.jid, 'chat', TEXT), { isHidden: true });
       await run.rest();
     }
     run.say(`${phone.jid}: loses its connection`);
     phone.session?.stream.cut('reset');
     const start = world.loop.now;
     await world.loop.pass(100);
-    stage.take();
+    scene.take();
     for (const each of run.steps(random.pick([2, 2, 4, 6, 8, 8]))) {
       if (sleeper.hasEnded) break;
-      const wakes = perform(stage, sleeper, each, line);
+      const wakes = perform(scene, sleeper, each, line);
       // By then the desk has acknowledged.
       await world.loop.pass(3_000);
       const unheard = sleeper.queued.filter((id) => !reached.has(id));
       run.expect('extensions have not heard of', unheard, []);
-      checkExplanations(run, stage, sleeper, start);
+      checkExplanations(run, scene, sleeper, start);
       await world.loop.pass(STEP_SECONDS * 1_000 - 3_000);
-      if (!sleeper.hasEnded) run.expect('the phone is woken', stage.take().length > 0, wakes);
+      if (!sleeper.hasEnded) run.expect('the phone is woken', scene.take().length > 0, wakes);
       sleeper.pass();
-      const hasLeft = elementsOf(run, romeo.session, 'presence').some(({ attrs }) => attrs.type === 'unavailable');
+      const hasLeft = scene.stanzas(romeo.session, 'presence').some(({ attrs }) => attrs.type === 'unavailable');
       run.expect(`at ${sleeper.now} s the phone has left the room`, hasLeft, sleeper.hasEnded);
-      checkExplanations(run, stage, sleeper, start);
+      checkExplanations(run, scene, sleeper, start);
     }
     if (restarts && sleeper.now > USUAL_SECONDS && sleeper.endsAt > sleeper.now + 3 * STEP_SECONDS) {
-      await stage.restart();
-      stage.take();
-      sleeper.queue(stage.write(phone.jid, 'normal', TEXT), {});
+      await scene.restart();
+      scene.take();
+      sleeper.queue(scene.write(phone.jid, 'normal', TEXT), {});
       await run.rest();
-      run.expect('notifications after the restart', stage.take().length, 1);
+      run.expect('notifications after the restart', scene.take().length, 1);
     }
-    await resume(run, stage, sleeper);
+    await resume(run, scene, sleeper);
   },
 };

@@ -4,10 +4,11 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Heard } from '../../simulator/client/stream.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { App } from './app.ts';
 import type { Message, State } from './app.ts';
-import { CALL, JULIET, SERVICE, Stage, enabling, resumingProfile } from './stage.ts';
+import { CALL, SERVICE, Scene, enabling, resumingProfile } from './scene.ts';
 
 const STEP_SECONDS = 10;
 /** Two messages with this padding are more than one page of stored messages, which is no longer than a queue. */
@@ -51,13 +52,13 @@ class History {
   readonly phone = new App('awake');
   readonly desk = new App('absent');
   readonly sent: Message[] = [];
-  readonly #stage: Stage;
+  readonly #scene: Scene;
   /** What was sent to the frozen app; undefined stands for the answer to a request. */
   #unread: (Message | undefined)[] = [];
   #hasAcknowledged = false;
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
+  constructor(scene: Scene) {
+    this.#scene = scene;
   }
 
   isPossible(act: Act): boolean {
@@ -72,7 +73,7 @@ class History {
 
   perform(act: Act, random: Random): void {
     const { phone } = this;
-    const device = this.#stage.phone;
+    const device = this.#scene.phone;
     const session = device.sessions.at(-1) as Session;
     switch (act) {
       case 'write':
@@ -135,7 +136,7 @@ class History {
 
   /** The client still answers the first `<r/>`. */
   #readUntilAsked({ stream }: Session): void {
-    const { world } = this.#stage;
+    const { world } = this.#scene;
     const { judges } = world;
     const heard = (_session: Session, element: Heard): void => {
       if (typeof element === 'string' || element.name !== 'r') return;
@@ -147,9 +148,9 @@ class History {
   }
 
   #send(type: string, xml: string, text: string | undefined): void {
-    const stage = this.#stage;
+    const scene = this.#scene;
     const isToSession = this.phone.state !== 'absent' && this.sent.length % 2 === 0;
-    const message = { id: stage.write(isToSession ? stage.phone.jid : JULIET, type, xml), text };
+    const message = { id: scene.write(isToSession ? scene.phone.jid : JULIET, type, xml), text };
     this.sent.push(message);
     this.#unread.push(message);
     this.phone.send(message);
@@ -167,18 +168,18 @@ export const timely: Model = {
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
   histories: 80,
   async play(run) {
-    const stage = await Stage.start(run, { config, profiles: [resumingProfile] });
-    const history = new History(stage);
+    const scene = await new Scene(run).start({ config, profiles: [resumingProfile] });
+    const history = new History(scene);
     const { phone, desk } = history;
-    const { loop } = stage.world;
+    const { loop } = scene.world;
     [phone.isRegistered, desk.isRegistered] = [run.random.chance(0.7), run.random.chance(0.4)];
-    if (desk.isRegistered) await stage.register(stage.desk);
-    if (desk.isRegistered) await stage.leave(stage.desk);
-    await (phone.isRegistered ? stage.register(stage.phone) : stage.online(stage.phone));
+    if (desk.isRegistered) await scene.register(scene.desk);
+    if (desk.isRegistered) await scene.leave(scene.desk.session);
+    await (phone.isRegistered ? scene.register(scene.phone) : scene.online(scene.phone));
     const start = loop.now;
     const pass = async (): Promise<void> => {
       await loop.pass(STEP_SECONDS * 1_000);
-      const published = stage.take();
+      const published = scene.take();
       for (const [name, app] of Object.entries({ phone, desk })) {
         const told = published.flatMap(({ node, at, summary }) => {
           return node === name ? `${Math.round((at - start) / 1_000)} s: ${summary['last-message-body']}` : [];
@@ -197,7 +198,7 @@ export const timely: Model = {
     await pass();
     await run.rest();
     const explained = history.sent.flatMap(({ id }) => {
-      return stage.explanationsOf(id).flatMap((each) => (each === `push-sent ${SERVICE}` ? id : []));
+      return scene.explanationsOf(id).flatMap((each) => (each === `push-sent ${SERVICE}` ? id : []));
     });
     run.expect('observers learn of a notification for', explained.sort(), [...phone.notified, ...desk.notified].sort());
   },

@@ -1,15 +1,16 @@
 /** What a new password, disabling and the removal of an account do to its connections, and to what others keep of it.
  *  Spec: XEP-0077 §3.2, §3.3, decision 0021, docs/explanation/failure-model.md. @module */
-import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { PASSWORD } from '../../simulator/client/login.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET, ROMEO, ROOM } from '../cast.ts';
+import { someHomes } from '../homes/spread.ts';
 import type { Model } from '../model.ts';
-import { DOMAIN, JULIET, ROMEO, Stage, bindXml, enableXml, endedBy } from './stage.ts';
-import type { Connection } from './stage.ts';
+import { bindXml, enableXml, endedBy } from './connection.ts';
+import type { Connection } from './connection.ts';
+import { Scene } from './scene.ts';
 
-const account = JULIET as BareJid;
-const ROOM = `hall@rooms.${DOMAIN}`;
+const account = JULIET;
 const IGNORED = /^(a |asked|enabled|challenge|result romeo)/;
 
 const iq = (type: string, payload: string, to = ''): string =>
@@ -96,9 +97,9 @@ class Account {
 }
 
 /** What can happen to the account as it is, each with its weight. */
-function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection) {
+function actsOn(scene: Scene, model: Account, random: Random, romeo: Connection) {
   const { isSpread } = model;
-  const { faults, site, run } = stage;
+  const { faults, site, run } = scene;
   const { driver } = site.server;
   const among = (...states: Client['state'][]): Client | undefined =>
     model.clients.findLast((client) => states.includes(client.state) && client !== model.removal?.asker);
@@ -117,17 +118,17 @@ function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection)
   const isDisabled = random.chance(0.5);
   return [
     act(model.exists ? 6 : 1.5, 'a client comes', async () => {
-      const name = `device${stage.now}`;
-      const connection = stage.connect(`binds ${name}`).logIn(bindXml(name) + enableXml('resume="true"'));
+      const name = `device${scene.now}`;
+      const connection = scene.connect(`binds ${name}`).logIn(bindXml(name) + enableXml('resume="true"'));
       connection.due.push(...(model.admits ? ['bound'] : model.refusal));
       if (!model.admits) return;
       model.clients.push({ connection, state: 'bound' });
       model.known.group = true;
-      await stage.pass();
+      await scene.pass();
       run.expect('it has the name that it has asked for', connection.resourcepart === name, !model.wasRemoved);
     }),
     act(challenged === undefined && 2, 'a client comes', () => {
-      const connection = stage.connect('begins to log in').begin(`<auth xmlns="${NS.sasl}" mechanism="PLAIN"/>`);
+      const connection = scene.connect('begins to log in').begin(`<auth xmlns="${NS.sasl}" mechanism="PLAIN"/>`);
       model.clients.push({ connection, state: 'challenged' });
     }),
     act(challenged && 2, `${challenged?.connection.name} sends its password`, () => {
@@ -164,7 +165,7 @@ function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection)
       if (isSpread && failure === 'at the store') model.known.node = false;
     }),
     act(!model.exists && 3, 'somebody registers the name', () => {
-      stage.connect('registers').begin(credentialsXml).due.push('result register');
+      scene.connect('registers').begin(credentialsXml).due.push('result register');
       model.exists = model.known.group = true;
     }),
     act(!model.exists && 3, 'the account is made in the store, without a word to the server', () => {
@@ -193,22 +194,25 @@ export const accountsEnd: Model = {
   async play(run) {
     const isSpread = run.random.chance(0.4);
     // Logins to the removed account fail, and the delay for too many failures is not the subject.
-    const stage = await Stage.start(run, { registration: true, 'auth.freeFailures': 100 }, isSpread);
-    const { core, driver } = stage.site.server;
+    const scene = await new Scene(run).start(
+      { config: { registration: true, 'auth.freeFailures': 100 } },
+      { node: isSpread ? someHomes(run) : undefined },
+    );
+    const { core, driver } = scene.site.server;
     const model = new Account(isSpread);
     const outcomes: string[] = [];
     core.observe({ onRemoval: ({ outcome }) => void outcomes.push(outcome) });
     driver.feed({ type: 'groups.changed', groups: { All: ['@all'] } });
-    const romeo = stage.connect('binds, and opens a room and a node', ROMEO);
+    const romeo = scene.connect('binds, and opens a room and a node', ROMEO);
     const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;
     const room = `<presence to="${ROOM}/romeo"><x xmlns="${NS.muc}"/></presence>${iq('set', form, ROOM)}`;
     romeo.logIn(bindXml('desk') + room + iq('set', `<pubsub xmlns="${NS.pubsub}"><create node="diary"/></pubsub>`));
-    await stage.step(/./);
+    await scene.step(/./);
     for (const random of run.steps(12)) {
-      await random.weighted(actsOn(stage, model, random, romeo))();
-      await stage.pass();
+      await random.weighted(actsOn(scene, model, random, romeo))();
+      await scene.pass();
       romeo.stream.send(iq('get', `<query xmlns="${NS.roster}"/>`) + membersXml('get') + readersXml('get'));
-      await stage.step(IGNORED);
+      await scene.step(IGNORED);
       const [group, inRoom, node] = romeo.elements.slice(-3).map((answer) => answer.toString().includes(JULIET));
       const { directed = 0, resources, accounts } = core.census();
       // Another home hears of a removal only when the contacts have been told.

@@ -3,9 +3,11 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { JULIET, ROMEO, Stage, bind2Xml, bindXml, enableXml } from './stage.ts';
-import type { Connection } from './stage.ts';
+import { bind2Xml, bindXml, enableXml } from './connection.ts';
+import type { Connection } from './connection.ts';
+import { Scene } from './scene.ts';
 
 /** Longer than a resourcepart may be (RFC 7622 §3.4). */
 const TOO_LONG = 'x'.repeat(1_024);
@@ -26,29 +28,29 @@ const enablings = [
 ] as const;
 
 /** A refusal leaves the stream as it was: the request that waits behind it is granted. */
-async function bindAfterLogin(stage: Stage, random: Random): Promise<Connection> {
+async function bindAfterLogin(scene: Scene, random: Random): Promise<Connection> {
   const name = random.pick(['', 'phone']);
   const [flaw, [xml, refusal]] = random.chance(0.7)
     ? random.pick(Object.entries(badRequests))
     : ['a store that fails', [bindXml('desk'), 'refused internal-server-error bind']];
-  const client = stage.connect(`binds with ${flaw}, and then as "${name}"`).logIn();
-  await stage.step();
-  if (!(flaw in badRequests)) stage.faults.fail('account.read', { account: JULIET });
+  const client = scene.connect(`binds with ${flaw}, and then as "${name}"`).logIn();
+  await scene.step();
+  if (!(flaw in badRequests)) scene.faults.fail('account.read', { account: JULIET });
   client.stream.send(xml + bindXml(name));
   client.due.push(refusal, 'bound');
-  await stage.step();
-  stage.run.check(!RegExp(`^${name || CHOSEN}$`).test(client.resourcepart) && `it is named ${client.resourcepart}`);
+  await scene.step();
+  scene.run.check(!RegExp(`^${name || CHOSEN}$`).test(client.resourcepart) && `it is named ${client.resourcepart}`);
   return client;
 }
 
 /** @param archived the ids of the archive's messages; undefined without an archive */
 async function bindWithLogin(
-  stage: Stage,
+  scene: Scene,
   random: Random,
   romeo: Connection,
   archived?: string[],
 ): Promise<Connection> {
-  const { run, faults } = stage;
+  const { run, faults } = scene;
   const tag = random.pick(['', 'phone', TOO_LONG]);
   const [hasAcks, isInactive, isFailing] = [random.chance(0.5), random.chance(0.5), random.chance(0.25)];
   const hasCarbons = random.chance(0.5);
@@ -58,10 +60,10 @@ async function bindWithLogin(
     + (isInactive ? `<inactive xmlns="${NS.clientState}"/>` : '')
     + (hasCarbons ? `<enable xmlns="${NS.carbons}"/>` : '');
   const deed = `binds "${tag.slice(0, 5)}" with its login${isFailing ? ' while the store fails' : ''}: ${features}`;
-  const client = stage.connect(deed).logInWith(bind2Xml(tag, features), random.pick([1, 2]));
+  const client = scene.connect(deed).logInWith(bind2Xml(tag, features), random.pick([1, 2]));
   if (isFailing) faults.fail('archive.read', { skip: random.below(2) });
   client.due.push('bound', ...(hasAcks ? [enabled] : []));
-  await stage.step();
+  await scene.step();
   faults.heal();
   const isNamed = RegExp(`^${tag === 'phone' ? 'phone/' : ''}${CHOSEN}$`).test(client.resourcepart);
   run.check(!isNamed && `it is named ${client.resourcepart}`);
@@ -77,18 +79,18 @@ async function bindWithLogin(
   const to = `${JULIET}/${client.resourcepart}`;
   romeo.stream.send(`<presence to="${to}"/>`);
   if (!isInactive) client.due.push('available desk');
-  await stage.step(/^asked/);
+  await scene.step(/^asked/);
   romeo.stream.send(`<message to="${to}" type="chat" id="m"><body>x</body></message>`);
   client.due.push(...(isInactive ? ['available desk'] : []), 'message m');
-  await stage.step(/^asked/);
+  await scene.step(/^asked/);
   archived?.push(client.elements.find(({ name }) => name === 'message')?.getChild('stanza-id')?.attrs.id ?? '');
 
   const message = `<message to="${ROMEO}/desk" type="chat" id="m">${contents['no-store'].xml}</message>`;
-  const sibling = stage.connect('binds, writes to romeo, and leaves').logIn(`${bindXml()}${message}</stream:stream>`);
+  const sibling = scene.connect('binds, writes to romeo, and leaves').logIn(`${bindXml()}${message}</stream:stream>`);
   sibling.due.push('bound', 'closing tag');
   romeo.due.push('message m');
   if (hasCarbons) client.due.push('message');
-  await stage.step(/^asked/);
+  await scene.step(/^asked/);
   if (hasAcks) client.acknowledge();
   return client;
 }
@@ -104,17 +106,17 @@ export const answerToBinding: Model = {
   histories: 20,
   async play(run) {
     const archived = run.random.chance(0.8) ? [] : undefined;
-    const stage = await Stage.start(run, archived ? {} : { 'archive.accounts': false });
-    const romeo = stage.connect('binds', ROMEO).logIn(bindXml('desk'));
+    const scene = await new Scene(run).start({ config: archived ? {} : { 'archive.accounts': false } });
+    const romeo = scene.connect('binds', ROMEO).logIn(bindXml('desk'));
     romeo.due.push('bound');
-    await stage.step();
+    await scene.step();
     for (const random of run.steps(4)) {
       const isInline = random.chance(0.6);
-      const client = await (isInline ? bindWithLogin(stage, random, romeo, archived) : bindAfterLogin(stage, random));
+      const client = await (isInline ? bindWithLogin(scene, random, romeo, archived) : bindAfterLogin(scene, random));
       client.stream.close();
       client.due.push('closing tag');
-      await stage.step(/^(a |asked)/);
-      run.expect('accounts in memory', stage.site.server.core.census().accounts, 1);
+      await scene.step(/^(a |asked)/);
+      run.expect('accounts in memory', scene.census.accounts, 1);
     }
     await run.rest();
   },

@@ -2,11 +2,12 @@
  *  0021, `drainTimeoutMs` and `accounts.drainingLimit` in docs/reference/config.md. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { shakeHands } from '../../simulator/client/scripted-peers.ts';
-import type { ClientStream } from '../../simulator/client/stream.ts';
+import { DOMAIN, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { DOMAIN, JULIET, ROMEO, Stage, bindXml, enableXml, endedBy } from './stage.ts';
-import type { Connection } from './stage.ts';
+import { joinXml } from '../stanzas.ts';
+import { bindXml, enableXml, endedBy } from './connection.ts';
+import type { Connection } from './connection.ts';
+import { Scene } from './scene.ts';
 
 const DRAIN_MS = 5_000;
 const ROOM = `hall@gateway.${DOMAIN}`;
@@ -35,23 +36,19 @@ export const drainsInTime: Model = {
   histories: 30,
   async play(run) {
     const limit = run.random.between(1, 2);
-    const stage = await Stage.start(run, { 'accounts.drainingLimit': limit });
-    const { driver } = stage.site.server;
-    const gateway = stage.world.connect(DOMAIN, { kind: 'component', transport: 'starttls' }) as ClientStream;
-    void shakeHands(gateway, `gateway.${DOMAIN}`);
-    await stage.pass();
+    const scene = await new Scene(run).start({ config: { 'accounts.drainingLimit': limit } }, { hasGateway: true });
+    const { driver } = scene.site.server;
     /** Those that drain are in the order in which they have begun to. */
     let occupants: Occupant[] = [];
     for (const [index, account] of [JULIET, JULIET, ROMEO, ROMEO, ROMEO].entries()) {
       const [name, hasAcks] = [`device${index}`, run.random.chance(0.4)];
-      const connection = stage.connect(`binds ${name}${hasAcks ? ' with acknowledgements' : ''}, and enters`, account);
-      const join = `<presence to="${ROOM}/${name}"><x xmlns="${NS.muc}"/></presence>`;
-      connection.logIn(bindXml(name) + (hasAcks ? enableXml() : '') + join);
+      const connection = scene.connect(`binds ${name}${hasAcks ? ' with acknowledgements' : ''}, and enters`, account);
+      connection.logIn(bindXml(name) + (hasAcks ? enableXml() : '') + joinXml(`${ROOM}/${name}`));
       occupants.push({ connection, account, name });
     }
-    await stage.pass();
-    for (const occupant of occupants) gateway.send(selfPresence(occupant));
-    await stage.step(/./);
+    await scene.pass();
+    for (const occupant of occupants) scene.gateway?.send(selfPresence(occupant));
+    await scene.step(/./);
 
     const close = (occupant: Occupant, id = ''): void => {
       occupant.connection.due.push(
@@ -62,7 +59,7 @@ export const drainsInTime: Model = {
     };
     const drain = (occupant: Occupant, words: readonly string[]): void => {
       if (occupant.drain !== undefined) return;
-      occupant.drain = { until: stage.now + DRAIN_MS, words };
+      occupant.drain = { until: scene.now + DRAIN_MS, words };
       occupants = [...occupants.filter((each) => each !== occupant), occupant];
       const draining = occupants.filter((each) => each.drain !== undefined);
       if (draining.length > limit) close(draining[0] as Occupant);
@@ -88,10 +85,10 @@ export const drainsInTime: Model = {
         connection.stream.send('<unknown/>');
         drain(occupant, endedBy('unsupported-stanza-type'));
       } else if (act === 'is answered by the room') {
-        gateway.send(selfPresence(occupant, 'type="unavailable" id="real"'));
+        scene.gateway?.send(selfPresence(occupant, 'type="unavailable" id="real"'));
         close(occupant, ' real');
       } else if (act === 'is replaced') {
-        const successor = stage.connect(`binds ${name}, and leaves`, account);
+        const successor = scene.connect(`binds ${name}, and leaves`, account);
         successor.logIn(`${bindXml(name)}</stream:stream>`).due.push('bound', 'closing tag');
         close(occupant);
       } else if (act === 'loses its account') {
@@ -100,10 +97,10 @@ export const drainsInTime: Model = {
         for (const each of own()) drain(each, endedBy('not-authorized'));
         for (const each of own()) close(each);
       }
-      await stage.pass();
-      for (const each of occupants) if ((each.drain?.until ?? Infinity) <= stage.now) close(each);
-      stage.judge(/^(a |asked)/);
-      run.expect('routes in memory', stage.site.server.core.census().resources, occupants.length);
+      await scene.pass();
+      for (const each of occupants) if ((each.drain?.until ?? Infinity) <= scene.now) close(each);
+      scene.judge(/^(a |asked)/);
+      run.expect('routes in memory', scene.census.resources, occupants.length);
     }
     await run.rest();
   },

@@ -3,8 +3,9 @@
  *  @module */
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
-import { Stage, bind2Xml, bindXml, enableXml, endedBy, slowRequest } from './stage.ts';
-import type { Connection } from './stage.ts';
+import { bind2Xml, bindXml, enableXml, endedBy } from './connection.ts';
+import type { Connection } from './connection.ts';
+import { Scene, slowRequest } from './scene.ts';
 
 /** How long the clients of a full account have to answer. */
 const ANSWER_MS = 3_000;
@@ -87,18 +88,18 @@ class Places {
 const isSameInstallation = (one: Client, other: Client): boolean =>
   one.installation !== undefined && one.installation === other.installation;
 
-function arrive(stage: Stage, random: Random): Client {
+function arrive(scene: Scene, random: Random): Client {
   const [isInline, isResumable] = [random.chance(0.4), random.chance(0.4)];
   const name = random.pick(isInline ? ['', 'tablet'] : ['', '', 'phone', 'desk']);
   const installation = isInline && random.chance(0.7) ? random.below(2) : undefined;
   const how = isInline ? `with the login of installation ${installation}` : 'after the login';
-  const connection = stage.connect(`binds "${name}" ${how}${isResumable ? ', resumably' : ''}`);
+  const connection = scene.connect(`binds "${name}" ${how}${isResumable ? ', resumably' : ''}`);
   const enable = isResumable ? enableXml('resume="true"') : '';
   if (isInline) connection.logInWith(bind2Xml(name, enable), installation);
   else connection.logIn(bindXml(name) + enable);
   const isStable = isInline ? installation !== undefined : name !== '';
   const place = isStable ? `${name} ${installation}` : connection.name;
-  if ((connection.isMute = random.chance(0.4))) stage.run.say(`${connection.name} will answer nothing`);
+  if ((connection.isMute = random.chance(0.4))) scene.run.say(`${connection.name} will answer nothing`);
   return { connection, place, installation, isInline, isResumable, state: 'there' };
 }
 
@@ -113,12 +114,14 @@ export const placesOfResources: Model = {
   histories: 60,
   async play(run) {
     const limit = run.random.between(1, 3);
-    const stage = await Stage.start(run, {
-      'accounts.resourceLimit': limit,
-      'resumption.sessions': 20,
-      'accounts.backlogLimit': BACKLOG,
+    const scene = await new Scene(run).start({
+      config: {
+        'accounts.resourceLimit': limit,
+        'resumption.sessions': 20,
+        'accounts.backlogLimit': BACKLOG,
+      },
     });
-    stage.holdSlowRequests();
+    scene.holdSlowRequests();
     const model = new Places(limit);
     const names = new Map<string, string>();
     for (const random of run.steps(16)) {
@@ -134,11 +137,11 @@ export const placesOfResources: Model = {
         client.connection.stream.cut('reset');
         if (client.isResumable && model.sessions.includes(client)) client.state = 'away';
         else model.end(client, []);
-      } else if (model.waiting.length < 2 && random.chance(0.8)) model.request(arrive(stage, random), stage.now);
-      await stage.pass();
-      model.passTo(stage.now);
-      stage.judge(/^(a|enabled|failed) /);
-      run.expect('sessions in memory', stage.site.server.core.census().resources, model.sessions.length);
+      } else if (model.waiting.length < 2 && random.chance(0.8)) model.request(arrive(scene, random), scene.now);
+      await scene.pass();
+      model.passTo(scene.now);
+      scene.judge(/^(a|enabled|failed) /);
+      run.expect('sessions in memory', scene.census.resources, model.sessions.length);
       for (const { place, connection } of model.sessions) {
         run.expect(
           `the name of ${connection.name}`,

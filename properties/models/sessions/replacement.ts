@@ -2,13 +2,16 @@
  *  docs/explanation/connections.md. Not here: who is replaced (places.ts), rooms elsewhere (draining.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET, ROMEO, ROOM } from '../cast.ts';
+import { someHomes } from '../homes/spread.ts';
 import type { Model } from '../model.ts';
-import { DOMAIN, JULIET, ROMEO, SLOT_MS, Stage, bind2Xml, bindXml, enableXml, endedBy, slowRequest } from './stage.ts';
-import type { Connection } from './stage.ts';
+import { joinXml } from '../stanzas.ts';
+import { bind2Xml, bindXml, enableXml, endedBy } from './connection.ts';
+import type { Connection } from './connection.ts';
+import { SLOT_MS, Scene, slowRequest } from './scene.ts';
 
 /** How long a binding waits at most. */
 const WAIT_MS = 3_000;
-const ROOM = `hall@rooms.${DOMAIN}`;
 const UNSPOKEN = /^(a |asked|enabled|failed|refused .* slow)/;
 
 /** What a client can have sent, whether it must outlast its session, and what romeo reads of it. */
@@ -19,23 +22,23 @@ const stanzas = [
   { isLasting: false, xml: `<r xmlns="${NS.streamManagement}"/>`, words: [] },
 ];
 
-const joinXml = (nick: string): string => `<presence to="${ROOM}/${nick}"><x xmlns="${NS.muc}"/></presence>`;
+const JOIN = joinXml(`${ROOM}/juliet`);
 
 /** The former session has sent stanzas that wait behind a slow request. */
-async function replaceSender(stage: Stage, random: Random, romeo: Connection): Promise<Connection[]> {
+async function replaceSender(scene: Scene, random: Random, romeo: Connection): Promise<Connection[]> {
   const [isInline, hasAcks, isOther] = [random.chance(0.4), random.chance(0.2), random.chance(0.2)];
-  const former = stage.connect(`binds, ${JSON.stringify({ isInline, hasAcks })}`);
+  const former = scene.connect(`binds, ${JSON.stringify({ isInline, hasAcks })}`);
   if (isInline) former.logInWith(bind2Xml('phone'), 1);
   else former.logIn(bindXml('phone'));
   former.due.push('bound');
-  await stage.step();
+  await scene.step();
   const sent = Array.from({ length: random.between(1, 2) }, () => random.pick(stanzas));
-  stage.run.say(`${former.name} sends, behind a slow request, ${sent.map(({ xml }) => xml).join('')}`);
-  stage.holdSlowRequests();
+  scene.run.say(`${former.name} sends, behind a slow request, ${sent.map(({ xml }) => xml).join('')}`);
+  scene.holdSlowRequests();
   former.stream.send((hasAcks ? enableXml() : '') + slowRequest + sent.map(({ xml }) => xml).join(''));
-  await stage.step(UNSPOKEN);
+  await scene.step(UNSPOKEN);
 
-  const next = stage.connect(`binds as ${isOther ? 'another' : 'the same'} client`);
+  const next = scene.connect(`binds as ${isOther ? 'another' : 'the same'} client`);
   if (isInline) next.logInWith(bind2Xml('tablet'), isOther ? 2 : 1);
   else next.logIn(bindXml(isOther ? 'tablet' : 'phone'));
   const slowSlots = random.pick([1, 2, 4, 6]);
@@ -43,66 +46,66 @@ async function replaceSender(stage: Stage, random: Random, romeo: Connection): P
   const boundSlot = waits ? Math.min(slowSlots, Math.floor(WAIT_MS / SLOT_MS)) : 0;
   for (let slot = 0; slot <= slowSlots; slot += 1) {
     if (slot === slowSlots) {
-      stage.run.say('the slow request is answered');
-      stage.faults.heal();
+      scene.run.say('the slow request is answered');
+      scene.faults.heal();
       if (isOther || boundSlot === slowSlots) romeo.due.push(...sent.flatMap(({ words }) => words));
     }
     if (slot === boundSlot) next.due.push('bound');
     if (slot === boundSlot && !isOther) former.due.push(...endedBy('conflict'));
-    await stage.step(UNSPOKEN);
+    await scene.step(UNSPOKEN);
   }
   return isOther ? [former, next] : [next];
 }
 
 /** The former session has entered a room, whose answers wait behind stored messages that are being read. */
-async function replaceReader(stage: Stage, random: Random, romeo: Connection): Promise<Connection[]> {
+async function replaceReader(scene: Scene, random: Random, romeo: Connection): Promise<Connection[]> {
   const hasAcks = random.chance(0.4);
   romeo.stream.send(`<message to="${JULIET}" type="chat" id="stored"><body>x</body></message>`);
-  const next = stage.connect('logs in').logIn();
-  await stage.step();
-  stage.faults.hold('offline.read', { account: JULIET });
-  const former = stage.connect(
+  const next = scene.connect('logs in').logIn();
+  await scene.step();
+  scene.faults.hold('offline.read', { account: JULIET });
+  const former = scene.connect(
     `binds and enters a room, while its stored messages are read; ${JSON.stringify({ hasAcks })}`,
   );
-  former.logIn(`${bindXml('phone')}${hasAcks ? enableXml() : ''}<presence/>${joinXml('juliet')}`);
+  former.logIn(`${bindXml('phone')}${hasAcks ? enableXml() : ''}<presence/>${JOIN}`);
   former.due.push('bound');
   romeo.due.push('available juliet');
-  await stage.step(RegExp(`${UNSPOKEN.source}|available phone`));
+  await scene.step(RegExp(`${UNSPOKEN.source}|available phone`));
   const isClosed = random.chance(0.3);
   if (isClosed) former.stream.close();
-  stage.run.say(`${isClosed ? 'it closes its stream, and ' : ''}${next.name} binds as the same client`);
-  await stage.world.loop.pass(100);
+  scene.run.say(`${isClosed ? 'it closes its stream, and ' : ''}${next.name} binds as the same client`);
+  await scene.world.loop.pass(100);
   next.stream.send(bindXml('phone'));
   former.due.push('available romeo', 'available juliet', 'unavailable juliet');
   former.due.push(...(isClosed ? ['closing tag'] : endedBy('conflict')));
   next.due.push('bound');
   romeo.due.push('unavailable juliet');
-  await stage.step(RegExp(`${UNSPOKEN.source}|available phone|^message`));
-  stage.faults.heal();
+  await scene.step(RegExp(`${UNSPOKEN.source}|available phone|^message`));
+  scene.faults.heal();
   next.stream.send('<presence/>');
   next.due.push('message stored');
-  await stage.step(/available phone/);
+  await scene.step(/available phone/);
   return [next];
 }
 
 /** The former session is in a room of another home. Its successor enters at once, and leaves. */
-async function replaceOccupant(stage: Stage, random: Random, romeo: Connection): Promise<Connection[]> {
+async function replaceOccupant(scene: Scene, random: Random, romeo: Connection): Promise<Connection[]> {
   const ignored = RegExp(`${UNSPOKEN.source}|^message`);
   const entry = ['bound', 'available romeo', 'available juliet'];
-  const former = stage.connect('binds and enters a room').logIn(bindXml('phone') + joinXml('juliet'));
-  const next = stage.connect('logs in').logIn();
+  const former = scene.connect('binds and enters a room').logIn(bindXml('phone') + JOIN);
+  const next = scene.connect('logs in').logIn();
   former.due.push(...entry);
   romeo.due.push('available juliet');
-  await stage.step(ignored);
+  await scene.step(ignored);
   const isDetour = random.chance(0.3);
   const leave = `<presence to="${ROOM}/juliet" type="unavailable"/>`;
-  stage.run.say(`${next.name} binds as the same client, and enters${isDetour ? ' twice' : ''}`);
-  next.stream.send(bindXml('phone') + joinXml('juliet') + (isDetour ? leave + joinXml('juliet') : '') + leave);
+  scene.run.say(`${next.name} binds as the same client, and enters${isDetour ? ' twice' : ''}`);
+  next.stream.send(bindXml('phone') + JOIN + (isDetour ? leave + JOIN : '') + leave);
   const visits = <T>(words: T[]): T[] => (isDetour ? [...words, ...words] : words);
   former.due.push('unavailable juliet', ...endedBy('conflict'));
   next.due.push('bound', ...visits([...entry.slice(1), 'unavailable juliet']));
   romeo.due.push('unavailable juliet', ...visits(['available juliet', 'unavailable juliet']));
-  await stage.step(ignored);
+  await scene.step(ignored);
   return [next];
 }
 
@@ -117,19 +120,19 @@ export const replacedInOrder: Model = {
   histories: 25,
   async play(run) {
     const isSpread = run.random.chance(0.4);
-    const stage = await Stage.start(run, {}, isSpread);
+    const scene = await new Scene(run).start({}, { node: isSpread ? someHomes(run) : undefined });
     const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;
-    const romeo = stage.connect('binds, and opens a room', ROMEO);
-    romeo.logIn(`${bindXml('desk')}${joinXml('romeo')}<iq type="set" id="open" to="${ROOM}">${form}</iq>`);
-    await stage.step(/./);
+    const romeo = scene.connect('binds, and opens a room', ROMEO);
+    romeo.logIn(`${bindXml('desk')}${joinXml(`${ROOM}/romeo`)}<iq type="set" id="open" to="${ROOM}">${form}</iq>`);
+    await scene.step(/./);
     for (const random of run.steps(4)) {
       // A join at another home would wait for the account's stored messages.
       const others = isSpread ? [replaceOccupant] : [replaceSender, replaceSender, replaceReader];
-      for (const { stream, due } of await random.pick([replaceSender, ...others])(stage, random, romeo)) {
+      for (const { stream, due } of await random.pick([replaceSender, ...others])(scene, random, romeo)) {
         stream.close();
         due.push('closing tag');
       }
-      await stage.step(/^a |available phone/);
+      await scene.step(/^a |available phone/);
     }
     await run.rest();
   },

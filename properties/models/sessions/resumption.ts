@@ -3,20 +3,11 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
+import { DOMAIN, JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
-import {
-  DOMAIN,
-  JULIET,
-  ROMEO,
-  SLOW_ANSWER,
-  Stage,
-  bindXml,
-  enableXml,
-  endedBy,
-  resumeXml,
-  slowRequest,
-} from './stage.ts';
-import type { Connection } from './stage.ts';
+import { bindXml, enableXml, endedBy, resumeXml } from './connection.ts';
+import type { Connection } from './connection.ts';
+import { SLOW_ANSWER, Scene, slowRequest } from './scene.ts';
 
 const SECONDS = { usual: 3, longest: 5, push: 9 };
 const QUEUE_BYTES = 10_000;
@@ -114,13 +105,13 @@ class Sessions {
   }
 }
 
-function begin(stage: Stage, model: Sessions, random: Random, replaced?: Session): void {
+function begin(scene: Scene, model: Sessions, random: Random, replaced?: Session): void {
   const name = replaced?.name ?? `device${model.all.length}`;
   const max = random.pick(['', '', '2', '4', '600', 'x1', '1x', '-1']);
   const seconds = Math.min(Number(max) > 0 ? Number(max) : SECONDS.usual, SECONDS.longest);
   // Push belongs to the device, and so does the longer time.
   const hasPush = replaced?.hasPush ?? random.chance(0.3);
-  const connection = stage.connect(`binds ${name}, and asks for "${max}" seconds${hasPush ? ' and push' : ''}`);
+  const connection = scene.connect(`binds ${name}, and asks for "${max}" seconds${hasPush ? ' and push' : ''}`);
   const request = hasPush ? `<enable xmlns="${NS.push}" jid="push.${DOMAIN}" node="${name}"/>` : ping;
   const enable = enableXml(`resume="true"${max && ` max="${max}"`}`);
   connection.logIn(`${bindXml(name)}${enable}<iq type="${hasPush ? 'set' : 'get'}" id="first">${request}</iq>`);
@@ -132,7 +123,7 @@ function begin(stage: Stage, model: Sessions, random: Random, replaced?: Session
   model.all.push({ name, first: connection, seconds, state: 'connected', connection, ...counts, ...flags });
 }
 
-function resume(stage: Stage, model: Sessions, random: Random, session: Session): void {
+function resume(scene: Scene, model: Sessions, random: Random, session: Session): void {
   const { acknowledged, sent } = session;
   const h = random.weighted<number | string>([
     [12, random.between(acknowledged, sent)],
@@ -140,7 +131,7 @@ function resume(stage: Stage, model: Sessions, random: Random, session: Session)
     [1, 'many'],
   ]);
   const account = random.chance(0.1) ? ROMEO : JULIET;
-  const connection = stage.connect(`resumes ${session.name} of ${session.first.name} with the count ${h}`, account);
+  const connection = scene.connect(`resumes ${session.name} of ${session.first.name} with the count ${h}`, account);
   connection[random.chance(0.3) ? 'logInWith' : 'logIn'](resumeXml(session.first.id, h)).isMute = true;
   if (typeof h === 'string') connection.due.push('failed bad-request');
   else if (account !== JULIET) connection.due.push('failed item-not-found');
@@ -148,18 +139,18 @@ function resume(stage: Stage, model: Sessions, random: Random, session: Session)
 }
 
 /** What can happen to a session as it is, each with its weight. */
-function actsOn(stage: Stage, model: Sessions, random: Random, session: Session, romeo: Connection) {
+function actsOn(scene: Scene, model: Sessions, random: Random, session: Session, romeo: Connection) {
   const { state, connection, isBusy, name } = session;
   const isIdle = state === 'connected' && !isBusy;
   const act = (weight: number | false, words: string, perform: () => void): [number, () => void] => [
     weight || 0,
-    () => (words && stage.run.say(`${name}: ${words}`), perform()),
+    () => (words && scene.run.say(`${name}: ${words}`), perform()),
   ];
   return [
-    act(isIdle ? 2 : 6, '', () => resume(stage, model, random, session)),
-    act(model.live.includes(session) && 1, '', () => begin(stage, model, random, session)),
+    act(isIdle ? 2 : 6, '', () => resume(scene, model, random, session)),
+    act(model.live.includes(session) && 1, '', () => begin(scene, model, random, session)),
     act(isIdle && 4, 'sends a slow request, and another', () => {
-      stage.holdSlowRequests();
+      scene.holdSlowRequests();
       connection?.stream.send(`${slowRequest}<iq type="get" id="next">${ping}</iq>`);
       session.isBusy = true;
     }),
@@ -170,7 +161,7 @@ function actsOn(stage: Stage, model: Sessions, random: Random, session: Session,
     }),
     act((isIdle || (state !== 'connected' && connection !== undefined)) && 4, 'loses its connection', () => {
       connection?.stream.cut('reset');
-      model.lose(session, stage.now);
+      model.lose(session, scene.now);
     }),
     act(state === 'away' && (session.hasPush ? 8 : 1), 'is sent a headline that overflows its queue', () => {
       const payload = `<x xmlns="urn:example:x">${'x'.repeat(QUEUE_BYTES)}</x>`;
@@ -179,7 +170,7 @@ function actsOn(stage: Stage, model: Sessions, random: Random, session: Session,
       else model.end(session);
     }),
     act(isBusy && 2, 'the slow requests are answered', () => {
-      stage.faults.heal();
+      scene.faults.heal();
       for (const each of model.all) if (each.isBusy) model.finish(each);
     }),
   ];
@@ -196,29 +187,31 @@ export const resumedOnce: Model = {
   histories: 75,
   async play(run) {
     const awayLimit = run.random.between(1, 2);
-    const stage = await Stage.start(run, {
-      'resumption.seconds': SECONDS.usual,
-      'resumption.longestSeconds': SECONDS.longest,
-      'resumption.pushSeconds': SECONDS.push,
-      'resumption.sessions': awayLimit,
-      'resumption.queueBytes': QUEUE_BYTES,
+    const scene = await new Scene(run).start({
+      config: {
+        'resumption.seconds': SECONDS.usual,
+        'resumption.longestSeconds': SECONDS.longest,
+        'resumption.pushSeconds': SECONDS.push,
+        'resumption.sessions': awayLimit,
+        'resumption.queueBytes': QUEUE_BYTES,
+      },
     });
     const model = new Sessions(awayLimit);
-    const romeo = stage.connect('binds', ROMEO).logIn(bindXml('desk'));
+    const romeo = scene.connect('binds', ROMEO).logIn(bindXml('desk'));
     romeo.due.push('bound');
-    await stage.step();
+    await scene.step();
     for (const random of run.steps(18)) {
       const { live, all } = model;
       if (random.chance([1, 0.2, 0.05][live.length] ?? 0) && (all.length === 0 || random.chance(0.7)))
-        begin(stage, model, random);
+        begin(scene, model, random);
       else {
         const session = random.pick(live.length > 0 && random.chance(0.8) ? live : all.slice(-3));
-        random.weighted(actsOn(stage, model, random, session, romeo))();
+        random.weighted(actsOn(scene, model, random, session, romeo))();
       }
-      await stage.pass();
-      for (const each of model.live) if (each.state === 'away' && each.expiresAt <= stage.now) model.end(each);
-      stage.judge(/^(a |asked)/);
-      run.expect("juliet's sessions in memory", stage.site.server.core.census().resources - 1, model.live.length);
+      await scene.pass();
+      for (const each of model.live) if (each.state === 'away' && each.expiresAt <= scene.now) model.end(each);
+      scene.judge(/^(a |asked)/);
+      run.expect("juliet's sessions in memory", scene.census.resources - 1, model.live.length);
     }
     await run.rest();
   },

@@ -1,11 +1,11 @@
 /** Messages that are not archived wait for earlier ones that are, while the archive answers one request at a time.
  *  @module */
 import type { Session } from '../../simulator/client/session.ts';
+import { FULL_SOCKET, JULIET, ROOM, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { Clients, DOMAIN, FULL_SOCKET, JULIET, patient, text } from './clients.ts';
+import { Stage } from '../stage.ts';
+import { text } from '../stanzas.ts';
 
-const ROOM = `hall@rooms.${DOMAIN}`;
 const OCCUPANTS = [`${ROOM}/romeo`, `${ROOM}/nurse`];
 
 interface Message {
@@ -35,10 +35,9 @@ export const behindArchive: Model = {
   spec: ['RFC 6120 §10.1', 'XEP-0045 §7.4', 'XEP-0313 §6.1'],
   histories: 40,
   async play(run) {
-    const faults = new StoreFaults();
-    const world = await run.start({ config: patient }, { wrapStore: faults.wrapStore });
-    const clients = new Clients(run, world);
-    const sessions = await clients.logIn([`${JULIET}/phone`, { presence: 0 }], [`${JULIET}/desk`, { presence: 0 }]);
+    const stage = await new Stage(run).start({ config: patient });
+    const { world, faults } = stage;
+    const sessions = await stage.logInAll([`${JULIET}/phone`, { presence: 0 }], [`${JULIET}/desk`, { presence: 0 }]);
     const [phone] = sessions;
     const full = new Set<Session>();
     let waiting: Message[] = [];
@@ -49,7 +48,7 @@ export const behindArchive: Model = {
       const [ready, rest] = sift(waiting, full);
       waiting = rest;
       for (const session of sessions) {
-        const read = clients.messages(session);
+        const read = stage.messages(session);
         const due = ready.filter(({ to }) => to === session);
         run.expect(`${session.name} reads, in any order`, read.toSorted(), due.map(({ id }) => id).toSorted());
         for (const sender of [ROOM, ...OCCUPANTS]) {
@@ -58,12 +57,12 @@ export const behindArchive: Model = {
           run.expect(`${session.name} reads of ${sender}`, readOfSender, ids);
         }
       }
-      run.expect('held back', clients.held, waiting.filter(({ isAtArchive }) => !isAtArchive).length);
+      run.expect('held back', stage.census.held, waiting.filter(({ isAtArchive }) => !isAtArchive).length);
     };
     const send = (type: string, from: string, to: Session): void => {
       const id = `${type}${world.nextNumber()}`;
       run.say(`${from}: ${id} to ${to.name}`);
-      clients.submit('message', { type, id, from, to: to.jid }, text('body'));
+      stage.submit('message', { type, id, from, to: to.jid }, text('body'));
       waiting.push({ id, senders: type === 'groupchat' ? [from, ROOM] : [from], to, isAtArchive: type === 'chat' });
     };
     const answer = (count: number, outcome: 'perform' | 'fail'): void => {
@@ -78,16 +77,16 @@ export const behindArchive: Model = {
       for (let count = act === 'send' ? random.between(1, 5) : 0; count > 0; count -= 1)
         send(random.pick(['chat', 'chat', 'groupchat', 'headline']), random.pick(OCCUPANTS), random.pick(sessions));
       if (act === 'answer') answer(random.between(1, 2), random.chance(0.15) ? 'fail' : 'perform');
-      if (act === 'reading' && full.delete(phone)) clients.readOn(phone);
+      if (act === 'reading' && full.delete(phone)) stage.readOn(phone);
       else if (act === 'reading') {
         full.add(phone);
-        clients.stall(phone, FULL_SOCKET);
+        stage.stall(phone, FULL_SOCKET);
       }
       await judge();
     }
     answer(Infinity, 'perform');
     await judge();
-    if (full.delete(phone)) clients.readOn(phone);
+    if (full.delete(phone)) stage.readOn(phone);
     await judge();
   },
 };

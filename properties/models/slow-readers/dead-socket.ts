@@ -2,12 +2,11 @@
  *  here: the rule (receipts.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
-import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET, NURSE, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
-import type { ModelRun } from '../run.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { Clients, JULIET, NURSE, ROMEO, noStore, patient, text } from './clients.ts';
+import { Stage } from '../stage.ts';
+import { noStore, text } from '../stanzas.ts';
 import { Receipts } from './receipts.ts';
 import type { Holder, Message } from './receipts.ts';
 
@@ -21,19 +20,13 @@ const [BUFFER, LONG] = [4_096, 33_000];
 type Client = Holder & { readonly session: Session };
 
 class History {
-  readonly #run: ModelRun;
-  readonly #world: World;
-  readonly #faults: StoreFaults;
-  readonly #clients: Clients;
+  readonly #stage: Stage;
   readonly #receipts = new Receipts();
   readonly #online = new Map<string, Client>();
   #hasSentLong = false;
 
-  constructor(run: ModelRun, world: World, faults: StoreFaults) {
-    this.#run = run;
-    this.#world = world;
-    this.#faults = faults;
-    this.#clients = new Clients(run, world);
+  constructor(stage: Stage) {
+    this.#stage = stage;
   }
 
   async step(random: Random, names: readonly string[]): Promise<void> {
@@ -54,10 +47,10 @@ class History {
   async logIn(random: Random, jid: string): Promise<void> {
     const [priority, acknowledges, hasCarbons] = [random.pick([0, 0, 1]), random.chance(0.25), random.chance(0.5)];
     const management = acknowledges ? 'acks' : 'none';
-    const [session] = await this.#clients.logIn([jid, { management, carbons: hasCarbons }]);
+    const session = await this.#stage.logIn(jid, { management, carbons: hasCarbons });
     const client = { session, jid, priority, acknowledges, hasCarbons, isStalled: false, unread: [] };
     if (random.chance(0.5)) this.#toggleReading(client);
-    this.#run.say(`${session.name} is available with priority ${priority}`);
+    this.#stage.run.say(`${session.name} is available with priority ${priority}`);
     session.broadcast(priority);
     this.#online.set(jid, client);
     this.#receipts.add(client);
@@ -74,26 +67,26 @@ class History {
   }
 
   async judge(): Promise<void> {
-    await this.#run.rest();
+    await this.#stage.run.rest();
     const inOrder = (labels: string[]): string[] => (this.#receipts.isOrderLost ? labels.toSorted() : labels);
     for (const client of [...this.#online.values()].filter(({ isStalled }) => !isStalled))
-      this.#run.expect(
+      this.#stage.run.expect(
         `${client.session.name} reads`,
-        inOrder(this.#clients.messages(client.session)),
+        inOrder(this.#stage.messages(client.session)),
         inOrder(this.#receipts.read(client)),
       );
     for (const message of this.#receipts.messages)
-      this.#run.expect(`the reports of ${message.id}`, this.#reportsOf(message), message.reports);
-    const waiting = new Set(this.#world.reports.waiting.map(({ id }) => id));
+      this.#stage.run.expect(`the reports of ${message.id}`, this.#reportsOf(message), message.reports);
+    const waiting = new Set(this.#stage.world.reports.waiting.map(({ id }) => id));
     const unreceived = this.#receipts.messages.filter(({ open, receivers }) => open.size > 0 && receivers.size === 0);
-    this.#run.expect('listed as waiting', [...waiting].toSorted(), unreceived.map(({ id }) => id).toSorted());
-    this.#run.expect('held back', this.#clients.held, 0);
+    this.#stage.run.expect('listed as waiting', [...waiting].toSorted(), unreceived.map(({ id }) => id).toSorted());
+    this.#stage.run.expect('held back', this.#stage.census.held, 0);
   }
 
   #toggleReading(client: Client): void {
     client.isStalled = !client.isStalled;
-    if (client.isStalled) this.#clients.stall(client.session, BUFFER + 1_000);
-    else this.#clients.readOn(client.session);
+    if (client.isStalled) this.#stage.stall(client.session, BUFFER + 1_000);
+    else this.#stage.readOn(client.session);
   }
 
   #write(random: Random, jid: string): void {
@@ -106,34 +99,36 @@ class History {
   /** The server learns late that a long message has left, when others have been written behind it that have not. */
   async #writeLong(random: Random, client: Client): Promise<void> {
     this.#hasSentLong = true;
-    this.#run.say('the store is slow');
-    this.#faults.hold('account.read', { account: JULIET, count: Infinity });
+    this.#stage.run.say('the store is slow');
+    this.#stage.faults.hold('account.read', { account: JULIET, count: Infinity });
     this.#send('no-store', JULIET, LONG);
     for (let count = random.between(1, 2); count > 0; count -= 1) this.#send('no-store', JULIET);
     const holders = this.#receipts.messages.at(-1)?.receivers ?? new Set<Holder>();
     await this.judge();
     // Or its record of who has the message would stay for as long as the session.
     if (holders.size > 1 && [...holders].some(({ acknowledges, isStalled }) => !acknowledges && !isStalled))
-      this.#run.check(this.#faults.held.length === 0 && 'the server does not ask whether a long message has left');
+      this.#stage.run.check(
+        this.#stage.faults.held.length === 0 && 'the server does not ask whether a long message has left',
+      );
     if (!client.isStalled) this.#toggleReading(client);
     await this.judge();
     for (let count = random.between(1, 2); count > 0; count -= 1) this.#send('no-store', JULIET);
     await this.judge();
-    this.#faults.heal();
+    this.#stage.faults.heal();
   }
 
   #send(kind: Message['kind'], to: string, length = 1): void {
-    const id = `${kind}${this.#world.nextNumber()}`;
+    const id = `${kind}${this.#stage.world.nextNumber()}`;
     const attrs = { type: kind === 'headline' ? kind : 'chat', id, from: SENDER, to };
-    this.#run.say(`${SENDER}: ${id} of ${length} characters to ${to}`);
-    this.#clients.submit('message', attrs, text('body', length), ...(kind === 'no-store' ? [noStore()] : []));
+    this.#stage.run.say(`${SENDER}: ${id} of ${length} characters to ${to}`);
+    this.#stage.submit('message', attrs, text('body', length), ...(kind === 'no-store' ? [noStore()] : []));
     this.#receipts.send(id, kind, to);
   }
 
   /** The copy of what the account sends is no message for it, and is not decided about again. */
   #answer(client: Client): void {
-    const id = `answer${this.#world.nextNumber()}`;
-    this.#run.say(`${client.session.name}: ${id} to ${NURSE}`);
+    const id = `answer${this.#stage.world.nextNumber()}`;
+    this.#stage.run.say(`${client.session.name}: ${id} to ${NURSE}`);
     client.session.send(`<message type="chat" id="${id}" to="${NURSE}"><no-store xmlns="${NS.hints}"/></message>`);
     for (const other of this.#online.values())
       if (other !== client && other.hasCarbons) other.unread.push({ label: `${id} copy` });
@@ -148,18 +143,18 @@ class History {
     if (before !== 'nothing') this.#receipts.offer();
     if (before === 'replace') await this.logIn(random, jid);
     else if (before === 'close') {
-      this.#run.say(`${session.name} closes its stream`);
+      this.#stage.run.say(`${session.name} closes its stream`);
       session.stream.close();
-      await this.#run.rest();
+      await this.#stage.run.rest();
     }
-    this.#run.say(`the connection of ${session.name} is reset`);
+    this.#stage.run.say(`the connection of ${session.name} is reset`);
     session.stream.cut('reset');
     this.#receipts.giveBack(client);
   }
 
   #reportsOf({ id, kind, to }: Message): string[] {
     const name = [kind === 'headline' ? kind : 'chat', SENDER, to].join();
-    return (this.#world.reports.byId.get(id) ?? []).flatMap((report) => {
+    return (this.#stage.world.reports.byId.get(id) ?? []).flatMap((report) => {
       if ([report.type, report.from, report.to].join() !== name) return 'a report under another name';
       if ('fate' in report) return `${report.fate} ${report.reason?.code}`;
       const { event } = report;
@@ -181,9 +176,8 @@ export const deadSocket: Model = {
   spec: ['RFC 6121 §8.5', 'XEP-0198 §4', 'XEP-0203', 'XEP-0280 §6'],
   histories: 50,
   async play(run) {
-    const faults = new StoreFaults();
-    const world = await run.start({ bufferBytes: BUFFER, config: patient }, { wrapStore: faults.wrapStore });
-    const history = new History(run, world, faults);
+    const stage = await new Stage(run).start({ bufferBytes: BUFFER, config: patient });
+    const history = new History(stage);
     const names = NAMES.slice(0, run.random.pick([1, 2, 2, 3]));
     const last = run.random.fork();
     for (const name of names) await history.logIn(run.random, `${JULIET}/${name}`);

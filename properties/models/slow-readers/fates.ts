@@ -5,13 +5,15 @@ import type { Session } from '../../simulator/client/session.ts';
 import { contents, ping } from '../../simulator/client/stanzas.ts';
 import type { World } from '../../simulator/world.ts';
 import { messageIn } from '../../world/copies.ts';
+import { DOMAIN, GATEWAY, JULIET, NURSE, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { Clients, DOMAIN, JULIET, NURSE, ROMEO } from './clients.ts';
+import { Stage } from '../stage.ts';
+import { conditionOf } from '../stanzas.ts';
 
 const TYPES = ['chat', 'normal', 'headline', 'groupchat', 'error'] as const;
 const [PHONE, ABSENT] = [`${JULIET}/phone`, `${JULIET}/none`];
-const [BLOCKED, UNKNOWN, GATEWAY] = [`paris@${DOMAIN}`, `tybalt@${DOMAIN}`, `gateway.${DOMAIN}`];
+const [BLOCKED, UNKNOWN] = [`paris@${DOMAIN}`, `tybalt@${DOMAIN}`];
 const ERROR = `<error type="cancel"><gone xmlns="${NS.stanzas}"/></error>`;
 
 type Refusal = readonly [reason: string, condition: string];
@@ -51,9 +53,9 @@ const defined = (fields: object): object =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 
 /** The condition of each error with an `id` that a session has read. */
-function errorsOf(clients: Clients, session: Session, id: string): (string | undefined)[] {
-  const errors = clients.stanzas(session, 'message', 'iq').filter(({ attrs }) => attrs.id === id);
-  return errors.map((error) => error.getChild('error')?.getChildElements()[0]?.name);
+function errorsOf(stage: Stage, session: Session, id: string): (string | undefined)[] {
+  const errors = stage.stanzas(session, 'message', 'iq').filter(({ attrs }) => attrs.id === id);
+  return errors.map((error) => conditionOf(error));
 }
 
 /** A chat state for an inactive client that acknowledges has its fate when it is replaced, denied or left behind. */
@@ -86,23 +88,17 @@ export const reportedFates: Model = {
   spec: ['RFC 6121 §8.5', 'RFC 6120 §8.3.1', 'DESIGN D7'],
   histories: 40,
   async play(run) {
-    const world = await run.start();
-    const clients = new Clients(run, world);
-    const [phone, desk, romeo, romeosDesk] = await clients.logIn(
+    const stage = await new Stage(run).start();
+    const { world } = stage;
+    const [phone, desk, romeo, romeosDesk] = await stage.logInAll(
       [PHONE, { presence: 1, management: run.random.pick(['none', 'acks', 'acks']) }],
       [`${JULIET}/desk`, { presence: -1, carbons: run.random.chance(0.3) }],
       [`${ROMEO}/phone`],
       [`${ROMEO}/desk`, { carbons: run.random.chance(0.5) }],
     );
     const accepted = new Set<string | undefined>();
-    clients.server.core.observe({ onMessage: ({ stanza }) => void accepted.add(stanza.attrs.id) });
-    world.blocks.command(romeo, BLOCKED, true);
-    await run.rest();
-    const send = async (xml: string): Promise<void> => {
-      run.say(`${romeo.name}: ${xml}`);
-      romeo.send(xml);
-      await run.rest();
-    };
+    stage.site.server.core.observe({ onMessage: ({ stanza }) => void accepted.add(stanza.attrs.id) });
+    await stage.block(romeo, BLOCKED, true);
 
     for (const random of run.steps(12)) {
       const [id, from] = [`s${world.nextNumber()}`, romeo.jid];
@@ -112,11 +108,11 @@ export const reportedFates: Model = {
           random.pick([`@${DOMAIN}`, BLOCKED, GATEWAY, ABSENT]),
         ];
         const [reason, condition] = refused.get(to) ?? ['no-such-session', 'service-unavailable'];
-        await send(`<iq type="${type}" id="${id}" to="${to}">${ping}</iq>`);
+        await stage.send(romeo, `<iq type="${type}" id="${id}" to="${to}">${ping}</iq>`);
         const report = world.reports.refusals.get(id);
         const refusal = type === 'result' ? undefined : { type, id, from, to, namespace: NS.ping, condition, reason };
         run.expect<unknown>('the refusal', report && { ...report, reason: report.reason.code }, refusal);
-        run.expect('errors', errorsOf(clients, romeo, id), refusal === undefined ? [] : [condition]);
+        run.expect('errors', errorsOf(stage, romeo, id), refusal === undefined ? [] : [condition]);
         run.expect('fates', fatesOf(world, id, romeo), []);
         continue;
       }
@@ -125,7 +121,8 @@ export const reportedFates: Model = {
         random.pick([...refused.keys(), PHONE, PHONE, ABSENT, JULIET, NURSE, UNKNOWN]),
       ];
       const written = to.includes('/') || to.startsWith('@') || random.chance(0.7) ? to : to.toUpperCase();
-      await send(
+      await stage.send(
+        romeo,
         `<message type="${type}" id="${id}" to="${written}">${type === 'error' ? ERROR : '<body>x</body>'}</message>`,
       );
       const isCopied = (type === 'chat' || type === 'normal') && (!refused.has(to) || to === GATEWAY);
@@ -143,9 +140,9 @@ export const reportedFates: Model = {
         isArchived: isCopied && (fate === 'delivered' || fate === 'stored'),
       };
       run.expect('fates', fatesOf(world, id, romeo), [defined(expected)]);
-      run.expect('errors', errorsOf(clients, romeo, id), fate === 'bounced' ? [condition] : []);
+      run.expect('errors', errorsOf(stage, romeo, id), fate === 'bounced' ? [condition] : []);
       run.expect('accepted', accepted.has(id), type !== 'error' && (fate === 'delivered' || fate === 'stored'));
-      const identifiers = clients.stanzas(phone, 'message').map((each) => messageIn(each, JULIET)?.archiveId);
+      const identifiers = stage.stanzas(phone, 'message').map((each) => messageIn(each, JULIET)?.archiveId);
       const [report] = world.reports.byId.get(id) ?? [];
       run.expect('identifiers', identifiers, end === undefined && report && 'fate' in report ? [report.archived] : []);
     }

@@ -1,8 +1,9 @@
 /** The first presence of a client waits for the store, while others send presence, probes and messages. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { DOMAIN, JULIET, NURSE, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { Clients, DOMAIN, JULIET, NURSE, ROMEO, labelOf, noStore, patient, text } from './clients.ts';
+import { Stage } from '../stage.ts';
+import { labelOf, noStore, text } from '../stanzas.ts';
 
 const STRANGER = `tybalt@${DOMAIN}`;
 const SENDERS = [`${ROMEO}/a`, `${ROMEO}/ab`, ROMEO, `${NURSE}/a`];
@@ -36,15 +37,14 @@ export const firstPresence: Model = {
   spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.1.2', 'XEP-0191 §3.3'],
   histories: 60,
   async play(run) {
-    const faults = new StoreFaults();
-    const world = await run.start({ contacts: 'both', config: patient }, { wrapStore: faults.wrapStore });
-    const clients = new Clients(run, world);
+    const stage = await new Stage(run).start({ contacts: 'both', config: patient });
+    const { world, faults } = stage;
     const stanza = run.random.pick(stanzas);
     // The roster is read for the first presence of the account.
     const isFirstOfAll = stanza.priority !== undefined && run.random.chance(0.3);
     const wasAvailable = stanza.priority !== undefined && !isFirstOfAll && run.random.chance(0.2);
     const isComing = stanza.isShowing && !wasAvailable;
-    const [phone, desk, romeo] = await clients.logIn(
+    const [phone, desk, romeo] = await stage.logInAll(
       [`${JULIET}/phone`, { presence: wasAvailable ? 0 : null }],
       [`${JULIET}/desk`, { presence: isFirstOfAll ? null : 0 }],
       [`${ROMEO}/phone`],
@@ -72,7 +72,7 @@ export const firstPresence: Model = {
     const show = (from: string, to: string, length = 1, fits = true): void => {
       const id = `p${world.nextNumber()}`;
       run.say(`${from}: presence ${id} of ${length} characters to ${to}`);
-      clients.submit('presence', { id, from, to }, text('status', length));
+      stage.submit('presence', { id, from, to }, text('status', length));
       if (to === phone.jid || wasAvailable) hear({ label: `${from} ${id}`, from });
       else if (isComing && fits) held.presence.push({ label: `${from} ${id}`, from });
     };
@@ -80,19 +80,19 @@ export const firstPresence: Model = {
     const judge = async (senders = new Map<string | undefined, string>()): Promise<void> => {
       const bySender = (a?: string, b?: string): number => (senders.get(a) ?? '').localeCompare(senders.get(b) ?? '');
       await run.rest();
-      const read = clients.stanzas(phone, 'message', 'presence').filter(({ attrs: { from = JULIET } }) => {
+      const read = stage.stanzas(phone, 'message', 'presence').filter(({ attrs: { from = JULIET } }) => {
         return !from.startsWith(JULIET);
       });
       const labels = read.map((each) => labelOf(each, phone));
       if (phone.stream.state === 'open') run.expect('the phone reads', labels, due.phone.splice(0));
       run.expect(
         'the desk reads',
-        clients.messages(desk).filter(Boolean).sort(bySender),
+        stage.messages(desk).filter(Boolean).sort(bySender),
         due.desk.splice(0).sort(bySender),
       );
-      const answers = clients.stanzas(romeo, 'presence').filter(({ attrs }) => attrs.from === desk.jid);
+      const answers = stage.stanzas(romeo, 'presence').filter(({ attrs }) => attrs.from === desk.jid);
       run.expect('answers to probes', answers.length, due.answers);
-      run.expect('held back', clients.held, held.presence.length + held.messages.length + held.probes);
+      run.expect('held back', stage.census.held, held.presence.length + held.messages.length + held.probes);
       due.answers = 0;
     };
 
@@ -109,13 +109,13 @@ export const firstPresence: Model = {
       if (act === 'presence') show(from, to);
       else if (act === 'unavailable') {
         run.say(`${from}: unavailable`);
-        clients.submit('presence', { type: 'unavailable', from, to: JULIET });
+        stage.submit('presence', { type: 'unavailable', from, to: JULIET });
         held.presence = held.presence.filter((each) => each.from !== from && !each.from.startsWith(`${from}/`));
         if (wasAvailable) hear({ label: `${from} gone`, from });
       } else if (act === 'message' && from.startsWith(ROMEO)) {
         const label = `m${world.nextNumber()}`;
         run.say(`${from}: message ${label} to ${to}`);
-        clients.submit('message', { type: 'chat', id: label, from, to }, text('body'), noStore());
+        stage.submit('message', { type: 'chat', id: label, from, to }, text('body'), noStore());
         const mustWait = to === JULIET ? isComing : held.messages.some((each) => each.from === from);
         if (mustWait) held.messages.push({ label, from, to });
         else deliver(label, to, wasAvailable ? 0 : undefined);

@@ -3,22 +3,18 @@
 import type { Session } from '../../simulator/client/session.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import { enter } from '../../simulator/perform/clients.ts';
-import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
+import { FULL_SOCKET, JULIET, NURSE, ROMEO, ROOM, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
-import type { ModelRun } from '../run.ts';
+import { Stage } from '../stage.ts';
+import { labelOf } from '../stanzas.ts';
 import { Backlog } from './backlog.ts';
 import type { Reader } from './backlog.ts';
-import { Clients, DOMAIN, FULL_SOCKET, JULIET, NURSE, ROMEO, labelOf, patient } from './clients.ts';
-
-const ROOM = `hall@rooms.${DOMAIN}`;
 
 type Client = Reader & { readonly session: Session };
 
 class History {
-  readonly #run: ModelRun;
-  readonly #world: World;
-  readonly #clients: Clients;
+  readonly #stage: Stage;
   readonly #phone: Client;
   readonly #desk: Client;
   readonly #romeo: Session;
@@ -29,13 +25,11 @@ class History {
   /** By `id`, the type of the answer to each request. */
   readonly #answers = new Map<string, string | undefined>();
 
-  constructor(run: ModelRun, world: World, [phone, desk, romeo, nurse]: readonly [Session, Session, Session, Session]) {
+  constructor(stage: Stage, [phone, desk, romeo, nurse]: readonly [Session, Session, Session, Session]) {
     const readerOf = (session: Session): Client => {
       return { session, jid: session.jid, priority: session.priority, isFull: false, denied: undefined, written: [] };
     };
-    this.#run = run;
-    this.#world = world;
-    this.#clients = new Clients(run, world);
+    this.#stage = stage;
     this.#phone = readerOf(phone);
     this.#desk = readerOf(desk);
     this.#romeo = romeo;
@@ -69,8 +63,8 @@ class History {
 
   #toggleReading(reader: Client): void {
     reader.isFull = !reader.isFull;
-    if (reader.isFull) return this.#clients.stall(reader.session, FULL_SOCKET);
-    this.#clients.readOn(reader.session);
+    if (reader.isFull) return this.#stage.stall(reader.session, FULL_SOCKET);
+    this.#stage.readOn(reader.session);
     this.#backlog.release();
   }
 
@@ -81,7 +75,7 @@ class History {
     for (let count = random.between(1, 4); count > 0; count -= 1) {
       const kind = random.pick(['chat', 'chat', 'headline', 'request', 'presence', 'presence'] as const);
       const to = random.chance(0.5) ? random.pick([this.#phone, this.#desk]) : undefined;
-      const label = `${kind}${this.#world.nextNumber()}`;
+      const label = `${kind}${this.#stage.world.nextNumber()}`;
       const attributes = `id="${label}" to="${to?.jid ?? JULIET}"`;
       if (kind === 'presence' || isDenied) this.#broadcast(sender, label, random.chance(0.4));
       else if (kind !== 'request') {
@@ -110,8 +104,8 @@ class History {
 
   #toggleList(reader: Client): void {
     const denies = reader.denied === undefined;
-    this.#run.say(`${reader.jid} ${denies ? 'activates' : 'declines'} a list that denies ${NURSE}`);
-    this.#world.blocks.list(reader.session, NURSE, denies);
+    this.#stage.run.say(`${reader.jid} ${denies ? 'activates' : 'declines'} a list that denies ${NURSE}`);
+    this.#stage.world.blocks.list(reader.session, NURSE, denies);
     if (denies) this.#backlog.deny(reader, this.#nurse.jid);
     else reader.denied = undefined;
     if (this.#shown.has(this.#nurse)) this.#tell(reader, this.#nurse, denies);
@@ -126,7 +120,7 @@ class History {
 
   #leave(reader: Client, act: () => void): void {
     const isInRoom = reader.session.rooms.has(ROOM);
-    this.#run.say(`${reader.jid} is available no more`);
+    this.#stage.run.say(`${reader.jid} is available no more`);
     act();
     this.#backlog.withdraw(reader);
     if (isInRoom) this.#backlog.offer({ kind: 'unavailable', label: `${ROOM}/j gone`, from: ROOM, to: reader });
@@ -136,7 +130,7 @@ class History {
     const phone = this.#phone;
     const { stream } = phone.session;
     const isOrderly = random.chance(0.6);
-    this.#run.say(`${phone.jid} ${isOrderly ? 'closes its stream' : 'loses its connection'}`);
+    this.#stage.run.say(`${phone.jid} ${isOrderly ? 'closes its stream' : 'loses its connection'}`);
     // A dead socket gives its stanzas back first, and all have their turn while the session is still there.
     if (!isOrderly) this.#backlog.release();
     this.#leave(phone, () => (isOrderly ? stream.close() : stream.cut('reset')));
@@ -145,27 +139,27 @@ class History {
     this.#backlog.readers = [this.#desk];
     this.#backlog.release();
     if (!isOrderly) return;
-    await this.#run.rest();
-    this.#clients.readOn(phone.session);
+    await this.#stage.run.rest();
+    this.#stage.readOn(phone.session);
     phone.isFull = false;
   }
 
   #send(sender: Session, xml: string): void {
-    this.#run.say(`${sender.name}: ${xml}`);
+    this.#stage.run.say(`${sender.name}: ${xml}`);
     sender.send(xml);
   }
 
   async #judge(): Promise<void> {
-    const [run, clients, { ends, entries }] = [this.#run, this.#clients, this.#backlog];
+    const [run, stage, { ends, entries }] = [this.#stage.run, this.#stage, this.#backlog];
     await run.rest();
     for (const { session, written } of [this.#phone, this.#desk].filter(({ isFull }) => !isFull)) {
-      const stanzas = clients.stanzas(session, 'message', 'presence', 'iq');
+      const stanzas = stage.stanzas(session, 'message', 'presence', 'iq');
       const ofOthers = stanzas.filter(({ name, attrs }) => name !== 'iq' || attrs.from?.includes('/') === true);
       const labels = ofOthers.map((each) => labelOf(each, session));
       run.expect(`${session.name} reads`, labels, written.splice(0));
     }
-    run.expect('held back', clients.held, entries.length);
-    for (const { attrs } of [this.#romeo, this.#nurse].flatMap((sender) => clients.stanzas(sender, 'iq', 'message')))
+    run.expect('held back', stage.census.held, entries.length);
+    for (const { attrs } of [this.#romeo, this.#nurse].flatMap((sender) => stage.stanzas(sender, 'iq', 'message')))
       this.#answers.set(attrs.id ?? '', attrs.type);
     for (const label of [...ends.keys(), ...entries.map((entry) => entry.label)])
       run.expect(`the end of ${label}`, this.#endOf(label), ends.get(label) ?? '');
@@ -173,7 +167,7 @@ class History {
 
   /** What observers and the sender have learned about a message or a request. */
   #endOf(id: string): string {
-    const { byId, refusals } = this.#world.reports;
+    const { byId, refusals } = this.#stage.world.reports;
     const answer = this.#answers.get(id);
     const fates = (byId.get(id) ?? []).flatMap((report) =>
       'fate' in report ? [report.fate, report.reason?.code, ...(report.routes ?? []).toSorted()] : [],
@@ -194,8 +188,8 @@ export const fullSocket: Model = {
   histories: 50,
   async play(run) {
     // Nothing is set aside when the phone is unavailable.
-    const world = await run.start({ contacts: 'both', config: { ...patient, 'offline.asideDays': 0 } });
-    const sessions = await new Clients(run, world).logIn(
+    const stage = await new Stage(run).start({ contacts: 'both', config: { ...patient, 'offline.asideDays': 0 } });
+    const sessions = await stage.logInAll(
       [`${JULIET}/phone`, { presence: run.random.below(2) }],
       [`${JULIET}/desk`, { presence: 0 }],
       [`${ROMEO}/phone`],
@@ -204,7 +198,7 @@ export const fullSocket: Model = {
     if (run.random.chance(0.3)) enter(sessions[0], ROOM, 'j');
     await run.rest();
     for (const session of sessions) run.take(session);
-    const history = new History(run, world, sessions);
+    const history = new History(stage, sessions);
     for (const random of run.steps(14)) await history.step(random);
     await history.finish();
   },

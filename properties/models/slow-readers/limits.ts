@@ -2,10 +2,11 @@
  *  Spec: docs/explanation/failure-model.md. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { serverOf } from '../../simulator/perform/cast.ts';
+import { ping } from '../../simulator/client/stanzas.ts';
+import { DOMAIN, FULL_SOCKET, JULIET, NURSE, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { StoreFaults } from '../store-faults.ts';
-import { Clients, DOMAIN, FULL_SOCKET, JULIET, NURSE, ROMEO, noStore, patient, text } from './clients.ts';
+import { Stage } from '../stage.ts';
+import { noStore, text } from '../stanzas.ts';
 
 const MIB = 1_048_576;
 const STRANGER = `tybalt@${DOMAIN}`;
@@ -25,19 +26,18 @@ export const accountLimit: Model = {
   spec: ['RFC 6120 §4.9.3.17', 'RFC 6120 §13.12'],
   histories: 10,
   async play(run) {
-    const faults = new StoreFaults();
-    const world = await run.start({ config: patient }, { wrapStore: faults.wrapStore });
-    const clients = new Clients(run, world);
+    const stage = await new Stage(run).start({ config: patient });
+    const { faults } = stage;
     const cause = run.random.pick(Object.keys(limits) as (keyof typeof limits)[]);
     const management = cause === 'acknowledgement' ? 'acks' : 'none';
     // Two such messages are two pages.
     for (const id of cause === 'acknowledgement' ? ['a', 'b'] : [])
-      clients.submit('message', { id, from: ROMEO, to: JULIET }, text('body', 150_000));
-    if (cause === 'store') clients.submit('message', { from: ROMEO, to: JULIET }, text('body'));
-    const [desk] = await clients.logIn([`${JULIET}/desk`, { presence: -1 }]);
-    const [phone] = await clients.logIn([`${JULIET}/phone`, { management }]);
+      stage.submit('message', { id, from: ROMEO, to: JULIET }, text('body', 150_000));
+    if (cause === 'store') stage.submit('message', { from: ROMEO, to: JULIET }, text('body'));
+    const desk = await stage.logIn(`${JULIET}/desk`, { presence: -1 });
+    const phone = await stage.logIn(`${JULIET}/phone`, { management });
     run.say(`${phone.name} becomes available, and the server waits for its ${cause}`);
-    clients.stall(phone, cause === 'socket' ? FULL_SOCKET : 1);
+    stage.stall(phone, cause === 'socket' ? FULL_SOCKET : 1);
     if (cause === 'store') faults.hold('offline.read');
     if (cause === 'presence') {
       faults.hold('account.read', { account: STRANGER });
@@ -50,16 +50,16 @@ export const accountLimit: Model = {
     for (const random of run.steps(12)) {
       const more = UNIT * random.between(1, Math.max(1, Math.floor((limits[cause] - length) / UNIT)));
       run.say(`a headline of ${more} characters`);
-      clients.submit('message', { type: 'headline', from: ROMEO, to: JULIET }, text('body', more));
+      stage.submit('message', { type: 'headline', from: ROMEO, to: JULIET }, text('body', more));
       await run.rest();
       length += more;
-      run.expect('sessions', clients.server.core.census().resources, length > limits[cause] ? 1 : 2);
+      run.expect('sessions', stage.census.resources, length > limits[cause] ? 1 : 2);
       if (length > limits[cause]) break;
     }
     if (length <= limits[cause]) return;
-    run.expect('held back', clients.held, 0);
+    run.expect('held back', stage.census.held, 0);
     faults.heal();
-    clients.readOn(phone);
+    stage.readOn(phone);
     await run.rest();
     run.expect('stream errors', [phone.stream.error, desk.stream.error], ['resource-constraint', undefined]);
   },
@@ -77,28 +77,25 @@ export const serverLimit: Model = {
   spec: ['RFC 6120 §13.12'],
   histories: 1,
   async play(run) {
-    const world = await run.start({ config: patient });
-    const clients = new Clients(run, world);
-    const site = serverOf(world, 0);
+    const stage = await new Stage(run).start({ config: patient });
     const accounts = Array.from({ length: READERS }, (_, index) => `reader${index}@${DOMAIN}` as BareJid);
     for (const jid of accounts) {
-      const record = { jid, groups: [], subscription: 'from', approved: false, listed: true } as const;
-      await site.addAccount(jid);
-      await site.disk.direct.perform({ op: 'roster.write', account: ROMEO as BareJid, record });
+      await stage.site.addAccount(jid);
+      await stage.addContact(ROMEO, jid, 'from');
     }
-    const readers = [...(await clients.logIn(...accounts.map((jid) => [`${jid}/phone`, { presence: 0 }] as const)))];
-    const senders = await clients.logIn([`${ROMEO}/phone`, { presence: 0 }], [`${NURSE}/phone`], [`${JULIET}/phone`]);
+    const readers = [...(await stage.logInAll(...accounts.map((jid) => [`${jid}/phone`, { presence: 0 }] as const)))];
+    const senders = await stage.logInAll([`${ROMEO}/phone`, { presence: 0 }], [`${NURSE}/phone`], [`${JULIET}/phone`]);
     const [romeo, nurse] = senders;
-    for (const reader of readers) clients.stall(reader, FULL_SOCKET);
+    for (const reader of readers) stage.stall(reader, FULL_SOCKET);
     await run.rest();
 
     let statuses = 0;
     const heldLength = (): number => statuses * UNIT * readers.length;
     const judge = async (...paused: readonly string[]): Promise<void> => {
       await run.rest();
-      const answers = senders.map((sender) => clients.ping(sender));
+      const answers = senders.map((sender) => stage.request(sender, ['get', ping]));
       await run.rest();
-      const unanswered = senders.filter((_, index) => answers[index]?.() !== true).map(({ jid }) => jid);
+      const unanswered = senders.filter((_, index) => answers[index]?.() === 'none').map(({ jid }) => jid);
       run.expect(`not read from, with ${heldLength()} characters held back`, unanswered, [...paused]);
     };
     for (const count of [14, 1]) {
@@ -133,10 +130,9 @@ export const slices: Model = {
   spec: ['XEP-0198 §4', 'RFC 6120 §10.1', 'DESIGN D12'],
   histories: 14,
   async play(run) {
-    const faults = new StoreFaults();
-    const world = await run.start({ config: patient }, { wrapStore: faults.wrapStore });
-    const clients = new Clients(run, world);
-    const sessions = await clients.logIn(
+    const stage = await new Stage(run).start({ config: patient });
+    const { world, faults } = stage;
+    const sessions = await stage.logInAll(
       [`${JULIET}/phone`, { presence: 1, management: 'acks' }],
       [`${JULIET}/desk`, { presence: 0 }],
       [`${ROMEO}/phone`],
@@ -154,8 +150,8 @@ export const slices: Model = {
     run.say(`${phone.name} does not read ${count} messages of ${romeo.name}`);
     phone.stream.readAt(0);
     for (const index of left.keys())
-      clients.submit('message', { type: 'chat', id: `m${index}`, from: romeo.jid, to: JULIET }, noStore());
-    if (isDeskFull) clients.stall(desk, FULL_SOCKET);
+      stage.submit('message', { type: 'chat', id: `m${index}`, from: romeo.jid, to: JULIET }, noStore());
+    if (isDeskFull) stage.stall(desk, FULL_SOCKET);
     await run.rest();
     if (isDeskFull) left.push(write(romeo, 'held'));
     await run.rest();
@@ -163,17 +159,17 @@ export const slices: Model = {
     run.say(`${phone.name} loses its connection`);
     phone.stream.cut('reset');
     await run.rest();
-    if (isDeskFull) clients.readOn(desk);
+    if (isDeskFull) stage.readOn(desk);
 
     let isPaused = false;
     const judge = async (due: readonly string[]): Promise<void> => {
       await run.rest();
-      run.expect('the desk reads', clients.messages(desk), [...due]);
-      run.expect('held back', clients.held, left.length);
-      const isAnswered = clients.ping(romeo);
+      run.expect('the desk reads', stage.messages(desk), [...due]);
+      run.expect('held back', stage.census.held, left.length);
+      const pong = stage.request(romeo, ['get', ping]);
       await run.rest();
       isPaused &&= left.length > 0;
-      run.expect(`${romeo.name} is read from`, isAnswered(), !isPaused);
+      run.expect(`${romeo.name} is read from`, pong() !== 'none', !isPaused);
     };
     /** What the sender has written since follows the last slice at once. */
     const nextSlice = (size: number): string[] => left.splice(0, left[size]?.startsWith('m') ? size : Infinity);
@@ -198,6 +194,6 @@ export const slices: Model = {
     faults.heal();
     for (const { stream } of sessions) stream.close();
     await run.rest();
-    run.expect('accounts in memory', clients.server.core.census().accounts, 0);
+    run.expect('accounts in memory', stage.census.accounts, 0);
   },
 };

@@ -1,7 +1,8 @@
 /** Limits that are reached while messages go out: a session's queue, and the copies to be set aside. @module */
+import { FULL_SOCKET, JULIET, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
+import { text } from '../stanzas.ts';
 import { Scene } from '../stored/scene.ts';
-import { Clients, FULL_SOCKET, JULIET, ROMEO, patient, text } from './clients.ts';
 
 /** The queue of a detached session takes two such texts and all short stanzas of a history, but not three. */
 const [QUEUE, LONG] = [20_000, 7_000];
@@ -16,23 +17,22 @@ export const overflowInRelease: Model = {
   histories: 24,
   async play(run) {
     const scene = await new Scene(run).start({ config: { ...patient, 'resumption.queueBytes': QUEUE } });
-    const clients = new Clients(run, scene.world);
     const device = scene.device(`${JULIET}/phone`, { management: 'resumption' });
     const [isStored, count] = [run.random.chance(0.5), run.random.between(2, 4)];
     const ids = Array.from({ length: count }, (_, index) => `m${index}`);
     const write = (id: string, to: string, type = 'chat'): void => {
       run.say(`${ROMEO}: ${id} (${type}) to ${to}`);
-      clients.submit('message', { id, type, from: ROMEO, to }, text('body', LONG));
+      scene.submit('message', { id, type, from: ROMEO, to }, text('body', LONG));
     };
     for (const id of isStored ? ids : []) write(id, JULIET);
     await run.rest();
-    const [desk] = await clients.logIn([`${JULIET}/desk`, { presence: -1 }]);
+    const desk = await scene.logIn(`${JULIET}/desk`, { presence: -1 });
     const phone = await scene.logIn(device);
     // A page alone always fits, and the next is read only when that one is acknowledged.
     const hasUnread = isStored && run.random.chance(0.7);
-    if (hasUnread) clients.stall(phone, LONG);
+    if (hasUnread) scene.stall(phone, LONG);
     if (isStored) scene.faults.hold('offline.read');
-    else clients.stall(desk, FULL_SOCKET);
+    else scene.stall(desk, FULL_SOCKET);
     phone.broadcast(0);
     await run.rest();
     // The messages for the phone wait behind one for the desk, and what the phone says waits behind them.
@@ -46,10 +46,10 @@ export const overflowInRelease: Model = {
     phone.stream.cut('reset');
     await run.rest();
     scene.faults.heal();
-    clients.readOn(desk);
+    scene.readOn(desk);
     await run.rest();
 
-    const presence = clients.stanzas(desk, 'presence').filter(({ attrs }) => attrs.from === phone.jid);
+    const presence = scene.stanzas(desk, 'presence').filter(({ attrs }) => attrs.from === phone.jid);
     const hasEnded = isStored ? hasUnread : count > 2;
     const heard = presence.slice(1).map(({ attrs }) => attrs.type ?? attrs.id);
     run.expect('the desk hears of the phone', heard, hasEnded ? [...said, 'unavailable'] : said);
@@ -76,15 +76,14 @@ export const copiesUnderWay: Model = {
   histories: 1,
   async play(run) {
     const scene = await new Scene(run).start({ config: { 'archive.accounts': false }, bufferBytes: 2 * HUGE });
-    const clients = new Clients(run, scene.world);
-    const [script] = await clients.logIn([`${JULIET}/script`]);
+    const script = await scene.logIn(`${JULIET}/script`);
     const aside: string[] = [];
     for (const [round, count] of [2 * MOST_COPIES + 1, 1].entries()) {
       const ids = Array.from({ length: count }, (_, index) => `m${round}${index}`);
       scene.faults.hold('offline.append');
       for (const id of ids) {
         run.say(`${ROMEO}: ${id}, while the store is slow`);
-        clients.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body', HUGE));
+        scene.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body', HUGE));
         await run.rest();
       }
       run.expect('the script reads', scene.readIds(script), ids);

@@ -1,7 +1,9 @@
 /** Where slow readers meet the offline store: a client that opts out and in, and clients without presence. @module */
 import type { Session } from '../../simulator/client/session.ts';
+import { FULL_SOCKET, JULIET, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { Clients, FULL_SOCKET, JULIET, ROMEO, patient, text } from './clients.ts';
+import { Stage } from '../stage.ts';
+import { text } from '../stanzas.ts';
 
 export const storedWhileFull: Model = {
   number: 'T4',
@@ -12,9 +14,9 @@ export const storedWhileFull: Model = {
   spec: ['XEP-0160 §2', 'RFC 6120 §10.1', 'RFC 6121 §8.5.2.1.1'],
   histories: 25,
   async play(run) {
-    const world = await run.start({ config: patient });
-    const clients = new Clients(run, world);
-    const [phone] = await clients.logIn([`${JULIET}/phone`, { presence: -1 }]);
+    const stage = await new Stage(run).start({ config: patient });
+    const { world } = stage;
+    const phone = await stage.logIn(`${JULIET}/phone`, { presence: -1 });
     const stored: string[] = [];
     const held: { readonly id: string; readonly to: string }[] = [];
     let isFull = false;
@@ -27,13 +29,13 @@ export const storedWhileFull: Model = {
       if (act === 'write') {
         const message = { id: `m${world.nextNumber()}`, to: random.chance(0.7) ? JULIET : phone.jid };
         run.say(`${ROMEO}: ${message.id} to ${message.to}`);
-        clients.submit('message', { ...message, type: 'chat', from: ROMEO }, text('body'));
+        stage.submit('message', { ...message, type: 'chat', from: ROMEO }, text('body'));
         held.push(message);
       } else if (act === 'priority') {
         run.say(`${phone.name} opts ${phone.hasOptedOut ? 'in' : 'out'}`);
         phone.broadcast(phone.hasOptedOut ? 0 : -1);
-      } else if ((isFull = !isFull)) clients.stall(phone, FULL_SOCKET);
-      else clients.readOn(phone);
+      } else if ((isFull = !isFull)) stage.stall(phone, FULL_SOCKET);
+      else stage.readOn(phone);
       await run.rest();
 
       const due = isFull || phone.hasOptedOut ? [] : stored.splice(0);
@@ -44,8 +46,8 @@ export const storedWhileFull: Model = {
         if (isStorable(message)) stored.push(`${message.id} delayed`);
         else due.push(message.id);
       }
-      run.expect('the phone reads', clients.messages(phone), due);
-      run.expect('held back', clients.held, held.length);
+      run.expect('the phone reads', stage.messages(phone), due);
+      run.expect('held back', stage.census.held, held.length);
     }
   },
 };
@@ -59,14 +61,14 @@ export const asideAndUnread: Model = {
   spec: ['DESIGN D10', 'RFC 6121 §8.5.2.1.1'],
   histories: 35,
   async play(run) {
-    const world = await run.start({ bufferBytes: 4_096, config: patient });
-    const clients = new Clients(run, world);
+    const stage = await new Stage(run).start({ bufferBytes: 4_096, config: patient });
+    const { world } = stage;
     const jids = [`${JULIET}/script`, `${JULIET}/bot`];
     const management = run.random.pick(['none', 'none', 'acks'] as const);
     const heir = run.random.pick([...jids, `${JULIET}/desk`]);
-    const sessions = await clients.logIn(...jids.map((jid, index) => [jid, index > 0 ? { management } : {}] as const));
+    const sessions = await stage.logInAll(...jids.map((jid, index) => [jid, index > 0 ? { management } : {}] as const));
     const sent: string[] = [];
-    const idsReadBy = (session: Session): string[] => clients.messages(session).map((each) => each.replace(/ .*/, ''));
+    const idsReadBy = (session: Session): string[] => stage.messages(session).map((each) => each.replace(/ .*/, ''));
 
     for (const random of run.steps(8)) {
       const session = random.pick(sessions);
@@ -74,25 +76,21 @@ export const asideAndUnread: Model = {
       if (random.chance(0.35) || stream.state !== 'open') {
         const id = `m${world.nextNumber()}`;
         run.say(`${ROMEO}: ${id}`);
-        clients.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body'));
+        stage.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body'));
         sent.push(id);
-      } else if (stream.deafSince === undefined) clients.stall(session, random.chance(0.3) ? FULL_SOCKET : 5_000);
-      else if (random.chance(0.5)) clients.readOn(session);
+      } else if (stream.deafSince === undefined) stage.stall(session, random.chance(0.3) ? FULL_SOCKET : 5_000);
+      else if (random.chance(0.5)) stage.readOn(session);
       else {
         run.say(`the connection of ${session.name} is reset`);
         stream.cut('reset');
       }
       await run.rest();
     }
-    for (const { stream, name } of sessions) {
-      run.say(`the connection of ${name} is reset`);
-      stream.cut('reset');
-      await run.rest();
-    }
+    for (const session of sessions) await stage.leave(session, 'cut');
 
     const read = new Map(sessions.map((session) => [session.jid, idsReadBy(session)]));
     for (const [jid, ids] of read) run.expect(`${jid} reads`, ids, [...new Set(ids)]);
-    const [last] = await clients.logIn([heir, { presence: 0 }]);
+    const last = await stage.logIn(heir, { presence: 0 });
     const ids = idsReadBy(last);
     const due = sent.filter((id) => ids.includes(id) || read.get(heir)?.includes(id) !== true);
     run.expect(`${last.name} reads, in any order`, ids.toSorted(), due.toSorted());

@@ -3,8 +3,9 @@
 import type { Device } from '../../simulator/client/device.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { JULIET, Scene } from './scene.ts';
+import { Scene } from './scene.ts';
 
 const isAwake = ({ stream }: Session): boolean => stream.state === 'open' && stream.deafSince === undefined;
 
@@ -19,7 +20,7 @@ export const setAside: Model = {
   async play(run) {
     const hasArchive = run.random.chance(0.6);
     const settings = { config: { 'archive.accounts': hasArchive }, bufferBytes: 4_096 };
-    const scene = await new Scene(run).start(settings, run.random.pick([1, 2, Infinity]));
+    const scene = await new Scene(run).start(settings, { pageSize: run.random.pick([1, 2, Infinity]) });
     /** The script doesn't acknowledge, and its socket can't take a whole message. Only its stanza id keeps a message
      *  that the socket gives back from coming twice. */
     const hasFullSocket = hasArchive && run.random.chance(0.6);
@@ -87,7 +88,7 @@ export const setAside: Model = {
       const paused = [...sessions.values()].filter((session) => !isAwake(session));
       const taken = sent.slice(0, Math.max(0, ...paused.map(({ jid }) => names.get(jid)?.sentWhenAvailable ?? 0)));
       const stored = (await storedIds()).filter((each) => !taken.includes(each));
-      const id = scene.send(JULIET, { content: hasFullSocket ? 'long' : 'text' });
+      const id = scene.post(JULIET, { content: hasFullSocket ? 'long' : 'text' });
       sent.push(id);
       for (const { jid } of sessions.values()) owed.set(jid, [...stored, id]);
     }
@@ -119,7 +120,7 @@ export const setAside: Model = {
     async function end(device: Device, session: Session): Promise<void> {
       sessions.delete(device);
       owed.delete(session.jid);
-      await scene.logOut(session);
+      await scene.leave(session);
       session.stream.cut('reset');
     }
 

@@ -1,17 +1,29 @@
 /** Days pass while messages are in the archive, in the store, and in the session of a phone that doesn't read.
  *  @module */
 import { parse } from 'ltx';
-import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
+import { DiskFailure } from '../../simulator/environment/disk.ts';
 import type { Random } from '../../world/random.ts';
+import { DAY_MS, DOMAIN, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { DAY_MS, JULIET, Scene } from './scene.ts';
+import { Scene } from './scene.ts';
 
 /** More than the server removes at a time. */
 const MANY = 260;
 /** What the store refuses at the end of a session. */
 const REFUSED = [[], [], ['offline.append'], ['offline.append', 'archive.read']] as const;
+
+/** The store refuses a reference to a message that has expired, and the server logs that like a failure of the disk. */
+function wrapStore(store: FullStore): FullStore {
+  const perform = (request: AnyRequest): Promise<unknown> =>
+    (store.perform as typeof perform)(request).catch((error: unknown) => {
+      const isExpired = request.op === 'offline.append' && String(error).includes('has no message');
+      throw isExpired ? new DiskFailure(String(error)) : error;
+    });
+  return { ...store, perform } as FullStore;
+}
 
 export const expiry: Model = {
   number: 'T3',
@@ -23,7 +35,7 @@ export const expiry: Model = {
   histories: 30,
   async play(run) {
     const days = run.random.pick([1, 1, 2, false] as const);
-    const scene = await new Scene(run).start({ config: { 'archive.days': days } });
+    const scene = await new Scene(run).start({ config: { 'archive.days': days } }, { wrapStore });
     const { faults, romeo, site } = scene;
     const device = scene.device(`${JULIET}/phone`, { management: 'acks', presence: 0 });
     /** By `id`, since when the archive has a message. */
@@ -41,7 +53,7 @@ export const expiry: Model = {
 
     function send(random: Random): void {
       const isArchived = random.chance(0.8);
-      const id = scene.send(JULIET, { content: isArchived ? 'text' : 'no-permanent-store' });
+      const id = scene.post(JULIET, { content: isArchived ? 'text' : 'no-permanent-store' });
       if (isArchived) archive.set(id, scene.now);
       (phone === undefined ? stored : unreceived).push(id);
     }
@@ -50,8 +62,7 @@ export const expiry: Model = {
     function passHours(hours: number, isByProgram: boolean): void {
       run.say(`${hours} hours pass, and ${isByProgram ? 'the program' : 'a client'} sends a request`);
       site.clockSkewMs += hours * 3_600_000;
-      const element = parse(`<iq type="get" id="q" from="${site.domain}" to="${site.domain}">${ping}</iq>`);
-      if (isByProgram) site.server.driver.feed({ type: 'stanza.submitted', element });
+      if (isByProgram) scene.submit('iq', { type: 'get', id: 'q', from: DOMAIN, to: DOMAIN }, parse(ping));
       else romeo.session?.request(['get', ping]);
       for (const [id, at] of archive) if (days !== false && at < scene.now - days * DAY_MS) archive.delete(id);
     }

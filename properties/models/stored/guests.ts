@@ -5,8 +5,9 @@ import { Session } from '../../simulator/client/session.ts';
 import type { ClientStream } from '../../simulator/client/stream.ts';
 import { View } from '../../simulator/client/view.ts';
 import type { World } from '../../simulator/world.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { JULIET, Scene } from './scene.ts';
+import { Scene } from './scene.ts';
 
 async function logInAnonymously(world: World): Promise<void> {
   const stream = world.connect('verona.test', { kind: 'client', transport: 'tls' }) as ClientStream;
@@ -49,7 +50,7 @@ export const guests: Model = {
           random.pick([guest.account, guest.jid]),
           random.pick(['text', 'no-permanent-store'] as const),
         ];
-        const id = scene.send(to, { from: device, content });
+        const id = scene.post(to, { from: device, content });
         if (isHere && (to === guest.jid || !guest.hasOptedOut)) due.guest.push(id);
         else due.juliet.push(`${id} service-unavailable`);
         if (hasArchive && content === 'text') archived.push(id);
@@ -60,14 +61,9 @@ export const guests: Model = {
         due.juliet.push(hasArchive ? `${id} identified` : id);
         if (hasArchive) archived.push(id);
       } else if (act === 'push') {
-        let condition: string | undefined;
-        guest.request(['set', `<enable xmlns="${NS.push}" jid="push.verona.test"/>`], (answer) => {
-          condition = answer.getChild('error')?.getChildElements()[0]?.name;
-        });
-        await run.rest();
-        run.expect('a request for push is answered with', condition, 'not-allowed');
+        await scene.set(guest, `<enable xmlns="${NS.push}" jid="push.verona.test"/>`, 'not-allowed');
       } else if (act === 'shows') scene.broadcast(guest, random.pick([0, -1]));
-      else await scene.logOut(guest);
+      else await scene.leave(guest);
       await run.rest();
       run.expect('they read', { guest: scene.read(guest), juliet: scene.read(juliet) }, due);
       run.expect(

@@ -5,12 +5,12 @@ import type { Session } from '../../simulator/client/session.ts';
 import { contents, requests } from '../../simulator/client/stanzas.ts';
 import type { Content } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
+import { DAY_MS, JULIET, NURSE } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { OfflineRules } from './offline-rules.ts';
 import type { Client } from './offline-rules.ts';
-import { DAY_MS, JULIET, Scene } from './scene.ts';
+import { Scene } from './scene.ts';
 
-const NURSE = 'nurse@verona.test';
 const NAMES = ['phone', 'desk', 'script'];
 const CONTENTS: readonly Content[] = ['text', 'text', 'text', 'text', 'no-permanent-store', 'no-store', 'chat state'];
 /** The server must not take a sender's stamp for its own. */
@@ -61,7 +61,7 @@ export const offlineMessages: Model = {
       ];
       const more = random.chance(0.3) ? SENDERS_DELAY : '';
       const sending = { from: isFromNurse ? nurse : romeo, type: isChat ? 'chat' : 'headline', content, more };
-      const id = scene.send(to?.session.jid ?? JULIET, sending);
+      const id = scene.post(to?.session.jid ?? JULIET, sending);
       const { isStored, isArchived } = contents[content];
       const kind = { isStored: isChat && isStored, isArchived: isChat && isArchived && hasArchive, isCopied: isChat };
       rules.accept({ id, isFromNurse, ...kind }, to);
@@ -79,9 +79,10 @@ export const offlineMessages: Model = {
       // With lists, an available client and one that gets a copy could race for what is stored.
       const wantsCopies = !hasLists && random.chance(0.5);
       if (wantsCopies) run.say(`${name} is to ask for copies`);
-      const session = await scene.logIn(
-        scene.device(`${JULIET}/${name}`, { management: random.pick(['none', 'acks']), carbons: wantsCopies }),
-      );
+      const session = await scene.logIn(`${JULIET}/${name}`, {
+        management: random.pick(['none', 'acks']),
+        carbons: wantsCopies,
+      });
       const client = {
         name,
         session,
@@ -99,7 +100,7 @@ export const offlineMessages: Model = {
     async function logOut(client: Connected): Promise<void> {
       clients.delete(client.name);
       rules.clients.delete(client);
-      await scene.logOut(client.session);
+      await scene.leave(client.session);
     }
 
     function block(session: Session, isOn: boolean): void {
@@ -136,9 +137,9 @@ export const offlineMessages: Model = {
       await judge();
     }
     if (hasLists && run.random.chance(0.5)) {
-      const session = await scene.logIn(scene.device(`${JULIET}/earlier`));
+      const session = await scene.logIn(`${JULIET}/earlier`);
       block(session, true);
-      await scene.logOut(session);
+      await scene.leave(session);
     }
     for (const random of run.steps(18)) {
       const name = random.pick(NAMES);
@@ -163,9 +164,9 @@ export const offlineMessages: Model = {
     }
     if (run.random.chance(0.3)) {
       // Once one client has emptied the store, the next doesn't wait for it.
-      await scene.logIn(scene.device(`${JULIET}/first`, { presence: 0 }));
+      await scene.logIn(`${JULIET}/first`, { presence: 0 });
       scene.faults.hold('offline.read');
-      await scene.logIn(scene.device(`${JULIET}/second`, { presence: 0 }));
+      await scene.logIn(`${JULIET}/second`, { presence: 0 });
       run.expect('the store is asked for', scene.faults.held, []);
     }
     await scene.end();

@@ -3,9 +3,10 @@
 import type { Device } from '../../simulator/client/device.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { JULIET, Scene } from './scene.ts';
+import { Scene, idOf } from './scene.ts';
 
 /** After so long the server asks again what the store has refused. */
 const RETRY_MS = 10_000;
@@ -54,7 +55,7 @@ class Paging {
   }
 
   async logOut({ session }: Phone): Promise<void> {
-    await this.#scene.logOut(session);
+    await this.#scene.leave(session);
     this.#run.expect('at its end the phone reads', this.#scene.readIds(session), []);
     this.phone = undefined;
     this.#scene.faults.release();
@@ -76,7 +77,7 @@ class Paging {
 
   async send(isBare: boolean): Promise<void> {
     const { phone } = this;
-    const id = this.#scene.send(isBare ? JULIET : `${JULIET}/phone`);
+    const id = this.#scene.post(isBare ? JULIET : `${JULIET}/phone`);
     const isArchiving = this.isReading && this.#scene.world.config.archive?.accounts === true;
     if (this.#held.length === 0 && this.#isForStore(isBare)) this.#store(id);
     else this.#held.push({ id, isBare, isArchiving });
@@ -103,7 +104,8 @@ class Paging {
     if (planned === 'removal') scene.faults.fail('offline.remove');
     await scene.settle();
     if (session.hasOptedOut) return this.#judge(false);
-    const { ids, more } = scene.page;
+    const { messages, more } = scene.faults.lastPage;
+    const ids = messages.map(idOf);
     const sent = ids.filter((id) => this.#stored.some((each) => each.id === id && !each.isAside && !passed.has(id)));
     if (isDeaf && sent.length > 0) await this.#interrupt(phone, sent, planned === 'restart');
     else if (isDeaf) session.stream.readAt(Infinity);
@@ -198,7 +200,7 @@ export const pagesOfMessages: Model = {
       'resumption.acrossRestarts': true,
       ...(!keepsAside && { 'offline.asideDays': 0 }),
     };
-    const scene = await new Scene(run, STEP_MS).start({ config }, run.random.between(1, 3));
+    const scene = await new Scene(run, STEP_MS).start({ config }, { pageSize: run.random.between(1, 3) });
     const paging = new Paging(run, scene, keepsAside);
     for (let count = run.random.between(1, 5); count > 0; count -= 1) await paging.send(true);
     for (const random of run.steps(16)) {

@@ -5,8 +5,9 @@ import type { Session } from '../../simulator/client/session.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
 import type { Content } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { JULIET, Scene } from './scene.ts';
+import { Scene } from './scene.ts';
 
 /** Of so many messages of a conversation the server remembers that they were sent. */
 const REMEMBERED = 100;
@@ -46,7 +47,7 @@ export const returnedErrors: Model = {
 
     function sendRefused(random: Random): void {
       const [[to, type, condition], content] = [random.pick(refusing), random.pick(CONTENTS)];
-      const id = scene.send(to, { from: device, type, content });
+      const id = scene.post(to, { from: device, type, content });
       const isKept = hasArchive && type !== 'headline' && contents[content].isArchived;
       unread.push({ id, condition, isKept });
       // A link gives a message back after it has been acknowledged, so even a crash must not lose the error.
@@ -55,7 +56,7 @@ export const returnedErrors: Model = {
 
     async function converse(random: Random): Promise<void> {
       const isOwn = random.chance(0.7);
-      const id = isOwn ? scene.send(nurse.account, { from: device }) : scene.send(JULIET, { from: nurse });
+      const id = isOwn ? scene.post(nurse.account, { from: device }) : scene.post(JULIET, { from: nurse });
       conversation.set(id, isOwn && hasArchive && isRemote);
       await run.rest();
       run.expect('the phone reads', scene.read(phone), isOwn ? [] : [hasArchive ? `${id} identified` : id]);
@@ -73,7 +74,7 @@ export const returnedErrors: Model = {
 
     /** The server names itself only in the errors that it keeps for its own users. */
     async function refuseNurse(): Promise<void> {
-      const id = scene.send('tybalt@verona.test', { from: nurse });
+      const id = scene.post('tybalt@verona.test', { from: nurse });
       await run.rest();
       const errors = run.take(nurse.session as Session).flatMap((heard) => {
         return typeof heard !== 'string' && heard.attrs.id === id ? [heard.getChild('error')?.attrs['by']] : [];

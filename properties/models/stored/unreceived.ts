@@ -2,8 +2,9 @@
 import type { NoteStore } from '../../../src/core/shards.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { JULIET, Scene } from './scene.ts';
+import { Scene } from './scene.ts';
 
 /** What a recovery asks of the store. */
 const RECOVERY = ['note.list', 'offline.read', 'archive.read', 'offline.append'] as const;
@@ -27,7 +28,7 @@ export const unreceivedMessages: Model = {
     const management = run.random.pick(['none', 'acks', 'resumption'] as const);
     const [limit, acrossRestarts] = [run.random.pick([3, 1_000]), run.random.chance(0.5)];
     const config = { 'offline.limit': limit, 'resumption.acrossRestarts': acrossRestarts };
-    const scene = await new Scene(run).start({ config, bufferBytes: 4_096 }, run.random.between(1, 3));
+    const scene = await new Scene(run).start({ config, bufferBytes: 4_096 }, { pageSize: run.random.between(1, 3) });
     const { faults, site, world } = scene;
     // Without acknowledgements a message counts as received once the socket has taken it; a long one doesn't fit.
     const content = management === 'none' ? 'long' : 'text';
@@ -51,7 +52,7 @@ export const unreceivedMessages: Model = {
     }
 
     function send(isBare: boolean): void {
-      const id = scene.send(isBare ? JULIET : device.jid, { content });
+      const id = scene.post(isBare ? JULIET : device.jid, { content });
       if (phone === undefined || (isBare && phone.hasOptedOut)) stored.push(...(stored.length < limit ? [id] : []));
       else if (isAsleep) unreceived.push(id);
       else reads.push(`${id} identified`);
@@ -62,7 +63,7 @@ export const unreceivedMessages: Model = {
       for (let count = random.between(1, 3); count > 0; count -= 1) send(isBare);
       await judge();
       // Her archive has what she sends, too.
-      if (desk.session !== undefined) scene.send(scene.romeo.account, { from: desk });
+      if (desk.session !== undefined) scene.post(scene.romeo.account, { from: desk });
     }
 
     async function logIn(priority: number): Promise<void> {
@@ -111,7 +112,7 @@ export const unreceivedMessages: Model = {
 
     async function end({ stream }: Session): Promise<void> {
       if (management === 'none' && isAsleep) run.say('the phone loses its connection');
-      else await scene.logOut(device.sessions.at(-1) as Session);
+      else await scene.leave(device.sessions.at(-1) as Session);
       stream.cut('reset');
       lose();
     }
@@ -134,7 +135,7 @@ export const unreceivedMessages: Model = {
       if (leaving !== undefined && !isAsleep) await fallAsleep(random, leaving, false);
       if (leaving !== undefined) {
         expectLate();
-        await scene.logOut(leaving);
+        await scene.leave(leaving);
       }
       judgeReads();
       const refused = random.chance(0.5) ? random.pick(RECOVERY) : undefined;
@@ -164,7 +165,7 @@ export const unreceivedMessages: Model = {
     async function crashInChat(random: Random, session: Session): Promise<void> {
       const ids: string[] = [];
       for (let count = random.between(8, 12); count > 0; count -= 1) {
-        ids.push(scene.send(device.jid, { content }));
+        ids.push(scene.post(device.jid, { content }));
         await world.loop.pass(CHAT_PAUSE_MS);
       }
       run.expect('the phone reads', scene.readIds(session), ids);
@@ -180,7 +181,7 @@ export const unreceivedMessages: Model = {
     async function crashWhileHeld(): Promise<void> {
       await scene.logIn(device);
       faults.hold('offline.read');
-      stored.push(scene.send(JULIET, { content }));
+      stored.push(scene.post(JULIET, { content }));
       await world.loop.pass(3 * NOTED_MS);
       site.restart('SIGKILL', () => run.say('the server crashes while the message waits behind the stored ones'));
       faults.heal();

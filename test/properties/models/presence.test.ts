@@ -1,21 +1,22 @@
 /** The models of presence hold, and each refutes a wrong server. Histories that they seldom draw are written out.
  *  @module */
 import { describe, expect, test } from 'vitest';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { GATEWAY, patience } from '../../../properties/models/cast.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { placesOfUsers } from '../../../properties/models/homes/places.ts';
 import { answeredAgain, sightBetweenHomes } from '../../../properties/models/homes/sight.ts';
 import { SingleNode } from '../../../properties/models/homes/single-node.ts';
-import { startOn } from '../../../properties/models/homes/spread.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import { presenceOnArrival } from '../../../properties/models/presence/arrival.ts';
 import { contactsElsewhere } from '../../../properties/models/presence/contacts.ts';
 import { groupMembers } from '../../../properties/models/presence/groups.ts';
 import { limitedPlaces } from '../../../properties/models/presence/places.ts';
-import { GATEWAY, Stage, patience, presencesIn } from '../../../properties/models/presence/stage.ts';
 import { lateRooms } from '../../../properties/models/presence/visits.ts';
+import { Stage } from '../../../properties/models/stage.ts';
+import { presencesIn } from '../../../properties/models/stanzas.ts';
 import type { CoreWrapper } from '../../../properties/simulator/environment/server.ts';
 import { plainProfile } from '../../../properties/simulator/generator/settings.ts';
-import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 
 /** A server that never sends what matches. */
@@ -76,7 +77,7 @@ describe.each([
 test('after a removal, all homes agree on an account that was made without a word', async () => {
   const play: Model['play'] = async (run) => {
     const profiles = Array.from({ length: 6 }, () => ({ ...plainProfile, roster: true }));
-    const stage = await Stage.of(run, await startOn(run, new SingleNode(3), { profiles }));
+    const stage = await new Stage(run).start({ profiles }, { node: new SingleNode(3), hasGateway: true });
     const { driver } = stage.site.server;
     const [juliet, romeo] = stage.world.accounts as [BareJid, BareJid];
     await stage.act('romeo is removed', () => driver.feed({ type: 'account.removing', account: romeo }));
@@ -98,7 +99,7 @@ describe('a room elsewhere is told at the nick that it has given', () => {
   async function nicksToldAfter(...lines: readonly string[]): Promise<string[]> {
     let nicks: string[] = [];
     const play: Model['play'] = async (run) => {
-      const stage = await Stage.of(run, await run.start({ config: patience }));
+      const stage = await new Stage(run).start({ config: patience }, { hasGateway: true });
       const session = await stage.logIn(0);
       for (const [verb, nick] of lines.map((line) => line.split(' '))) {
         const occupant = `hall@${GATEWAY}/${nick}`;

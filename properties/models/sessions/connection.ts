@@ -1,26 +1,11 @@
-/** What the models of sessions share: connections that say single elements of a negotiation, and a clock in slots.
+/** A connection that says single elements of a negotiation, and the words for what it reads.
  *  A `Device` can't stop half-way through a login, or ask for the wrong thing. @module */
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { PASSWORD } from '../../simulator/client/login.ts';
 import type { ClientStream, Heard } from '../../simulator/client/stream.ts';
-import type { Site } from '../../simulator/environment/site.ts';
-import type { Settings } from '../../simulator/generator/settings.ts';
-import type { World } from '../../simulator/world.ts';
 import { isStanza } from '../../world/acknowledging.ts';
-import { someHomes, startOn } from '../homes/spread.ts';
-import type { ModelRun } from '../run.ts';
-import { StoreFaults } from '../store-faults.ts';
-
-export const DOMAIN = 'verona.test';
-export const [JULIET, ROMEO, NURSE] = [`juliet@${DOMAIN}`, `romeo@${DOMAIN}`, `nurse@${DOMAIN}`];
-
-/** The length of a step. The models' timers have whole seconds, and none of them fires near the end of a slot. */
-export const SLOT_MS = 700;
-
-/** A request that holds up its stream for as long as `Stage.holdSlowRequests` is in force. */
-export const slowRequest = `<iq type="get" id="slow" to="${NURSE}"><vCard xmlns="${NS.vcardTemp}"/></iq>`;
-export const SLOW_ANSWER = 'refused service-unavailable slow';
+import { DOMAIN } from '../cast.ts';
 
 /** What a client reads when the server ends its stream. */
 export const endedBy = (condition: string): string[] => [`error ${condition}`, 'closing tag'];
@@ -141,63 +126,3 @@ export const enableXml = (attributes = ''): string => `<enable xmlns="${NS.strea
 
 export const resumeXml = (id: string, h: number | string): string =>
   `<resume xmlns="${NS.streamManagement}" previd="${id}" h="${h}"/>`;
-
-export class Stage {
-  readonly run: ModelRun;
-  readonly world: World;
-  readonly site: Site;
-  readonly faults: StoreFaults;
-  /** The beginning of the present slot. */
-  now = 0;
-  readonly #connections: Connection[] = [];
-
-  private constructor(run: ModelRun, world: World, faults: StoreFaults) {
-    this.run = run;
-    this.world = world;
-    this.site = world.sites[0] as Site;
-    this.faults = faults;
-  }
-
-  /** @param isSpread the accounts and rooms have several homes */
-  static async start(run: ModelRun, config: Settings['config'] = {}, isSpread = false): Promise<Stage> {
-    const faults = new StoreFaults();
-    const node = isSpread ? someHomes(run) : undefined;
-    return new Stage(run, await startOn(run, node, { config }, { wrapStore: faults.wrapStore }), faults);
-  }
-
-  /** @param deed what it is about to do, for the dialogue */
-  connect(deed: string, account = JULIET): Connection {
-    const stream = this.world.connect(DOMAIN, { kind: 'client', transport: 'tls' }) as ClientStream;
-    const connection = new Connection(`${account}#${this.#connections.length + 1}`, stream, account);
-    this.#connections.push(connection);
-    this.run.say(`${connection.name} ${deed}`);
-    return connection;
-  }
-
-  holdSlowRequests(): void {
-    this.faults.hold('document.read', { account: NURSE, count: Infinity });
-  }
-
-  /** Lets a slot pass. */
-  async pass(): Promise<void> {
-    await this.world.loop.pass(SLOT_MS);
-    this.now += SLOT_MS;
-  }
-
-  /** Each connection has read what is due to it, and nothing else.
-   *  @param ignored words that the model says nothing about */
-  judge(ignored = /^a /): void {
-    for (const { name, read } of this.#connections)
-      if (read.length > 0) this.run.say(`    ${name} ← ${read.join(', ')}`);
-    for (const { name, read, due } of this.#connections) {
-      const heard = read.splice(0).filter((words) => !ignored.test(words));
-      if (heard.length + due.length > 0) this.run.expect(`${name} reads`, heard, due.splice(0));
-    }
-  }
-
-  /** `pass`, then `judge`. */
-  async step(ignored?: RegExp): Promise<void> {
-    await this.pass();
-    this.judge(ignored);
-  }
-}
