@@ -146,11 +146,11 @@ function checkControls(): void {
   }
 }
 
-function exploreAll(): void {
+async function exploreAll(): Promise<void> {
   for (const check of checks) if (isWanted(check.name)) for (const scope of check.scopes) if (scope.run !== 'full' || isFull) checkScope(check, scope);
   if (isWanted('core')) checkCore();
   if (isWanted('two cores')) checkTwoCores();
-  if (isWanted('cluster')) exploreCluster(isFull, console.log, fail);
+  if (isWanted('cluster')) await exploreCluster(isFull, console.log, fail);
   if (isWanted(composedCheck.name)) checkControls();
   if (values.json !== undefined) writeFileSync(values.json, JSON.stringify(summary, null, 1));
   console.log(failures === 0 ? '\nChecked up to these bounds: every statement holds, and every negative control is refuted.' : `\n${failures} failed`);
@@ -183,6 +183,6 @@ function acceptFile(file: string): number {
 
 if (values.accept === undefined) {
   if (values.update || values.programme !== undefined) playProgrammes();
-  else exploreAll();
+  else await exploreAll();
   process.exitCode = failures === 0 ? 0 : 1;
 } else process.exitCode = acceptFile(values.accept);

@@ -3,7 +3,7 @@
 import { TRACE_VERSION, TraceError } from '../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../src/core/traces/trace.ts';
 import type { History } from './arbitrary/history.ts';
-import { homesApart } from './cluster/apart.ts';
+import { homesApart } from './world/homes-apart.ts';
 import { judge } from './theorem.ts';
 import type { Failure, Theorem } from './theorem.ts';
 import { allTheorems as theorems } from './theorems.ts';

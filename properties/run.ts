@@ -7,6 +7,7 @@ import type { CoreJob, Job, ReportJob } from './campaign/jobs.ts';
 import { coreJobsOf, jobsOf, modelJobsOf, serverJobsOf } from './campaign/plan.ts';
 import { Pool } from './campaign/pool.ts';
 import { modelsOf, obligationsOf } from './campaign/tables.ts';
+import { clusterObligationsOf } from './cluster/commands.ts';
 import { readCommandLine, refuse } from './command-line.ts';
 import { models } from './models/all.ts';
 import { statements } from './simulator/check.ts';
@@ -99,6 +100,7 @@ async function printRun(): Promise<string[]> {
   if (!isWhole) return vacuous;
   console.log('\nThe same with an extension that intercepts stanzas, and with homes apart');
   console.log(`T11  A cluster, whose nodes die and whose shards move: ${historiesOf('cluster')} histories`);
+  console.log(clusterObligationsOf(counts.tallies.premises));
   if (values['update-rare']) recordRare(counts, historiesOf('server'));
   const areas = areasOf(await pool.functions());
   const options = { isThorough, isListed: values.coverage };

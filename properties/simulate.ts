@@ -9,6 +9,7 @@ import type { Job, ReportJob } from './campaign/jobs.ts';
 import { SERVER_HISTORIES, campaignJobsOf, slicesOf } from './campaign/plan.ts';
 import { Pool } from './campaign/pool.ts';
 import { obligationsOf } from './campaign/tables.ts';
+import { clusterObligationsOf } from './cluster/commands.ts';
 import { readCommandLine, refuse } from './command-line.ts';
 import { check, statements } from './simulator/check.ts';
 import { Counts } from './simulator/coverage/counts.ts';
@@ -113,7 +114,7 @@ async function playMany(runs: number | undefined): Promise<[number, number]> {
   const { counts, histories, failed, summary } = campaign;
   if (values['update-rare']) recordRare(counts, histories);
   if (!isCluster) console.log(`\n${obligationsOf(counts, statements)}`);
-  else for (const [name, times] of counts.tallies.premises) console.log(`  ${name}: put to the test ${times} times`);
+  else console.log(clusterObligationsOf(counts.tallies.premises));
   if (isMixed) printMix(campaign);
   if (failed > 0) console.log(`\nBy cause:\n${summary}`);
   return [histories, failed];

@@ -200,14 +200,17 @@ function playCore(job: CoreJob, counts: Counts): Finding[] {
   return [{ name: `${seed}`, cause: name, text }];
 }
 
-function playCluster({ seed: first, runs, isUnreduced }: ClusterJob, counts: Counts): Finding[] {
-  return Array.from({ length: runs }, (_, index) => first + index).flatMap((seed) => {
+async function playCluster({ seed: first, runs, isUnreduced }: ClusterJob, counts: Counts): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (let seed = first; seed < first + runs; seed += 1) {
     let text = '';
-    const { failure, premises } =
-      isUnreduced === true ? playNodes(randomPlan(seed)) : simulateCluster(seed, (said) => (text = said.trim()));
+    const { failure, premises } = await (isUnreduced === true
+      ? playNodes(randomPlan(seed))
+      : simulateCluster(seed, (said) => (text = said.trim())));
     for (const [name, times] of Object.entries(premises)) counts.onPremises(`nodes: ${name}`, times);
-    return failure ? { name: `${seed}`, cause: `${failure.theorem.name} ${failure.theorem.title}`, text } : [];
-  });
+    if (failure) findings.push({ name: `${seed}`, cause: `${failure.theorem.name} ${failure.theorem.title}`, text });
+  }
+  return findings;
 }
 
 async function report(job: ReportJob): Promise<Finding[]> {

@@ -6,6 +6,7 @@ import type { Outcome } from './play.ts';
 import { listOf } from './plan.ts';
 import { disturbances, programmes } from './programmes.ts';
 import { search } from './search.ts';
+import { clusterTheorems } from './theorems/all.ts';
 import type { Parts } from './world.ts';
 
 type Say = (text: string) => void;
@@ -22,9 +23,9 @@ function reportOf({ failure, log }: Outcome): string {
   );
 }
 
-export function simulateCluster(seed: number, say: Say, parts: Parts = {}): Outcome {
+export async function simulateCluster(seed: number, say: Say, parts: Parts = {}): Promise<Outcome> {
   const plan = randomPlan(seed);
-  const outcome = play(plan, { parts });
+  const outcome = await play(plan, { parts });
   const faults = plan.script.filter(([, happening]) => !('who' in happening) && happening.does !== 'starts');
   say(
     `seed ${seed}: ${Object.keys(plan.clocks).length} nodes, ${plan.shards} shards, `
@@ -33,17 +34,34 @@ export function simulateCluster(seed: number, say: Say, parts: Parts = {}): Outc
   if (outcome.failure === undefined) return outcome;
   const options = { parts, theorems: [outcome.failure.theorem] };
   say(
-    `\nFAILED  ${reportOf(play(smallest(plan, options), options))}\n`
+    `\nFAILED  ${reportOf(await play(await smallest(plan, options), options))}\n`
       + `  again: npm run simulate -- --cluster --seed ${seed} --once`,
   );
   return outcome;
 }
 
-export function exploreCluster(isFull: boolean, say: Say, fail: Say): void {
+/** Tells what each theorem was owed, and how often each of its waivers was used.
+ *  @param premises the sums of `Outcome.premises`, whose keys begin with `nodes: ` */
+export function clusterObligationsOf(premises: ReadonlyMap<string, number>): string {
+  const lines = clusterTheorems.flatMap(({ name, title }) => {
+    const prefix = `nodes: ${name} `;
+    const waivers = [...premises].filter(([key]) => key.startsWith(prefix)).sort();
+    const sumOf = (kind: string): number =>
+      waivers.reduce((sum, [key, times]) => sum + (key.startsWith(prefix + kind) ? times : 0), 0);
+    const [met, excused, skipped] = [premises.get(prefix.trim()) ?? 0, sumOf('excused'), sumOf('skipped')];
+    return [
+      `  ${name} ${title}: ${met + excused + skipped} owed = ${met} met + ${excused} excused + ${skipped} skipped`,
+      ...waivers.map(([key, times]) => `      ${times} ${key.slice(prefix.length)}`),
+    ];
+  });
+  return lines.join('\n');
+}
+
+export async function exploreCluster(isFull: boolean, say: Say, fail: Say): Promise<void> {
   say('\nThree real nodes: each disturbance behind each step of each programme');
   for (const { name, plan, usual, pairs } of programmes) {
     for (const rounds of [[isFull ? disturbances : usual], ...(isFull && pairs !== undefined ? [pairs] : [])]) {
-      const { runs, failed } = search(plan, rounds);
+      const { runs, failed } = await search(plan, rounds);
       say(`  ${name}: ${runs} runs\n    bounds: one of ${rounds.map(listOf).join('; then one of ')}`);
       if (failed !== undefined) fail(reportOf(failed));
     }
@@ -51,7 +69,7 @@ export function exploreCluster(isFull: boolean, say: Say, fail: Say): void {
   say('\nWrong clusters: each must be refuted');
   for (const control of controls) {
     const { name, refutedBy, plan } = control;
-    const { failure } = refute(control);
+    const { failure } = await refute(control);
     if (failure === undefined) fail(`one that ${name} is not refuted by ${refutedBy}`);
     else
       say(

@@ -182,5 +182,5 @@ const knownFaults: readonly Control[] = [
 export const controls: readonly Control[] = [...rulesLeftOut, ...knownFaults];
 
 /** Plays a wrong cluster before the one theorem that is to refute it. */
-export const refute = ({ plan, parts, refutedBy }: Control): Outcome =>
+export const refute = ({ plan, parts, refutedBy }: Control): Promise<Outcome> =>
   play(plan, { parts, theorems: clusterTheorems.filter(({ name }) => name === refutedBy) });

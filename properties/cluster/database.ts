@@ -7,7 +7,7 @@ import type { ArchivingRequest } from '../../src/core/store/archive-operations.t
 import { contentsOf } from '../world/contents.ts';
 import type { Contents } from '../world/contents.ts';
 import type { Request } from './event.ts';
-import { Notes, isForNotes } from './notes.ts';
+import { Notes, isForNotes } from '../world/notes.ts';
 import type { Simulation } from './simulation.ts';
 
 export const leaseMs = 3_000;

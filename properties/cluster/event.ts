@@ -21,14 +21,15 @@ export interface Asked {
 export type Event =
   | { readonly type: 'happened'; readonly happening: Happening }
   | { readonly type: 'remarked'; readonly text: string }
-  | { readonly type: 'reported'; readonly error: unknown }
+  | { readonly type: 'reported'; readonly error: string }
   | { readonly type: 'committed'; readonly home: HomeConfig; readonly request: Request }
   /** A home writes to a stream, or closes it. */
   | { readonly type: 'written'; readonly stream: string; readonly xml: string | undefined }
   | { readonly type: 'asked' | 'answered'; readonly asked: Asked }
   | { readonly type: 'arrived'; readonly asked: Asked; readonly home: HomeConfig }
+  | { readonly type: 'said'; readonly who: string; readonly xml: string }
   /** `acknowledged`: a client learns that this stanza of its own is handled. */
-  | { readonly type: 'said' | 'heard' | 'acknowledged'; readonly who: string; readonly element: Element };
+  | { readonly type: 'heard' | 'acknowledged'; readonly who: string; readonly element: Element };
 
 export const nameOf = ({ shard, epoch }: HomeConfig): string => `home ${shard}.${epoch}`;
 
@@ -51,7 +52,7 @@ export function lineOf(event: Event): string | undefined {
     case 'remarked':
       return `! ${event.text}`;
     case 'reported':
-      return `! ${event.error instanceof Error ? event.error.stack : String(event.error)}`;
+      return `! ${event.error}`;
     case 'committed':
       return `${nameOf(event.home)} commits ${brief(JSON.stringify(event.request))}`;
     case 'asked':
@@ -61,7 +62,7 @@ export function lineOf(event: Event): string | undefined {
     case 'answered':
       return `${nameOf(event.asked.by)} has the answer to request ${event.asked.number}`;
     case 'said':
-      return `${event.who} says ${brief(event.element.toString())}`;
+      return `${event.who} says ${brief(event.xml)}`;
     case 'heard':
       return `${event.who} hears ${brief(event.element.toString())}`;
     case 'acknowledged':

@@ -1,33 +1,22 @@
-/** A process on a machine, from its start to its death: a real `Node`, and a model of what is around it, the driver and
- *  the membership. Spec: src/cluster/node/cluster.ts, src/cluster/node/member.ts. @module */
-import type { BareJid } from '../../machines/vocabulary.ts';
+/** A member of a cluster, from its start to its death: a real `Node` in a simulated process, and a model of its lease,
+ *  its moves and its way to the database. Spec: src/cluster/node/cluster.ts, src/cluster/node/member.ts. @module */
 import type { Node, NodeOrder } from '../../src/cluster/node/node.ts';
-import type { Effect } from '../../src/core/effect.ts';
-import type { AnyOrder, Input, StreamId } from '../../src/core/input.ts';
-import type { StoreReply } from '../../src/core/store/store.ts';
+import type { FullStore } from '../../src/core/store/operations.ts';
+import { DiskFailure } from '../simulator/environment/disk.ts';
+import type { CoreWrapper } from '../simulator/environment/server.ts';
 import type { Network } from './network.ts';
 import { leaseMs } from './database.ts';
 import type { Database, Incarnation } from './database.ts';
-import { Lane } from './simulation.ts';
+import type { Request } from './event.ts';
+import { tellNode } from './node.ts';
+import { Process } from './process.ts';
+import { Lane, oncePerTask } from './simulation.ts';
 import type { Simulation } from './simulation.ts';
 import type { Tap } from './tap.ts';
-
-const beginning = Date.UTC(2026, 0, 1);
 
 /** In milliseconds: between two renewals of a lease, and the deadlines of a move. */
 const renewalMs = 1_000;
 const deadlines = { drain: 8_000, close: 3_000, parting: 1_000 };
-
-/** The client's end of a connection. */
-export interface Socket {
-  readonly account: BareJid;
-  /** How long the check of its password takes, in milliseconds. */
-  readonly checkMs?: number | undefined;
-  write(xml: string): void;
-  /** The closing tag. */
-  close(): void;
-  disconnect(): void;
-}
 
 interface Surroundings {
   readonly simulation: Simulation;
@@ -38,39 +27,44 @@ interface Surroundings {
 
 export class Machine {
   readonly node: Node;
-  readonly sockets = new Map<StreamId, Socket>();
+  readonly process: Process;
   incarnation: Incarnation | undefined;
-  isDead = false;
   readonly #name: string;
   readonly #clock: number;
   readonly #around: Surroundings;
   readonly #loop: Lane;
   readonly #requests: Lane;
   readonly #replies: Lane;
-  readonly #timers = new Map<string, Effect>();
   readonly #waiting = new Set<() => void>();
   readonly #moving = new Set<number>();
   /** When the process will find that its lease is over. */
   #leaseEnd = Infinity;
 
-  constructor(name: string, clock: number, node: Node, around: Surroundings) {
-    [this.#name, this.#clock, this.node, this.#around] = [name, clock, node, around];
+  constructor(name: string, clock: number, wrapCore: CoreWrapper, around: Surroundings) {
+    [this.#name, this.#clock, this.#around] = [name, clock, around];
     [this.#loop, this.#requests, this.#replies] = [
       new Lane(around.simulation),
       new Lane(around.simulation),
       new Lane(around.simulation),
     ];
+    const store = { perform: (request: Request) => this.#ask(request), close: async () => {} } as FullStore;
+    this.process = new Process(around.simulation, (task) => this.#run(task), {
+      wrapCore,
+      disk: { open: () => store, removed: new Set() },
+      clockSkewMs: () => clock,
+      beforeStep: oncePerTask(() => this.#flush()),
+    });
+    this.node = this.process.server.core as Node;
     this.#join();
   }
 
-  feed(told: Input | AnyOrder): void {
-    this.#run(() => this.#step(told));
+  get isDead(): boolean {
+    return this.process.server.state === 'ended';
   }
 
   /** Kills the process. What it has sent to the database may still be committed. */
   die(): void {
-    this.isDead = true;
-    for (const socket of this.sockets.values()) socket.disconnect();
+    this.process.kill();
     this.#missRenewals(Infinity);
   }
 
@@ -94,7 +88,7 @@ export class Machine {
       const row = database.shards[shard];
       if (row !== undefined && !isInTime) row.deaths += 1;
       this.#moving.delete(shard);
-      this.#requests.carry('database', () => row?.owner === incarnation && database.give(shard, to));
+      this.#requests.carry(() => row?.owner === incarnation && database.give(shard, to));
     };
     const close = (): void => {
       this.#step({ type: 'shard.closing', shard });
@@ -128,15 +122,13 @@ export class Machine {
       this.move(shard, undefined);
       return simulation.after(50, () => this.#run(() => this.incarnation === incarnation && this.stop()));
     }
-    this.feed({ type: 'server.stopping' });
-    this.#until(
-      () => this.sockets.size === 0,
-      deadlines.drain,
-      () => {
-        this.#requests.carry('database', () => database.expire(incarnation));
-        this.die();
-      },
-    );
+    const { server } = this.process;
+    const leave = async (): Promise<void> => {
+      if (!(await server.stop())) return;
+      // The member may have joined again meanwhile.
+      this.#requests.carry(() => database.expire(this.incarnation ?? incarnation));
+    };
+    this.#run(() => server.state === 'running' && leave());
   }
 
   #join(): void {
@@ -146,15 +138,15 @@ export class Machine {
     const incarnation: Incarnation = {
       name,
       clock: this.#clock,
-      isLeaving: false,
-      tell: (order) => this.#replies.carry('database', () => tell(order)),
+      isLeaving: this.process.server.state === 'stopping',
+      tell: (order) => this.#replies.carry(() => tell(order)),
     };
     this.incarnation = incarnation;
     network.listeners.set(name, {
       machine: this.#name,
       receive: (from, frame) => tell({ type: 'frame.received', from, frame }),
     });
-    this.#requests.carry('database', () => {
+    this.#requests.carry(() => {
       if (this.isDead || this.incarnation !== incarnation) return;
       incarnation.tell({ type: 'node.joined', name });
       database.join(incarnation);
@@ -188,7 +180,6 @@ export class Machine {
       if (this.isDead) return;
       if (this.#around.simulation.now >= this.#leaseEnd) this.#depose();
       task();
-      for (const look of this.#waiting) look();
     });
   }
 
@@ -199,62 +190,38 @@ export class Machine {
     this.#around.simulation.after(mostMs, () => this.#run(end));
   }
 
-  #step(told: Input | AnyOrder | NodeOrder): void {
-    const { simulation, network } = this.#around;
-    simulation.steps += 1;
-    if (told.type === 'stream.lost') this.sockets.delete(told.stream);
-    for (const effect of this.node.step(told, beginning + simulation.now + this.#clock)) this.#perform(effect);
-    for (const { to, frame } of this.node.frames()) network.send(this.incarnation?.name ?? '', to, frame);
+  #step(order: NodeOrder): void {
+    tellNode(this.process.server, order);
   }
 
-  #perform(effect: Effect): void {
-    const { simulation } = this.#around;
-    switch (effect.type) {
-      case 'store':
-        return this.#ask(effect);
-      case 'report':
-        return simulation.tell({ type: 'reported', error: effect.error });
-      case 'cancelTimer':
-        return void this.#timers.delete(effect.timer);
-      case 'startTimer':
-        this.#timers.set(effect.timer, effect);
-        return simulation.after(effect.delayMs, () =>
-          this.#run(
-            () => this.#timers.get(effect.timer) === effect && this.#step({ type: 'timer.fired', timer: effect.timer }),
-          ),
-        );
-      case 'send':
-        return this.sockets.get(effect.stream)?.write(effect.xml);
-      case 'close':
-        return this.sockets.get(effect.stream)?.close();
-      case 'disconnect':
-        this.sockets.get(effect.stream)?.disconnect();
-        return simulation.after(0, () => this.feed({ type: 'stream.lost', stream: effect.stream }));
-      case 'authenticate': {
-        const { stream } = effect;
-        const { account, checkMs = 1 } = this.sockets.get(stream) ?? {};
-        return account && simulation.after(checkMs, () => this.feed({ type: 'sasl.succeeded', stream, account }));
-      }
-    }
+  /** Ends a task in which the node was stepped. */
+  #flush(): void {
+    const { simulation, network } = this.#around;
+    if (this.isDead) return;
+    for (const { to, frame } of this.node.frames()) network.send(this.incarnation?.name ?? '', to, frame);
+    for (const look of this.#waiting) look();
+    simulation.step();
   }
 
   /** A member that the fence refuses knows that its lease is over, before any home hears of a failure. */
-  #ask({ request, operation, after }: Extract<Effect, { type: 'store' }>): void {
+  #ask(request: Request): Promise<unknown> {
     const { incarnation } = this;
     const { simulation, database, tap } = this.#around;
-    if (incarnation === undefined || (after !== undefined && !this.sockets.has(after)))
-      return simulation.after(0, () => this.feed({ type: 'store.failed', request }));
-    this.#requests.carry('database', () => {
-      simulation.steps += 1;
-      if (!database.admits(incarnation))
-        return this.#replies.carry('database', () =>
-          this.#run(() => this.incarnation === incarnation && this.#depose()),
-        );
-      const reply = database.perform(operation) as StoreReply;
-      const home = tap.homeOf.get(operation);
-      if (home !== undefined && /\.(write|append|remove|replace)$/.test(operation.op))
-        simulation.tell({ type: 'committed', home, request: operation });
-      this.#replies.carry('database', () => this.feed({ type: 'store.replied', request, reply }));
+    const answer = (task: () => void): void => this.#replies.carry(() => this.#run(task));
+    return new Promise((resolve, reject) => {
+      const refuse = (): void => {
+        if (this.incarnation === incarnation) this.#depose();
+        reject(new DiskFailure('the fence refuses the request'));
+      };
+      this.#requests.carry(() => {
+        simulation.step();
+        if (incarnation === undefined || !database.admits(incarnation)) return answer(refuse);
+        const reply = database.perform(request);
+        const home = tap.homeOf.get(request);
+        if (home !== undefined && /\.(write|append|remove|replace)$/.test(request.op))
+          simulation.tell({ type: 'committed', home, request });
+        answer(() => resolve(reply));
+      });
     });
   }
 }

@@ -1,12 +1,14 @@
 /** The operator's change of an account, and the clients that it concerns: two have a session, and a third one's
  *  password is being checked. Not here: what must hold (theorems/accounts.ts). @module */
-import type { Element } from 'ltx';
 import type { Removal } from '../../src/core/kernel/observer.ts';
+import { NS } from '../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../src/judges/presence.ts';
+import { PASSWORD, logIn, openSecurely } from '../simulator/client/login.ts';
+import type { ClientStream } from '../simulator/client/stream.ts';
+import { ignoreEnd, loginOf } from './client.ts';
 import type { Client } from './client.ts';
-import { Connection } from './connection.ts';
 import type { Machine } from './machine.ts';
-import { ROOM, accountOf } from './plan.ts';
+import { DOMAIN, ROOM, accountOf } from './plan.ts';
 import type { AccountChange } from './plan.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -15,50 +17,19 @@ export const BYSTANDER = accountOf('paris');
 /** Longer than a login or a change takes in a sound cluster that loses some frames. */
 const STEP_MS = 10_000;
 
-/** A client that logs in once, and never comes back. */
-class Guest {
-  readonly account = BYSTANDER;
-  readonly checkMs: number;
-  isAuthenticated = false;
-  isBound = false;
-  readonly #name: string;
-  readonly #connection: Connection;
+/** A client shows itself to some sessions, enters the room, and says something there in private. */
+function mingle(stream: ClientStream, id: number, sessions: readonly string[]): void {
+  const occupant = `${ROOM}/paris`;
+  for (const to of sessions) stream.send(`<presence to="${to}"/>`);
+  for (const to of sessions.slice(1)) stream.send(`<presence to="${bareOf(to)}" type="unavailable"/>`);
+  stream.send(`<presence to="${occupant}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
+  stream.send(`<message to="${occupant}" type="chat" id="paris-${id}"><body>hi</body></message>`);
+}
 
-  constructor(simulation: Simulation, machine: Machine, name: string, checkMs: number) {
-    this.checkMs = checkMs;
-    this.#name = name;
-    this.#connection = new Connection(simulation, machine, name, this);
-  }
-
-  hear({ name, attrs }: Element): void {
-    const auth = '<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN"/>';
-    const resource = `<resource>${this.#name}</resource>`;
-    const bind = `<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">${resource}</bind></iq>`;
-    if (name === 'stream:features') this.#connection.write(this.isAuthenticated ? bind : auth);
-    else if (name === 'success') this.#connection.begin();
-    else if (name === 'failure') this.close();
-    this.isAuthenticated ||= name === 'success';
-    this.isBound ||= attrs.id === 'bind' && attrs.type === 'result';
-  }
-
-  /** Shows itself to some sessions, enters the room, and says something there in private. */
-  mingle(sessions: readonly string[]): void {
-    const occupant = `${ROOM}/paris`;
-    for (const to of sessions) this.#connection.write(`<presence to="${to}"/>`);
-    for (const to of sessions.slice(1)) this.#connection.write(`<presence to="${bareOf(to)}" type="unavailable"/>`);
-    this.#connection.write(`<presence to="${occupant}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
-    this.#connection.write(`<message to="${occupant}" type="chat" id="${this.#name}"><body>hi</body></message>`);
-  }
-
-  close(): void {
-    this.isBound = false;
-    this.#connection.end();
-  }
-
-  lose(): void {
-    this.isBound = false;
-    this.#connection.break();
-  }
+async function isAuthenticated(stream: ClientStream): Promise<boolean> {
+  await openSecurely(stream, `to='${DOMAIN}' version='1.0'`);
+  stream.send(`<auth xmlns="${NS.sasl}" mechanism="PLAIN">${btoa(`\0paris\0${PASSWORD}`)}</auth>`);
+  return (await stream.next()).name === 'success';
 }
 
 interface Surroundings {
@@ -75,43 +46,36 @@ export interface Consequences {
   readonly hasLoggedIn: boolean;
 }
 
-export class Operator {
-  /** Undefined until the change is over. */
-  consequences: Consequences | undefined;
-  readonly #world: Surroundings;
-
-  constructor(world: Surroundings) {
-    this.#world = world;
+/** Plays a change while all machines run. It takes 30 simulated seconds. */
+export async function changeAccount(
+  { simulation, machines, clients }: Surroundings,
+  { does, at, clientsAt }: AccountChange,
+): Promise<Consequences> {
+  const { server } = (machines.get(at) as Machine).process;
+  const edge = (machines.get(clientsAt) as Machine).process;
+  const outcomes: Removal['outcome'][] = [];
+  const early: ClientStream[] = [];
+  let hasLoggedIn = false;
+  server.core.observe({ onRemoval: ({ outcome }) => void outcomes.push(outcome) });
+  for (const resource of ['phone', 'desk']) {
+    const stream = edge.connect();
+    logIn(stream, loginOf('paris', resource)).then(() => early.push(stream), ignoreEnd);
   }
-
-  /** @param ms when the first client logs in, counted from now */
-  schedule(change: AccountChange, ms: number): void {
-    this.#world.simulation.after(ms, () => this.#play(change));
-  }
-
-  #play({ does, at, clientsAt }: AccountChange): void {
-    const { simulation, machines, clients } = this.#world;
-    const [own, edge] = [machines.get(at), machines.get(clientsAt)];
-    if (own?.isDead !== false || edge?.isDead !== false) return;
-    const outcomes: Removal['outcome'][] = [];
-    const early = ['paris-phone', 'paris-desk'].map((name) => new Guest(simulation, edge, name, 1));
-    const late = new Guest(simulation, edge, 'paris-late', 2 * STEP_MS);
-    own.node.observe({ onRemoval: ({ outcome }) => void outcomes.push(outcome) });
-    // C8 demands that all who have seen it are told that it has gone.
-    const sessions = (): string[] => [...clients.values()].flatMap(({ session }) => session?.jid ?? []);
-    simulation.after(STEP_MS / 2, () => early.forEach((guest) => guest.isBound && guest.mingle(sessions())));
-    simulation.after(STEP_MS, () => {
-      simulation.remark(`the operator ${does} at machine ${at}`);
-      const account = does === 'removes an unknown account' ? accountOf('rosaline') : BYSTANDER;
-      own.feed({ type: does === 'changes a password' ? 'password.changed' : 'account.removing', account });
-    });
-    simulation.after(3 * STEP_MS, () => {
-      this.consequences = {
-        outcomes,
-        hasSession: early.some(({ isBound }) => isBound),
-        hasLoggedIn: late.isAuthenticated,
-      };
-      for (const guest of [...early, late]) guest.close();
-    });
-  }
+  await simulation.pass(STEP_MS / 2);
+  // C8 demands that all who have seen the account are told that it has gone.
+  const sessions = [...clients.values()].flatMap(({ session }) => session?.jid ?? []);
+  early.forEach((stream, index) => mingle(stream, index, sessions));
+  edge.hashingMs = 1.5 * STEP_MS;
+  const late = edge.connect();
+  isAuthenticated(late).then((is) => (hasLoggedIn = is), ignoreEnd);
+  await simulation.pass(STEP_MS / 2);
+  edge.hashingMs = 0;
+  simulation.remark(`the operator ${does} at machine ${at}`);
+  const account = does === 'removes an unknown account' ? accountOf('rosaline') : BYSTANDER;
+  server.driver.feed({ type: does === 'changes a password' ? 'password.changed' : 'account.removing', account });
+  await simulation.pass(2 * STEP_MS);
+  const hasSession = early.some(({ state }) => state === 'open');
+  for (const stream of early) stream.close();
+  late.hangUp();
+  return { outcomes, hasSession, hasLoggedIn };
 }

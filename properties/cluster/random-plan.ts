@@ -1,6 +1,6 @@
 /** Generates the plan of a seed, and shrinks a plan that fails. Each seed has only some kinds of faults, so that rare
  *  ones meet. @module */
-import { shrink } from '../shrink.ts';
+import { shrinkAsync } from '../shrink.ts';
 import type { Shape } from '../shrink.ts';
 import { Random } from '../world/random.ts';
 import { play } from './play.ts';
@@ -103,6 +103,6 @@ const shape: Shape<Plan, Plan['script'][number]> = {
 };
 
 /** Shrinks a failing plan to one from which nothing more can be removed. */
-export function smallest(plan: Plan, options: PlayOptions): Plan {
-  return shrink(plan, shape, (smaller) => play(smaller, options).failure !== undefined);
+export function smallest(plan: Plan, options: PlayOptions): Promise<Plan> {
+  return shrinkAsync(plan, shape, async (smaller) => (await play(smaller, options)).failure !== undefined);
 }

@@ -13,18 +13,19 @@ export interface Search {
   readonly failed: Outcome | undefined;
 }
 
-export function search(plan: Plan, rounds: Rounds, parts: Parts = {}): Search {
-  function* outcomesFrom(interruptions: readonly Interruption[]): Generator<Outcome> {
-    const outcome = play(plan, { parts, interruptions });
+export async function search(plan: Plan, rounds: Rounds, parts: Parts = {}): Promise<Search> {
+  async function* outcomesFrom(interruptions: readonly Interruption[]): AsyncGenerator<Outcome> {
+    const outcome = await play(plan, { parts, interruptions });
     yield outcome;
     const [last = 0] = interruptions.at(-1) ?? [];
-    for (const [step] of outcome.steps.filter(([step, ms]) => step >= last && ms >= preludeMs)) {
+    for (const [step, ms] of outcome.steps.entries()) {
+      if (step < last || ms < preludeMs) continue;
       for (const happening of rounds[interruptions.length] ?? [])
         yield* outcomesFrom([...interruptions, [step, happening]]);
     }
   }
   let runs = 0;
-  for (const outcome of outcomesFrom([])) {
+  for await (const outcome of outcomesFrom([])) {
     runs += 1;
     if (outcome.failure !== undefined) return { runs, failed: outcome };
   }

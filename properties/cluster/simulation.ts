@@ -1,23 +1,36 @@
 /** The state that all parts of a simulated cluster share: time, randomness, and the record of events. @module */
-import { Agenda } from '../world/agenda.ts';
+import { EventLoop } from '../simulator/environment/event-loop.ts';
+import { Line } from '../simulator/environment/line.ts';
 import { Random } from '../world/random.ts';
 import type { Event } from './event.ts';
 import type { NetworkConditions } from './plan.ts';
 
-type Medium = keyof NetworkConditions['meanDelayMs'];
+/** Makes a function that has `run` called at the end of the task, however often it is called in that task. */
+export function oncePerTask(run: () => void): () => void {
+  let isDue = false;
+  return () => {
+    if (isDue) return;
+    isDue = true;
+    queueMicrotask(() => {
+      isDue = false;
+      run();
+    });
+  };
+}
 
-export class Simulation extends Agenda {
+export class Simulation extends EventLoop {
   readonly events: (readonly [ms: number, Event])[] = [];
-  /** The number of steps of nodes, clients and the database together. */
-  steps = 0;
+  readonly random: Random;
+  /** Notes that a node, a client or the database has acted in this task. */
+  readonly step = oncePerTask(() => this.onStep());
+  onStep: () => void = () => {};
   onEvent: (event: Event) => void = () => {};
   readonly #conditions: NetworkConditions | undefined;
-  readonly #random: Random;
 
   constructor(conditions: NetworkConditions | undefined) {
     super();
     this.#conditions = conditions;
-    this.#random = new Random(conditions?.seed ?? 0);
+    this.random = new Random(conditions?.seed ?? 0);
   }
 
   tell(event: Event): void {
@@ -29,14 +42,20 @@ export class Simulation extends Agenda {
     this.tell({ type: 'remarked', text });
   }
 
-  delayOf(medium: Medium): number {
-    return this.#conditions === undefined ? 1 : this.#random.around(this.#conditions.meanDelayMs[medium]);
+  /** Makes a connection between a client and a machine. */
+  line(): Line {
+    const latencyMs = 2 * (this.#conditions?.meanDelayMs.socket ?? 0);
+    return new Line(this, this.random, { latencyMs, bufferBytes: Infinity }, true);
+  }
+
+  delayOf(medium: 'frame' | 'database'): number {
+    return this.#conditions === undefined ? 1 : this.random.around(this.#conditions.meanDelayMs[medium]);
   }
 
   /** How often a frame arrives. */
   copies(): number {
     const loss = this.#conditions?.loss ?? 0;
-    return this.#random.weighted([
+    return this.random.weighted([
       [loss, 0],
       [loss, 2],
       [1 - 2 * loss, 1],
@@ -55,10 +74,10 @@ export class Lane {
     this.#simulation = simulation;
   }
 
-  /** Runs a task after the medium's delay. */
-  carry(medium: Medium, task: () => void): void {
+  /** Runs a task after the delay of the way to the database. */
+  carry(task: () => void): void {
     const simulation = this.#simulation;
-    this.#lastAt = Math.max(this.#lastAt, simulation.now + simulation.delayOf(medium));
+    this.#lastAt = Math.max(this.#lastAt, simulation.now + simulation.delayOf('database'));
     simulation.after(this.#lastAt - simulation.now, () => this.pass(task));
   }
 

@@ -2,27 +2,14 @@
  *  request. A request carries its number in a field of its own, as one of a later release might. @module */
 import type { Effect } from '../../src/core/effect.ts';
 import type { HomeRequest, HomeNotice } from '../../src/core/kernel/shard-request.ts';
-import type { AnyOrder, Input } from '../../src/core/input.ts';
-import type { Core } from '../../src/core/server.ts';
 import type { HomeConfig } from '../../src/core/shards.ts';
 import type { StoreRequest } from '../../src/core/store/store.ts';
-import { tell } from '../../src/core/traces/recording.ts';
+import { nameOf } from './event.ts';
 import type { Asked, Request } from './event.ts';
+import type { Between } from './node.ts';
 import type { Simulation } from './simulation.ts';
 
 type Operation = Request | HomeRequest | HomeNotice;
-
-/** Stands between a core and its node. */
-export type Between = (
-  told: Input | AnyOrder,
-  step: (told: Input | AnyOrder) => readonly Effect[],
-) => readonly Effect[];
-
-export function wrapped(core: Core, between: Between): Core {
-  const step = (told: Input | AnyOrder, at: number): readonly Effect[] =>
-    between(told, (passed) => tell(core, passed, at));
-  return { ...core, step, order: step };
-}
 
 export const operationOf = (effect: Effect): Operation | undefined =>
   effect.type === 'store' ? effect.operation : undefined;
@@ -42,9 +29,10 @@ export class Tap {
     this.#simulation = simulation;
   }
 
-  around(core: Core, home: HomeConfig): Core {
+  /** @param inner stands between the tap and the core */
+  at(home: HomeConfig, inner: Between = (told, step) => step(told)): Between {
     const open = new Map<number, Asked>();
-    return wrapped(core, (told, step) => {
+    return (told, step) => {
       const arrived =
         told.type === 'errand.arrived' && 'tapped' in told.errand
           ? this.requests[Number(told.errand.tapped)]
@@ -55,11 +43,11 @@ export class Tap {
         answered.isAnswered = true;
         this.#simulation.tell({ type: 'answered', asked: answered });
       }
-      return step(told).map((effect) => {
+      return inner(told, step).map((effect) => {
         if (effect.type === 'send' || effect.type === 'close')
           this.#simulation.tell({
             type: 'written',
-            stream: effect.stream.replace(/@.*/, ''),
+            stream: `${effect.stream} of ${nameOf(home)}`,
             xml: 'xml' in effect ? effect.xml : undefined,
           });
         if (effect.type !== 'store') return effect;
@@ -73,6 +61,6 @@ export class Tap {
         this.#simulation.tell({ type: 'asked', asked });
         return asking(effect.request, { ...operation, errand: request });
       });
-    });
+    };
   }
 }

@@ -1,31 +1,20 @@
 /** A cluster without I/O: real nodes with real cores, their database, their network and their clients. Not here: what
  *  happens to it (plan.ts), what must hold (theorems/), how the two meet (play.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { Node } from '../../src/cluster/node/node.ts';
-import { defaultConfig } from '../../src/core/config.ts';
-import type { CoreConfig } from '../../src/core/config.ts';
-import { standardFeatures } from '../../src/core/features/all.ts';
-import { createCore } from '../../src/core/server.ts';
-import type { Core } from '../../src/core/server.ts';
-import type { HomeConfig } from '../../src/core/shards.ts';
-import { BYSTANDER, Operator } from './operator.ts';
+import type { Node } from '../../src/cluster/node/node.ts';
+import { credentials } from '../simulator/world.ts';
+import { BYSTANDER } from './operator.ts';
+import type { Consequences } from './operator.ts';
 import { Network } from './network.ts';
 import { Client } from './client.ts';
 import { Database } from './database.ts';
 import { Machine } from './machine.ts';
-import { DOMAIN, ROOM, accountOf } from './plan.ts';
+import { nodeWrapper } from './node.ts';
+import type { Between } from './node.ts';
+import { ROOM, accountOf } from './plan.ts';
 import type { Fault, Happening, Plan } from './plan.ts';
 import { Simulation } from './simulation.ts';
-import { Tap, wrapped } from './tap.ts';
-import type { Between } from './tap.ts';
-
-const config: CoreConfig = {
-  ...defaultConfig,
-  domain: DOMAIN,
-  archive: {},
-  rooms: { domain: `rooms.${DOMAIN}` },
-  secret: 'what nobody outside this run knows',
-};
+import { Tap } from './tap.ts';
 
 /** Substitutes for parts of the cluster. */
 export interface Parts {
@@ -41,7 +30,8 @@ export class World {
   readonly tap: Tap;
   readonly machines = new Map<string, Machine>();
   readonly clients = new Map<string, Client>();
-  readonly operator = new Operator(this);
+  /** What has come of the plan's change of an account, once that is over. */
+  consequences: Consequences | undefined;
   readonly plan: Plan;
   readonly #parts: Parts;
 
@@ -54,6 +44,7 @@ export class World {
     this.database = new (parts.Database ?? Database)(this.simulation, stored, plan.shards);
     this.network = new Network(this.simulation);
     this.tap = new Tap(this.simulation);
+    for (const account of stored) this.database.perform({ op: 'credentials.write', account, credentials });
     this.#populate(accounts);
     for (const name of names) this.#start(name);
     for (const person of plan.people) {
@@ -61,7 +52,9 @@ export class World {
         person.name,
         new Client(this.simulation, person, (attempt) => {
           const machine = this.machines.get(names[(names.indexOf(person.at) + attempt) % names.length] ?? '');
-          return machine?.isDead === false && machine.incarnation?.isLeaving === false ? machine : undefined;
+          if (machine?.isDead !== false || machine.incarnation?.isLeaving !== false) return undefined;
+          this.simulation.remark(`${person.name} connects to ${machine.incarnation.name}`);
+          return machine.process.connect();
         }),
       );
       if (plan.areStrangers === true)
@@ -111,15 +104,9 @@ export class World {
   }
 
   #start(name: string): void {
-    const { between, Node: Kind = Node } = this.#parts;
-    const coreOf = (home: HomeConfig): Core => {
-      const core = createCore({ ...config, home }, standardFeatures);
-      return this.tap.around(between === undefined ? core : wrapped(core, between()), home);
-    };
-    this.machines.set(
-      name,
-      new Machine(name, this.plan.clocks[name] ?? 0, new Kind({ shards: this.plan.shards, coreOf }), this),
-    );
+    const { between, Node: Kind } = this.#parts;
+    const wrapCore = nodeWrapper(this.plan.shards, (home) => this.tap.at(home, between?.()), Kind);
+    this.machines.set(name, new Machine(name, this.plan.clocks[name] ?? 0, wrapCore, this));
   }
 
   #populate(accounts: readonly BareJid[]): void {

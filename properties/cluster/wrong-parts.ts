@@ -10,7 +10,7 @@ import { Database } from './database.ts';
 import type { Incarnation } from './database.ts';
 import type { Request } from './event.ts';
 import { asking, operationOf } from './tap.ts';
-import type { Between } from './tap.ts';
+import type { Between } from './node.ts';
 
 type Arrival = Extract<AnyOrder, { type: 'errand.arrived' }>;
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Act, AnyDeed, Deed } from '../../properties/arbitrary/history.ts';
 import { PRESENCE_LISTS } from '../../properties/arbitrary/presence-histories.ts';
-import { homesApart } from '../../properties/cluster/apart.ts';
+import { homesApart } from '../../properties/world/homes-apart.ts';
 import { exactPresence } from '../../properties/presence-model.property.ts';
 import { judge } from '../../properties/theorem.ts';
 import { realCore } from '../../properties/world/world.ts';

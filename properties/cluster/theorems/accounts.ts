@@ -14,10 +14,11 @@ export const accountChanges: ClusterTheorem = {
     'A removal or a new password ends the sessions of its account and the logins that are under way, and no others, '
     + 'at whichever machine it is made. That machine reports the outcome of a removal once.',
   exempt: 'a change during a fault',
-  watch: ({ plan: { change }, operator }, demand) => ({
+  watch: (world, demand) => ({
     atRest() {
-      if (change === undefined || operator.consequences === undefined) return;
-      const { outcomes, hasSession, hasLoggedIn } = operator.consequences;
+      const { change } = world.plan;
+      if (change === undefined || world.consequences === undefined) return;
+      const { outcomes, hasSession, hasLoggedIn } = world.consequences;
       const isSpared = change.does === 'removes an unknown account';
       const act = `the operator ${change.does}`;
       demand(outcomes.join() === expectedOutcomes[change.does], () => `${act}, and is told [${outcomes.join()}]`);

@@ -1,4 +1,4 @@
-/** T11, as far as it is about failures. Not here: C9, the other theorems with homes apart (../apart.ts). @module */
+/** T11, as far as it is about failures. Not here: C9 (../../world/homes-apart.ts). @module */
 import { accountChanges } from './accounts.ts';
 import { inEpochAndOrder, nothingForgotten, oneWriter } from './homes.ts';
 import { durableFirst, oneFate, storedBeforeLive } from './messages.ts';

@@ -75,12 +75,14 @@ export const nothingForgotten: ClusterTheorem = {
     + 'every client has a session, and all that it has sent is acknowledged.',
   watch: ({ tap, database, clients }, demand) => ({
     see(event) {
-      if (event.type === 'reported') demand(false, () => `a node reports ${String(event.error)}`);
+      if (event.type === 'reported') demand(false, () => `a node or a client reports: ${event.error}`);
     },
     atRest() {
       for (const asked of tap.requests) {
-        if (database.shards[asked.by.shard]?.epoch === asked.by.epoch)
-          demand(asked.isAnswered, () => `${nameOf(asked.by)} has no answer to ${requestText(asked)}`);
+        // A pre-authentication core has no shard, and asks only once the faults are over.
+        const isGone = (database.shards[asked.by.shard] ?? asked.by).epoch !== asked.by.epoch;
+        const fault = (): string => `${nameOf(asked.by)} has no answer to ${requestText(asked)}`;
+        demand(asked.isAnswered, fault, isGone && 'the home that asked is gone');
       }
       for (const [name, { isReady, unacknowledged }] of clients) {
         demand(isReady, () => `${name} gets no session`);

@@ -21,6 +21,10 @@ class Exempt {
   readonly returned = new Set<string>();
   readonly #streams = new Map<string, { readonly ids: string[]; isCounting: boolean; hasFailed: boolean }>();
 
+  excuseOf(id: string): string | false {
+    return this.uncounted.has(id) && 'written to a client that did not acknowledge';
+  }
+
   see(event: Event): void {
     if (event.type !== 'written') return;
     const stream = this.#streams.get(event.stream) ?? { ids: [], isCounting: false, hasFailed: false };
@@ -77,7 +81,7 @@ export const oneFate: ClusterTheorem = {
     const marks = new Map<string, string | undefined>();
     const exempt = new Exempt();
     const clocks = Object.values(world.plan.clocks);
-    const mayDouble = Math.max(...clocks) - Math.min(...clocks) > skewMs;
+    const mayDouble = Math.max(...clocks) - Math.min(...clocks) > skewMs && 'clocks differ';
     return {
       see(event) {
         exempt.see(event);
@@ -90,22 +94,22 @@ export const oneFate: ClusterTheorem = {
         if (!marks.has(id)) ledger.accepted(id);
         marks.set(id, mark);
         const fault = ledger.read(`${who} (session ${world.clients.get(who)?.sessions})`, id);
-        if (mayDouble) return;
         demand(
           mark !== undefined && mark === before,
           () => `${who} hears ${id} with the stanza-id ${mark}, and had it with ${before}`,
+          mark !== undefined && mayDouble,
         );
-        demand(fault === undefined || exempt.uncounted.has(id), () => fault ?? '');
+        demand(fault === undefined, () => fault ?? '', exempt.excuseOf(id) || mayDouble);
       },
       atRest() {
         for (const [from, { messages }] of world.clients) {
           for (const { id, to } of messages) {
-            demand(marks.has(id) || exempt.uncounted.has(id), () => `${to} never hears ${id}`);
-            for (const name of mayDouble ? [from] : [from, to])
-              demand(
-                timesArchived(world, name, id) === 1,
-                () => `the archive of ${name} has ${id} ${timesArchived(world, name, id)} times`,
-              );
+            demand(marks.has(id), () => `${to} never hears ${id}`, exempt.excuseOf(id));
+            for (const name of [from, to]) {
+              const times = timesArchived(world, name, id);
+              const fault = (): string => `the archive of ${name} has ${id} ${times} times`;
+              demand(times === 1, fault, times > 1 && name === to && mayDouble);
+            }
           }
         }
       },
@@ -123,18 +127,22 @@ export const storedBeforeLive: ClusterTheorem = {
   watch({ clients }, demand) {
     const heard = new Set<string | undefined>();
     const exempt = new Exempt();
-    const isDue = (id: string): boolean => ![heard, exempt.uncounted, exempt.returned].some((ids) => ids.has(id));
+    const excuseOf = (id: string, who: string): string | false =>
+      exempt.excuseOf(id)
+      || (exempt.returned.has(id) && 'a session has ended with an error')
+      || (clients.get(who)?.hasStraySession === true && 'a session was left open');
     return {
       see(event) {
         exempt.see(event);
         if (!isChat(event) || heard.has(event.element.attrs.id)) return;
-        const { id, from = '' } = event.element.attrs;
-        const due = clients
-          .get(from.replace(/@.*/, ''))
-          ?.messages.find((message) => message.to === event.who && (message.id === id || isDue(message.id)));
+        const { id = '', from = '' } = event.element.attrs;
+        const { who } = event;
+        const sent = clients.get(from.replace(/@.*/, ''))?.messages.flatMap((each) => (each.to === who ? each.id : []));
         heard.add(id);
-        if (clients.get(event.who)?.hasStraySession === false)
-          demand(due?.id === id, () => `${event.who} hears ${id} before ${due?.id}`);
+        if (sent?.includes(id) !== true) return demand(false, () => `${who} hears ${id}, which ${from} has not sent`);
+        const missed = sent.slice(0, sent.indexOf(id)).filter((each) => !heard.has(each));
+        const due = missed.find((each) => !excuseOf(each, who)) ?? missed[0];
+        demand(due === undefined, () => `${who} hears ${id} before ${due}`, excuseOf(due ?? '', who));
       },
     };
   },

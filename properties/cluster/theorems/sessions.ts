@@ -2,6 +2,7 @@
  *  XEP-0045 §7.14. @module */
 import { shardOf } from '../../../src/core/shards.ts';
 import type { Client } from '../client.ts';
+import { BYSTANDER } from '../operator.ts';
 import { ROOM, accountOf } from '../plan.ts';
 import type { World } from '../world.ts';
 import type { ClusterTheorem } from './theorem.ts';
@@ -25,13 +26,13 @@ export const ownGeneration: ClusterTheorem = {
   watch: (world, demand) => ({
     atRest() {
       for (const [name, client] of world.clients) {
-        const { jid, beliefs } = client.session ?? {};
+        const jid = client.session?.jid;
         demand(
           world.database.notes.all.some(({ text }) => text.includes('"shown"') && text.includes(`"${jid}"`)),
           () => `${jid} is connected, and the notes have forgotten it`,
         );
         for (const [address, status] of truthFor(client, world)) {
-          const believed = beliefs?.get(address);
+          const believed = client.beliefs.get(address);
           demand(
             believed !== undefined && believed === (status ?? believed),
             () =>
@@ -43,13 +44,12 @@ export const ownGeneration: ClusterTheorem = {
     atEnd() {
       const [note] = world.database.notes.all;
       demand(note === undefined, () => `a note about ${note?.owner} is left: ${note?.text}`);
-      for (const [name, { node, isDead }] of world.machines) {
+      for (const [name, { node }] of world.machines) {
         const { streams, resources, accounts, requests } = node.census();
-        if (!isDead)
-          demand(
-            streams + resources + accounts + requests === 0,
-            () => `machine ${name} still has ${JSON.stringify({ streams, resources, accounts, requests })}`,
-          );
+        demand(
+          streams + resources + accounts + requests === 0,
+          () => `machine ${name} still has ${JSON.stringify({ streams, resources, accounts, requests })}`,
+        );
       }
     },
   }),
@@ -62,7 +62,7 @@ export const oneGoodbye: ClusterTheorem = {
     'In the end nobody believes in a session or an occupant that is gone. '
     + 'A contact hears the goodbye of a session once.',
   exempt: 'it may come once more for each home of the two that has died, or has missed a deadline of its move',
-  watch(world, demand) {
+  watch(world, demand, skip) {
     const { shards } = world.database;
     const times = new Map<string, number>();
     const deathsOf = (jid: string): number => shards[shardOf(jid.replace(/\/.*/, ''), shards.length)]?.deaths ?? 0;
@@ -70,20 +70,22 @@ export const oneGoodbye: ClusterTheorem = {
       see(event) {
         if (event.type !== 'heard' || event.element.attrs.type !== 'unavailable') return;
         const { from = '' } = event.element.attrs;
-        // Sessions under one name can't be told apart, and an answer to a probe says since when somebody is away.
-        if (!/\/r\d+$/.test(from) || from.startsWith(ROOM) || event.element.getChild('delay') !== undefined) return;
+        // Only the session of a contact owes a single goodbye.
+        if (!from.includes('/') || from.startsWith(ROOM) || from.startsWith(BYSTANDER)) return;
+        if (!/\/r\d+$/.test(from)) return skip('sessions share their full JID');
         const key = `${event.who} ${world.clients.get(event.who)?.sessions} ${from}`;
         const count = (times.get(key) ?? 0) + 1;
         times.set(key, count);
         demand(
-          count <= 1 + deathsOf(from) + deathsOf(accountOf(event.who)),
+          count === 1,
           () => `${event.who} hears the goodbye of ${from} ${count} times`,
+          count <= 1 + deathsOf(from) + deathsOf(accountOf(event.who)) && 'a home has died',
         );
       },
       atRest() {
         for (const [name, client] of world.clients) {
           const truth = truthFor(client, world);
-          for (const address of client.session?.beliefs.keys() ?? [])
+          for (const address of client.beliefs.keys())
             demand(truth.has(address), () => `${address} is gone, and ${name} is never told`);
         }
       },

@@ -3,8 +3,9 @@ import type { Event } from '../event.ts';
 import type { World } from '../world.ts';
 
 /** Puts a theorem to the test once.
- *  @param fault what is wrong if the theorem does not hold */
-export type Demand = (holds: boolean, fault: () => string) => void;
+ *  @param fault what is wrong if the theorem does not hold
+ *  @param excuse the name of the exemption that applies then, if one does; a run counts each use */
+export type Demand = (holds: boolean, fault: () => string, excuse?: string | false) => void;
 
 export interface Watcher {
   see?(event: Event): void;
@@ -19,5 +20,6 @@ export interface ClusterTheorem {
   readonly title: string;
   readonly statement: string;
   readonly exempt?: string;
-  watch(world: World, demand: Demand): Watcher;
+  /** @param skip counts a case that can't be judged, by its reason */
+  watch(world: World, demand: Demand, skip: (reason: string) => void): Watcher;
 }

@@ -1,39 +1,32 @@
-/** Puts a real node with a home for each shard in the place of a world's core, and moves and kills these homes.
+/** One node with a home for each shard in a model's world, which moves and kills these homes.
  *  Spec: src/cluster/node/cluster.ts. Not here: several nodes, frames and leases (../../cluster). @module */
-import { Node } from '../../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
-import { featuresOf } from '../../../src/server/start-core.ts';
-import type { Input } from '../../../src/core/input.ts';
-import { createCore } from '../../../src/core/server.ts';
-import type { Core } from '../../../src/core/server.ts';
 import { shardOf } from '../../../src/core/shards.ts';
-import type { HomeConfig } from '../../../src/core/shards.ts';
-import { wrapped } from '../../cluster/tap.ts';
+import { nodeWrapper, tellNode } from '../../cluster/node.ts';
 import type { CoreWrapper } from '../../simulator/environment/server.ts';
+import { serverOf } from '../../simulator/perform/cast.ts';
 import type { World } from '../../simulator/world.ts';
+
+const tell = (world: World, order: NodeOrder): void => tellNode(serverOf(world, 0).server, order);
 
 /** How long each phase of a move is given, in milliseconds: longer than a home waits for other servers. */
 const PHASE_MS = 1_500;
 
 export class SingleNode {
   readonly shards: number;
+  readonly wrapCore: CoreWrapper;
   #epoch = 0;
   /** By shard, how many more steps its home makes before it hangs. */
   readonly #stepsLeft = new Map<number, number>();
 
   constructor(shards: number) {
     this.shards = shards;
+    this.wrapCore = nodeWrapper(shards, ({ shard }) => (told, step) => {
+      const left = this.#stepsLeft.get(shard) ?? Infinity;
+      this.#stepsLeft.set(shard, left - 1);
+      return left > 0 ? step(told) : [];
+    });
   }
-
-  readonly wrapCore: CoreWrapper = (_core, config, settings) => {
-    const coreOf = (home: HomeConfig): Core =>
-      wrapped(createCore({ ...config, home }, featuresOf(settings)), (told, step) => {
-        const left = this.#stepsLeft.get(home.shard) ?? Infinity;
-        this.#stepsLeft.set(home.shard, left - 1);
-        return left > 0 ? step(told) : [];
-      });
-    return new Node({ shards: this.shards, coreOf });
-  };
 
   shardOf(bare: string): number {
     return shardOf(bare, this.shards);
@@ -64,9 +57,4 @@ export class SingleNode {
     await world.loop.pass(PHASE_MS);
     this.open(world, shard);
   }
-}
-
-/** A driver passes on whatever it is fed. */
-function tell({ sites: [site] }: World, order: NodeOrder): void {
-  site?.server.driver.feed(order as unknown as Input);
 }

@@ -12,18 +12,17 @@ import type { Census } from '../../src/core/server.ts';
 import { shardOf } from '../../src/core/shards.ts';
 import type { StoreReply } from '../../src/core/store/store.ts';
 import { NAMES } from '../arbitrary/history.ts';
-import type { CoreMaker, Wanted } from '../world/world.ts';
+import type { CoreMaker, Wanted } from './world.ts';
 import { Notes, isForNotes } from './notes.ts';
-import { DOMAIN, accountOf } from './plan.ts';
-import { operationOf } from './tap.ts';
 
 type Name = 'a' | 'b';
 type Addressed = readonly [Name, Input | AnyOrder | NodeOrder];
 
+const DOMAIN = 'localhost';
 const names = ['a', 'b'] as const;
 const nameAt = (turn: number): Name => (turn % 2 === 0 ? 'a' : 'b');
 const fewestShards = (shards: number): number =>
-  new Set(NAMES.map((name) => shardOf(accountOf(name), shards))).size === NAMES.length
+  new Set(NAMES.map((name) => shardOf(`${name}@${DOMAIN}`, shards))).size === NAMES.length
     ? shards
     : fewestShards(shards + 1);
 const shards = fewestShards(1);
@@ -84,7 +83,7 @@ class Pair {
       return [{ ...effect, timer }];
     }
     if (!('request' in effect)) return [effect];
-    const operation = operationOf(effect);
+    const operation = effect.type === 'store' ? (effect.operation as { readonly op: string }) : undefined;
     if (operation === undefined || !isForNotes(operation))
       return [{ ...effect, request: this.#requests.push([name, effect.request]) - 1 }];
     this.#waiting.push([
