@@ -4,6 +4,7 @@ import { GoodbyeJudge } from '../src/judges/goodbye.ts';
 import type { Presence } from '../src/judges/presence.ts';
 import { ToldJudge } from '../src/judges/told.ts';
 import { amongFriends, histories, usualHistories } from './arbitrary/history.ts';
+import { maySee } from './presence/sight.ts';
 import type { Theorem } from './theorem.ts';
 import type { Session } from './world/run.ts';
 
@@ -102,8 +103,11 @@ export const noLeak: Theorem = {
   bounds: '3 users, 2 resources each, 50 steps, a store that may be slow',
   given: usualHistories,
   fault: ({ sessions }, history) => {
-    const allowed = (from: string, to: string): boolean => from === to || history.some(({ by, deed }) => by.name === from
-      && ((deed.do === 'subscription' && deed.type === 'subscribed' && deed.to.startsWith(to)) || (deed.do === 'directed' && deed.isAvailable && deed.to.startsWith(to))));
+    const allowed = (from: string, to: string): boolean => from === to || history.some(({ by, deed }) =>
+      by.name === from && maySee({
+        isSubscribed: deed.do === 'subscription' && deed.type === 'subscribed' && deed.to.startsWith(to),
+        isDirected: deed.do === 'directed' && deed.isAvailable && deed.to.startsWith(to),
+      }));
     for (const { jid, heard } of sessions) {
       const name = jid.split('@')[0] ?? '';
       const leak = heard.find((item) => item !== 'closed' && item.name === 'presence' && item.attrs.type === undefined && !allowed(item.attrs.from?.split('@')[0] ?? '', name));

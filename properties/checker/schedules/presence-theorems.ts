@@ -3,6 +3,7 @@
  *  judged when the store has answered everything. @module */
 import { GoodbyeJudge } from '../../../src/judges/goodbye.ts';
 import { ToldJudge } from '../../../src/judges/told.ts';
+import { maySee } from '../../presence/sight.ts';
 import { bareOf } from './programme.ts';
 import type { Deed } from './programme.ts';
 import { isEndedByServer } from './run.ts';
@@ -145,7 +146,8 @@ export const noLeak: ScheduleTheorem = {
         const said = run.sessions.filter(({ jid }) => bareOf(jid) === of).flatMap((other) => other.said.filter(({ at }) => at <= heard.at).map(({ deed }) => ({ by: other.jid, deed })));
         const isDirected = said.some(({ by, deed }) => by === heard.from && deed.do === 'directed' && deed.isAvailable && isAddressed(session, deed.to));
         const isApproved = said.some(({ deed }) => deed.do === 'subscription' && deed.type === 'subscribed' && deed.to === bareOf(session.jid));
-        if (!isDirected && (!isApproved || isCancelled(session.heard.slice(0, place), of))) return `${session.jid} hears ${heard.xml}`;
+        const isSubscribed = isApproved && !isCancelled(session.heard.slice(0, place), of);
+        if (!maySee({ isDirected, isSubscribed })) return `${session.jid} hears ${heard.xml}`;
       }
     }
     return undefined;
@@ -186,7 +188,7 @@ function isBelievable({ sessions }: Run, observer: Session, jid: string, at: num
     const shown = lastSaid(session, at, isBroadcast);
     const directed = lastSaid(session, at, (deed) => deed.do === 'directed' && isAddressed(observer, deed.to));
     const isTold = directed?.deed.do === 'directed' && directed.deed.isAvailable && !(shown?.deed.do === 'unavailable' && shown.place > directed.place);
-    return isTold || (shown?.deed.do === 'available' && !isEnded);
+    return maySee({ isDirected: isTold, isShown: shown?.deed.do === 'available', isSubscribed: !isEnded });
   });
 }
 

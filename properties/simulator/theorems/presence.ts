@@ -1,6 +1,7 @@
 /** T5, T6 and T10: who hears of whose presence, what clients believe at rest, and blocking. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import { ToldJudge } from '../../../src/judges/told.ts';
+import { maySee, sees } from '../../presence/sight.ts';
 import { FORGED } from '../client/scripted-peers.ts';
 import type { Session } from '../client/session.ts';
 import { statusOf } from '../client/stanzas.ts';
@@ -34,15 +35,17 @@ function mustBelieve(world: World, watcher: Session, subject: Session, disagreed
     [subject.account, watcher.account],
   ] as const;
   if (disagreedAt >= watcher.begunAt) return undefined;
-  if (pairs.some(([owner, other]) => blocks.hasBlocked(owner, other, world.loop.now))) return false;
-  if (blocks.mayPart(watcher.account, subject.account, world.loop.now)) return undefined;
-  const isDirected = [...subject.directed].some((to) => bareOf(to) === watcher.account);
-  const isShown = subject.priority !== undefined && !subject.isInvisible;
-  if (!isShown) return isDirected ? undefined : false;
-  const subscribed = conditions.hasGroups ? undefined : isSubscribed(world, watcher.account, subject.account);
-  if (subscribed === false) return isDirected ? undefined : false;
-  const isListening = watcher.priority !== undefined && !watcher.wasInvisible;
-  return subscribed && isListening && !subject.everDirected.has(watcher.account) ? true : undefined;
+  const isBlocked = pairs.some(([owner, other]) => blocks.hasBlocked(owner, other, world.loop.now));
+  if (!isBlocked && blocks.mayPart(watcher.account, subject.account, world.loop.now)) return undefined;
+  return sees({
+    isBlocked,
+    isShown: subject.priority !== undefined && !subject.isInvisible,
+    isSubscribed: conditions.hasGroups ? undefined : isSubscribed(world, watcher.account, subject.account),
+    // Which sessions directed presence has reached is not known, nor what one that does not listen has kept.
+    isListening: watcher.priority !== undefined && !watcher.wasInvisible ? true : undefined,
+    isDirected: [...subject.directed].some((to) => bareOf(to) === watcher.account) ? undefined : false,
+    isWithdrawn: subject.everDirected.has(watcher.account) ? undefined : false,
+  });
 }
 
 /** Whether the watcher's own block may have ended what a resource has told it, without a word of its server.
@@ -214,9 +217,10 @@ export const strangers: Theorem = {
   spec: ['RFC 6121 §11', 'RFC 6121 §4.3.2', 'RFC 6121 §8.5.3.1'],
   judge: (world, ledger) => {
     const mayKnow = (watcher: string, jid: string): boolean =>
-      watcher === bareOf(jid)
-      || world.conditions.approvals.has(`${bareOf(jid)} ${watcher}`)
-      || world.sessions.some((session) => session.jid === jid && session.everDirected.has(watcher));
+      maySee({
+        isSubscribed: watcher === bareOf(jid) || world.conditions.approvals.has(`${bareOf(jid)} ${watcher}`),
+        isDirected: world.sessions.some((session) => session.jid === jid && session.everDirected.has(watcher)),
+      });
     return {
       heard(session, heard) {
         const { from = '', type } = typeof heard === 'string' ? {} : heard.attrs;
