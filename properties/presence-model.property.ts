@@ -1,22 +1,19 @@
-/** T5, T6 and T7 act by act: what clients read of presence and rosters, beside what a model says (presence/). Not
+/** T5, T6 and T7 act by act: what clients read of presence and rosters, beside what the oracle says (presence/). Not
  *  here: a slow store (presence.property.ts), rooms and other servers (simulator/). @module */
 import type { Element } from 'ltx';
 import { deedOf, jidOf } from './arbitrary/history.ts';
 import type { Act, History } from './arbitrary/history.ts';
 import { presenceHistories } from './arbitrary/presence-histories.ts';
-import { DIRECTED_LIMIT } from './presence/availability.ts';
 import { seenBy } from './presence/contacts.ts';
-import { Model } from './presence/model.ts';
-import { wordsOf } from './presence/people.ts';
-import type { Item, Session } from './presence/people.ts';
+import { DIRECTED_LIMIT, Model } from './presence/model.ts';
+import type { Presence, Session } from './presence/people.ts';
+import { textOf } from './presence/subscription.ts';
 import type { Theorem } from './theorem.ts';
 import { parse } from './world/parse.ts';
 import type { Run } from './world/run.ts';
 
-function textOf({ to, from, pendingOut, isApproved }: Item): string {
-  const subscription = to ? (from ? 'both' : 'to') : from ? 'from' : 'none';
-  return `${subscription}${pendingOut ? ', asked' : ''}${isApproved ? ', approved' : ''}`;
-}
+const wordsOf = ({ from, type, priority }: Omit<Presence, 'to'>): string =>
+  `${type} of ${from}${type === 'available' && priority !== undefined ? ` with priority ${priority}` : ''}`;
 
 /** Judges what one session reads. */
 class Reader {
@@ -34,16 +31,13 @@ class Reader {
   presenceFault(act: Act, stanzas: readonly Element[]): string | undefined {
     const deed = deedOf(act);
     const isNamed = deed.do === 'directed' && deed.to.toLowerCase() === this.#session.jid;
-    const { allowed } = this.#session;
-    const owed = [...this.#session.owed, ...allowed];
+    const allowed = this.#session.allowed.splice(0).map(wordsOf);
+    const owed = [...this.#session.owed.splice(0).map(wordsOf), ...allowed];
     const wasKnown = new Set(owed.filter((words) => this.#knows(words)));
     for (const stanza of stanzas.filter(({ name }) => name === 'presence')) {
       const [from, type] = [stanza.attrs.from?.toLowerCase() ?? '', stanza.attrs.type ?? 'available'];
-      const words = wordsOf(
-        from,
-        type,
-        type === 'available' ? (stanza.getChildText('priority') ?? undefined) : undefined,
-      );
+      const priority = stanza.getChildText('priority');
+      const words = wordsOf({ from, type, priority: priority === null ? undefined : Number(priority) });
       if (!owed.includes(words)) return `reads ${words}, which it is not owed`;
       owed.splice(owed.indexOf(words), 1);
       if (type === 'available') this.#believed.add(from);
@@ -72,7 +66,7 @@ class Reader {
     for (const { attrs } of items) {
       const { jid = '', subscription, ask, approved } = attrs;
       if (subscription === 'remove') this.#roster.delete(jid);
-      else this.#roster.set(jid, `${subscription}${ask ? ', asked' : ''}${approved ? ', approved' : ''}`);
+      else this.#roster.set(jid, [subscription, ask, approved].filter(Boolean).join(' '));
     }
     for (const contact of contacts) {
       const item = this.#session.user.item(contact);

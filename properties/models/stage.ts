@@ -6,6 +6,7 @@ import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
 import type { AnyOrder } from '../../src/core/input.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
+import type { Presence } from '../presence/people.ts';
 import { Device } from '../simulator/client/device.ts';
 import { shakeHands } from '../simulator/client/scripted-peers.ts';
 import type { Session } from '../simulator/client/session.ts';
@@ -23,7 +24,6 @@ import type { SingleNode } from './homes/single-node.ts';
 import { startOn } from './homes/spread.ts';
 import type { ModelRun } from './run.ts';
 import { conditionOf, joinXml, labelOf, presencesIn, wordsOf, xmlOf } from './stanzas.ts';
-import type { Presence } from './stanzas.ts';
 import { StoreFaults } from './store-faults.ts';
 
 export interface StageOptions extends Wrappers {

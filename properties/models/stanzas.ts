@@ -2,22 +2,10 @@
 import { Element } from 'ltx';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { presenceOf } from '../../src/judges/presence.ts';
+import type { Presence } from '../presence/people.ts';
 import type { Session } from '../simulator/client/session.ts';
 import type { Heard } from '../simulator/client/stream.ts';
 import { messageIn } from '../world/copies.ts';
-
-/** A presence stanza, as far as the models tell one from another. */
-export interface Presence {
-  readonly from: string;
-  readonly to: string;
-  /** `available` stands for none. */
-  readonly type: string;
-  readonly id?: string | undefined;
-  readonly status?: string | undefined;
-  /** The status codes of a room. */
-  readonly codes?: readonly string[];
-  readonly condition?: string | undefined;
-}
 
 export function xmlOf({ from, to, type, id, status, codes = [], condition }: Partial<Presence>, more = ''): string {
   const attributes = Object.entries({ from, to, type: type === 'available' ? undefined : type, id });

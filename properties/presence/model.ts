@@ -1,7 +1,6 @@
-/** A model of presence among the users of one server: it plays a history, and says what each session is owed in each
- *  act. It shares no code with the server. Not here: the comparison with a run (../presence-model.property.ts).
- *  @module */
-import { deedOf, jidOf } from '../arbitrary/history.ts';
+/** Plays a history of the core on the oracle of presence. Not here: the comparison with a run
+ *  (../presence-model.property.ts). @module */
+import { NAMES, deedOf, jidOf } from '../arbitrary/history.ts';
 import type { Act, AnyDeed } from '../arbitrary/history.ts';
 import {
   becomeAvailable,
@@ -9,29 +8,34 @@ import {
   becomeUnavailable,
   becomeVisible,
   direct,
-  endPresence,
+  endSession,
   hasManyParted,
   isPlaceInDoubt,
 } from './availability.ts';
-import { probe, regroup, removeAccount, removeContact, send } from './contacts.ts';
-import { People, Session, wordsOf } from './people.ts';
-import { changePrivacy } from './privacy.ts';
+import { probe, regroup, removeAccount, send } from './contacts.ts';
+import { People } from './people.ts';
+import type { Session } from './people.ts';
+import { block, changePrivacy } from './privacy.ts';
+
+/** How many addresses a session may tell of itself; so few that histories get there. */
+export const DIRECTED_LIMIT = 2;
 
 export class Model extends People {
   #members: readonly string[] = [];
+
+  constructor() {
+    const accounts = NAMES.map((name) => `${name}@localhost`);
+    super(accounts, DIRECTED_LIMIT);
+  }
 
   /** @returns false where the model can't say what follows, in this act and after it */
   play(act: Act): boolean {
     const [jid, deed] = [jidOf(act.by), deedOf(act)];
     const session = this.sessions.get(jid);
-    for (const each of this.sessions.values()) [each.owed, each.allowed] = [[], []];
-    if (session === undefined) {
-      const begun = new Session(jid, this.userAt(jid));
-      this.sessions.set(jid, begun);
-      begun.user.sessions.add(begun);
-    } else if (deed.do === 'directed' && deed.isAvailable && isPlaceInDoubt(this, session)) return false;
+    if (session === undefined) this.begin(jid);
+    else if (deed.do === 'directed' && deed.isAvailable && isPlaceInDoubt(this, session)) return false;
     else if (!this.#isRefused(session, deed)) this.#do(session, deed);
-    return ![...this.sessions.values()].some(hasManyParted);
+    return ![...this.sessions.values()].some((each) => hasManyParted(this, each));
   }
 
   #isRefused(session: Session, deed: AnyDeed): boolean {
@@ -40,7 +44,7 @@ export class Model extends People {
     const to = deed.to.toLowerCase();
     if (session.allows('other', to) && (deed.do !== 'subscription' || to !== session.user.jid)) return false;
     // An error is never answered (RFC 6120 §8.3.1).
-    if (deed.do !== 'reject') session.owed.push(wordsOf(to, 'error'));
+    if (deed.do !== 'reject') session.refuse({ to });
     return true;
   }
 
@@ -48,7 +52,7 @@ export class Model extends People {
     const { user } = session;
     switch (deed.do) {
       case 'available':
-        return becomeAvailable(this, session, deed.priority);
+        return becomeAvailable(this, session, { priority: deed.priority });
       case 'unavailable':
         return becomeUnavailable(this, session);
       case 'invisible':
@@ -60,25 +64,25 @@ export class Model extends People {
       case 'reject':
         return this.#reject(session, deed.to);
       case 'probe':
-        return probe(this, session, deed.to);
+        return probe(this, { from: session.jid, to: deed.to });
       case 'close':
       case 'cut':
-        return this.#end(session);
+        return endSession(this, session);
       case 'roster':
         return void (session.isInterested = true);
       case 'subscription':
         return send(this, user, deed.to, deed.type);
       case 'remove':
-        return removeContact(this, user, deed.to);
+        return send(this, user, deed.to, 'remove');
       case 'block':
       case 'unblock':
-        return changePrivacy(this, user, () => void user.blocked[deed.do === 'block' ? 'add' : 'delete'](deed.jid));
+        return block(this, user, deed.jid, deed.do === 'block');
       case 'list':
         return changePrivacy(this, user, () => void (session.list = deed.list));
       case 'share':
         return regroup(this, (this.#members = deed.members));
       case 'renew':
-        for (const each of user.sessions) this.#end(each);
+        for (const each of user.sessions) endSession(this, each);
         regroup(
           this,
           this.#members.filter((member) => member !== user.jid),
@@ -94,12 +98,7 @@ export class Model extends People {
   #reject({ jid }: Session, to: string): void {
     const user = this.userAt(to);
     for (const reader of user.sessions)
-      if (to === user.jid ? reader.isListening || reader.isInterested : to === reader.jid) reader.offer(jid, 'error');
-  }
-
-  #end(session: Session): void {
-    endPresence(this, session);
-    this.sessions.delete(session.jid);
-    session.user.sessions.delete(session);
+      if (to === user.jid ? reader.isListening || reader.isInterested : to === reader.jid)
+        reader.offer({ from: jid, to, type: 'error' });
   }
 }

@@ -1,7 +1,6 @@
-/** The model of what follows when a user blocks somebody or activates a list. Spec: XEP-0016 §2.10, §2.11, XEP-0191
+/** The oracle of what follows when a user blocks somebody or activates a list. Spec: XEP-0016 §2.10, §2.11, XEP-0191
  *  §3.3, §3.4. @module */
-import { endDirected, showTo } from './availability.ts';
-import { wordsOf } from './people.ts';
+import { endDirected, probedBy, showTo } from './availability.ts';
 import type { People, Session, User } from './people.ts';
 
 /** Whether one session's word has gone to another, whatever the reader's list has made of it. */
@@ -9,34 +8,51 @@ const speaksTo = (other: Session, { jid, user, isListening }: Session): boolean 
   other.user !== user
   && (other.told.has(jid) || (isListening && (other.told.has(user.jid) || other.isShownTo(user.jid))));
 
+function heardElsewhere(people: People, session: Session): string[] {
+  const all = new Set([...(session.isShown ? probedBy(people, session) : []), ...session.told, ...session.visits]);
+  return [...all].filter((address) => !people.isHere(address) && session.allows('in', address));
+}
+
+export function block(people: People, user: User, jid: string, isOn: boolean): void {
+  changePrivacy(people, user, () => void user.blocked[isOn ? 'add' : 'delete'](jid));
+}
+
 export function changePrivacy(people: People, user: User, change: () => void): void {
   const before = [...user.sessions].map((session) => ({
     session,
-    shown: [...people.users.keys()].map((contact) => [contact, session.isShownTo(contact)] as const),
+    shown: user.contacts.map((contact) => [contact, session.isShownTo(contact)] as const),
+    far: heardElsewhere(people, session),
     heard: [...people.sessions.values()]
       .filter((other) => speaksTo(other, session))
       .map((other) => [other, session.allows('in', other.jid)] as const),
   }));
   change();
   user.hasLeft = undefined;
-  for (const { session, shown, heard } of before) {
+  for (const { session, shown, far, heard } of before) {
     for (const [contact, wasShown] of shown)
       if (session.isShownTo(contact) !== wasShown) showTo(people, session, contact, !wasShown);
     for (const to of session.told) if (!session.allows('other', to)) endDirected(people, session, to);
+    // The client hears no more of those elsewhere, so its server speaks for them.
+    for (const from of far.filter((each) => !session.allows('in', each))) {
+      session.visits.delete(from);
+      session.owed.push({ from, to: session.jid, type: 'unavailable' });
+    }
+    for (const to of heardElsewhere(people, session))
+      if (!far.includes(to)) people.deliver({ from: user.jid, to, type: 'probe' });
     for (const [other, wasHeard] of heard) {
       if (session.allows('in', other.jid) === wasHeard) continue;
       // A server need not remember what an earlier session, or one that is not available, was sent.
       const isKnown = session.isShown && session.offered.has(other.jid);
       if (wasHeard) {
         session.isPartingInDoubt ||= !isKnown && (session.told.has(other.jid) || session.told.has(other.user.jid));
-        session.owed.push(wordsOf(other.jid, 'unavailable'));
-        session.parted.add(other.jid).add(other.user.jid);
+        session.owed.push(other.presenceTo(session.jid, false));
+        session.parted.set(other.jid, 'gone').set(other.user.jid, 'gone');
         continue;
       }
-      const words = wordsOf(other.jid, 'available', other.isShownTo(user.jid) ? other.priority : undefined);
+      const content = other.isShownTo(user.jid) ? other.content : {};
       // Only what the session's probes would have brought is owed.
       const isOwed = isKnown && user.item(other.user.jid).to && other.isShownTo(user.jid);
-      session[isOwed ? 'owed' : 'allowed'].push(words);
+      session[isOwed ? 'owed' : 'allowed'].push({ from: other.jid, to: session.jid, type: 'available', ...content });
     }
   }
 }

@@ -1,8 +1,15 @@
 /** T5 and T7 for contacts elsewhere, who may send anything at any time, and a store that is slow or fails. Spec: RFC
- *  6121 §2.5, §3, §4.3. Not here: what is owed (user.ts), contacts of this server (../../presence/). @module */
+ *  6121 §2.5, §3, §4.3. Not here: what is owed (../../presence/). @module */
 import { isDeepStrictEqual } from 'node:util';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { Item } from '../../presence/people.ts';
+import { becomeAvailable, becomeUnavailable } from '../../presence/availability.ts';
+import { LONGEST_REQUEST, changeOf, probe } from '../../presence/contacts.ts';
+import { People } from '../../presence/people.ts';
+import type { Presence, Session as SessionState } from '../../presence/people.ts';
+import { block } from '../../presence/privacy.ts';
+import { TYPES, isKept } from '../../presence/subscription.ts';
+import type { SubscriptionType } from '../../presence/subscription.ts';
+import type { Session } from '../../simulator/client/session.ts';
 import type { Heard } from '../../simulator/client/stream.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
@@ -11,58 +18,59 @@ import { GATEWAY, JULIET, patience } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { presencesIn, wordsOf } from '../stanzas.ts';
-import type { Presence } from '../stanzas.ts';
-import { TYPES, isKept, received, sent } from './subscription.ts';
-import type { Outcome, SubscriptionType } from './subscription.ts';
-import { User } from './user.ts';
-import type { Client } from './user.ts';
 
 const [FRIAR, PARIS] = [`friar@${GATEWAY}`, `paris@${GATEWAY}`];
 
-class Contacts {
-  readonly user = new User();
-  readonly #stage: Stage;
-  readonly #limit: number;
+/** A session, and its state in the oracle. */
+interface Client {
+  readonly session: Session;
+  readonly state: SessionState;
+}
 
-  constructor(stage: Stage, limit: number) {
+class Contacts {
+  readonly people = new People([JULIET]);
+  readonly user = this.people.userAt(JULIET);
+  readonly clients: Client[] = [];
+  readonly #stage: Stage;
+  /** The last broadcast. Its time is told only if no subscriber was kept from it. */
+  #left = { at: 0, isSeenByAll: false };
+
+  constructor(stage: Stage) {
     this.#stage = stage;
-    this.#limit = limit;
   }
 
   get #phone(): Client {
-    return this.user.clients[0] as Client;
+    return this.clients[0] as Client;
   }
 
-  async broadcast(client: Client, random: Random): Promise<void> {
-    const status = this.user.statuses.has(client) && random.chance(0.6) ? undefined : random.text(4);
-    this.user.broadcast(client, status, this.#stage.world.loop.now);
-    await this.#stage.send(client.session, status === undefined ? { type: 'unavailable' } : { status });
+  async broadcast({ session, state }: Client, random: Random): Promise<void> {
+    const { people, user } = this;
+    const status = state.isShown && random.chance(0.6) ? undefined : random.text(4);
+    if (status === undefined) becomeUnavailable(people, state);
+    else becomeAvailable(people, state, { status });
+    const isSeenByAll = ![...user.blocked].some((contact) => user.item(contact).from);
+    this.#left = { at: this.#stage.world.loop.now, isSeenByAll };
+    await this.#stage.send(session, status === undefined ? { type: 'unavailable' } : { status });
   }
 
   async send(contact: string, type: SubscriptionType, random: Random): Promise<void> {
-    const { session, owed } = this.#phone;
+    const { session, state } = this.#phone;
     const stanza = { to: random.pick([contact, `${contact}/home`]), type, id: random.text(4), status: random.text(4) };
     const act = (): Promise<void> => this.#stage.send(session, stanza);
     const condition = this.user.blocked.has(contact)
       ? await act().then(() => 'not-acceptable')
-      : await this.#change(contact, sent(this.user.item(contact), type), stanza, act, random);
-    if (condition !== undefined)
-      owed.push({ from: stanza.to, to: session.jid, type: 'error', id: stanza.id, condition });
+      : await this.#change({ ...stanza, from: JULIET, to: contact }, act, random);
+    if (condition !== undefined) state.refuse(stanza, condition);
   }
 
-  /** A request that is too long is kept without its content (RFC 6121 §3.1.3). */
   async receive(contact: string, type: SubscriptionType, random: Random): Promise<void> {
-    const isLong = type === 'subscribe' && random.chance(0.2);
-    const bare = { from: contact, to: JULIET, type };
-    const stanza = { ...bare, id: random.text(4), status: random.text(isLong ? 2_100 : 4) };
+    const length = type === 'subscribe' && random.chance(0.2) ? LONGEST_REQUEST + 1 : 4;
+    const stanza = { from: contact, to: JULIET, type, id: random.text(4), status: random.text(length) };
     const act = (): Promise<void> => this.#stage.send('elsewhere', stanza);
-    const outcome = received(this.user.item(contact), type);
     if (this.user.blocked.has(contact)) return act();
-    const condition = await this.#change(contact, outcome, stanza, act, random);
+    const condition = await this.#change(stanza, act, random);
     if (condition === 'internal-server-error')
-      this.user.owed.push({ from: JULIET, to: contact, type: 'error', id: stanza.id, condition });
-    if (condition === undefined && type === 'subscribe' && outcome.isDelivered === true)
-      this.user.requests.set(contact, isLong ? bare : stanza);
+      this.people.deliver({ from: JULIET, to: contact, type: 'error', id: stanza.id, condition });
   }
 
   async remove(contact: string, random: Random): Promise<void> {
@@ -74,29 +82,29 @@ class Contacts {
       return this.#stage.settle();
     };
     const owed = item.isListed
-      ? await this.#change(contact, sent(item, 'remove'), {}, act, random)
+      ? await this.#change({ from: JULIET, to: contact, type: 'remove' }, act, random)
       : await act().then(() => 'item-not-found');
     this.#stage.run.expect('the error of the removal', answer(), owed ?? 'result');
   }
 
   async toggleBlock(contact: string): Promise<void> {
     await this.#stage.block(this.#phone.session, contact, !this.user.blocked.has(contact));
-    this.user.toggleBlock(contact);
+    block(this.people, this.user, contact, !this.user.blocked.has(contact));
   }
 
   async probe(contact: string, random: Random): Promise<void> {
     const to = random.pick([JULIET, JULIET, `${JULIET}/phone`, `${JULIET}/desk`]);
-    const probe = { from: random.pick([contact, `${contact}/home`]), to, type: 'probe' };
+    const stanza = { from: random.pick([contact, `${contact}/home`]), to, type: 'probe' };
     const id = random.chance(0.7) ? random.text(4) : undefined;
-    await this.#stage.send('elsewhere', { ...probe, id });
-    this.user.answerProbe(probe, contact, id);
+    await this.#stage.send('elsewhere', { ...stanza, id });
+    probe(this.people, { ...stanza, id });
   }
 
   /** What concerns one contact comes in order, but for the order of the user's sessions. The answer that she is away
    *  reads its time from the store, so it may follow a change that is being written. */
   judge(): void {
     const { run } = this.#stage;
-    const { owed, clients, left } = this.user;
+    const left = this.#left;
     const heard = this.#stage.takeElsewhere();
     const ordered = (all: readonly Presence[]): string[] =>
       [FRIAR, PARIS].flatMap((contact) => {
@@ -106,61 +114,46 @@ class Contacts {
         );
         return [...own.map(wordsOf).sort(), ...types];
       });
-    run.expect('the contacts read', ordered(presencesIn(heard)), ordered(owed.splice(0)));
+    run.expect('the contacts read', ordered(presencesIn(heard)), ordered(this.people.elsewhere.splice(0)));
     for (const stanza of heard) {
       if (typeof stanza === 'string' || stanza.attrs.from !== JULIET || stanza.attrs.type !== 'unavailable') continue;
       const stamp = Date.parse(stanza.getChild('delay', NS.delay)?.attrs['stamp'] ?? '') - EPOCH;
       run.expect('the answer says when she has left', Math.abs(stamp - left.at) < 100, left.isSeenByAll);
     }
-    for (const { session, owed: presence, pushes } of clients) {
+    for (const { session, state } of this.clients) {
+      const { owed, pushes } = state;
       const read = run.take(session);
-      run.expect(
-        `${session.name} reads`,
-        presencesIn(read).map(wordsOf).sort(),
-        presence.splice(0).map(wordsOf).sort(),
-      );
+      run.expect(`${session.name} reads`, presencesIn(read).map(wordsOf).sort(), owed.splice(0).map(wordsOf).sort());
       run.expect(`${session.name} is pushed`, read.flatMap(pushIn), pushes.splice(0));
     }
   }
 
-  /** While a change is being written, what it grants doesn't hold yet, and what it ends has ended.
+  /** Other steps come while the store writes a change, and it may fail.
    *  @returns the condition of the error, where it comes to nothing */
-  async #change(
-    contact: string,
-    outcome: Outcome,
-    stanza: Partial<Presence>,
-    act: () => Promise<void>,
-    random: Random,
-  ): Promise<string | undefined> {
-    const { user } = this;
-    const [before, after] = [user.item(contact), outcome.item];
-    const isFull = [...user.items.values()].filter(isKept).length >= this.#limit;
+  async #change(stanza: Presence, act: () => Promise<void>, random: Random): Promise<string | undefined> {
+    const { people, user, clients } = this;
+    const change = changeOf(people, user, stanza);
+    const { before, after } = change;
+    const isFull = [...user.items.values()].filter(isKept).length >= this.#stage.world.config.accounts.rosterLimit;
     if (isFull && isKept(after) && !isKept(before)) return act().then(() => 'resource-constraint');
     const isWritten = !isDeepStrictEqual(before, after);
     const [isSlow, isFailing] = [isWritten && random.chance(0.3), isWritten && random.chance(0.2)];
-    const isHidden = before.from && !after.from;
     if (isSlow || isFailing) this.#stage.faults.hold(isKept(after) ? 'roster.write' : 'roster.remove');
     await act();
-    if (isHidden) user.owed.push(...user.presencesTo(contact, false));
+    change.begin();
     if (isSlow) {
-      const during: Item = {
-        ...after,
-        from: before.from && after.from,
-        pendingIn: before.pendingIn && after.pendingIn,
-      };
-      user.items.set(contact, during);
-      const isSilent = during.from !== after.from || during.pendingIn !== after.pendingIn;
+      const isSilent = (after.from && !before.from) || (after.pendingIn && !before.pendingIn);
       // A probe would wait behind the contact's own stanza.
-      if (stanza.from === contact || random.chance(0.5)) await this.broadcast(user.clients[1] as Client, random);
-      else if (isSilent) await this.#stage.send('elsewhere', { from: contact, to: JULIET, type: 'probe' });
-      else await this.probe(contact, random);
+      if (stanza.to === JULIET || random.chance(0.5))
+        for (const desk of clients.slice(1)) await this.broadcast(desk, random);
+      else if (isSilent) await this.#stage.send('elsewhere', { from: stanza.to, to: JULIET, type: 'probe' });
+      else await this.probe(stanza.to, random);
     }
     const end = isFailing ? 'fail' : 'perform';
     if (isSlow || isFailing)
       await this.#stage.act(`the store is told to ${end}`, () => this.#stage.faults.release(end));
-    if (!isFailing) return void user.commit(contact, before, outcome, stanza);
-    user.items.set(contact, before);
-    if (isHidden) user.owed.push(...user.presencesTo(contact, true));
+    if (!isFailing) return void change.commit();
+    change.abort();
     return 'internal-server-error';
   }
 }
@@ -186,10 +179,12 @@ export const contactsElsewhere: Model = {
     const profiles = [run.random.chance(0.8), run.random.chance(0.5)].map((roster) => ({ ...plainProfile, roster }));
     const config = { ...patience, 'accounts.rosterLimit': limit };
     const stage = await new Stage(run).start({ config, profiles }, { hasGateway: true });
-    const contacts = new Contacts(stage, limit);
-    const { user } = contacts;
-    for (const [number, { roster }] of profiles.entries())
-      user.clients.push({ session: await stage.logIn(number), isInterested: roster, owed: [], pushes: [] });
+    const contacts = new Contacts(stage);
+    const { people, user, clients } = contacts;
+    for (const [number, { roster }] of profiles.entries()) {
+      const session = await stage.logIn(number);
+      clients.push({ session, state: Object.assign(people.begin(session.jid), { isInterested: roster }) });
+    }
     for (const random of run.steps(18)) {
       const contact = random.pick([FRIAR, FRIAR, FRIAR, PARIS]);
       const { pendingIn, pendingOut, from, isListed } = user.item(contact);
@@ -198,7 +193,7 @@ export const contactsElsewhere: Model = {
       await random.weighted<() => Promise<void>>([
         [5, () => contacts.send(contact, type(pendingIn), random)],
         [6, () => contacts.receive(contact, type(pendingOut), random)],
-        [5, () => contacts.broadcast(random.pick(user.clients), random)],
+        [5, () => contacts.broadcast(random.pick(clients), random)],
         [from ? 6 : 1, () => contacts.probe(contact, random)],
         [isListed ? 1 : 0.3, () => contacts.remove(contact, random)],
         [user.blocked.has(contact) ? 5 : 1, () => contacts.toggleBlock(contact)],

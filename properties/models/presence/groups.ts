@@ -2,6 +2,10 @@
  *  clients read (../../presence/). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { becomeAvailable, endSession, shownTo } from '../../presence/availability.ts';
+import { forgetContact, removeAccount, send } from '../../presence/contacts.ts';
+import { People } from '../../presence/people.ts';
+import type { User } from '../../presence/people.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
@@ -16,8 +20,8 @@ interface Member {
   readonly number: number;
   /** `unnoticed`: the account was made without a word to the server, which has not looked since. */
   account: 'there' | 'unnoticed' | 'none';
-  /** Its own items. */
-  readonly contacts: Map<string, 'both' | 'none' | 'approved'>;
+  /** Its state in the oracle. */
+  readonly user: User;
   session: Session | undefined;
   /** Of whom its client has last read that they are available. */
   readonly believed: Set<string>;
@@ -28,6 +32,7 @@ class Members {
   #groups: Readonly<Record<string, readonly string[]>> = {};
   #names: Readonly<Record<string, string>> = {};
   readonly #stage: Stage;
+  readonly #people: People;
   /** Several homes look for accounts after each removal. */
   readonly #isSpread: boolean;
 
@@ -35,10 +40,12 @@ class Members {
     this.#isSpread = isSpread;
     const { accounts, settings } = stage.world;
     this.#stage = stage;
+    this.#people = new People(accounts);
     this.all = accounts.map((jid, index) => {
       const friends = accounts.filter((other) => other !== jid && settings.contacts === 'both');
-      const contacts = new Map(friends.map((other) => [other, 'both'] as const));
-      return { jid, number: 2 * index, account: 'there', contacts, session: undefined, believed: new Set() };
+      const user = this.#people.userAt(jid);
+      for (const friend of friends) Object.assign(user.own(friend), { to: true, from: true, isListed: true });
+      return { jid, number: 2 * index, account: 'there', user, session: undefined, believed: new Set() };
     });
   }
 
@@ -59,12 +66,13 @@ class Members {
     if (member.session !== undefined) await this.logOut(member);
     member.believed.clear();
     member.session = await this.#stage.logIn(member.number);
+    becomeAvailable(this.#people, this.#people.begin(member.session.jid));
     if (member.account === 'unnoticed') this.#notice();
   }
 
   async logOut(member: Member): Promise<void> {
     await this.#stage.leave(member.session);
-    member.session = undefined;
+    this.#endSession(member);
   }
 
   async create(member: Member): Promise<void> {
@@ -78,10 +86,10 @@ class Members {
   /** Between members of a group that changes nothing. Others are approved beforehand (RFC 6121 §3.4). */
   async answer(member: Member, other: Member, random: Random): Promise<void> {
     const isShared = this.#shared(member, other).length > 0;
-    if (!isShared && member.contacts.get(other.jid) === 'both') return;
-    const type = isShared ? random.pick(['unsubscribe', 'unsubscribed']) : 'subscribed';
+    if (!isShared && member.user.own(other.jid).from) return;
+    const type = isShared ? random.pick(['unsubscribe', 'unsubscribed'] as const) : 'subscribed';
     await this.#stage.send(member.session as Session, { to: other.jid, type });
-    if (!isShared) member.contacts.set(other.jid, 'approved');
+    send(this.#people, member.user, other.jid, type);
   }
 
   /** The operator or the user asks for it. A removal that has failed can be asked for again. */
@@ -94,8 +102,8 @@ class Members {
       await this.#askRemoval(member, asker);
       await this.#expectAccount(member, true);
       if (asker !== undefined) await this.#stage.send(asker, { type: 'unavailable' });
-      for (const other of this.all) if (other.contacts.has(member.jid)) other.contacts.set(member.jid, 'none');
-      member.session = undefined;
+      forgetContact(this.#people, member.jid);
+      this.#endSession(member);
       this.#notice();
       this.judge();
       run.expect('the session goes on', session?.stream.state === 'open', asker !== undefined);
@@ -129,23 +137,20 @@ class Members {
   judge(): void {
     const { run } = this.#stage;
     for (const member of this.all) {
-      const { session, believed, contacts } = member;
+      const others = this.all.filter((other) => other !== member && this.#shared(member, other).length > 0);
+      member.user.shared = others.map(({ jid }) => jid);
+    }
+    for (const member of this.all) {
+      const { session, believed, user } = member;
       if (session === undefined) continue;
       for (const { from, type } of presencesIn(run.take(session)))
         if (type === 'available' || type === 'unavailable') believed[type === 'available' ? 'add' : 'delete'](from);
-      const [items, seen]: [string[], string[]] = [[], [session.jid]];
-      for (const other of this.all.filter((each) => each !== member)) {
-        const shared = this.#shared(member, other);
-        const subscription = shared.length > 0 ? 'both' : contacts.get(other.jid);
-        const state = [
-          subscription === 'both' ? 'both' : 'none',
-          '',
-          contacts.get(other.jid) === 'approved' ? 'true' : '',
-        ];
+      const items = this.all.flatMap((other) => {
+        const [{ from, isApproved, isListed }, shared] = [user.item(other.jid), this.#shared(member, other)];
         const name = shared.length > 0 ? (this.#names[other.jid] ?? '') : '';
-        if (subscription !== undefined) items.push([other.jid, name, ...state, ...shared].join(' | '));
-        if (subscription === 'both' && other.session !== undefined) seen.push(other.session.jid);
-      }
+        return isListed ? [other.jid, name, from ? 'both' : 'none', '', isApproved || '', ...shared].join(' | ') : [];
+      });
+      const seen = shownTo(this.#people, user).map(({ jid }) => jid);
       run.expect(`the roster of ${session.name}`, [...session.view.roster.values()].sort(), items.sort());
       run.expect(`${session.name} believes in`, [...believed].sort(), seen.sort());
     }
@@ -164,11 +169,16 @@ class Members {
     for (const member of this.all) if (member.account === 'unnoticed') member.account = 'there';
   }
 
+  #endSession(member: Member): void {
+    member.session = undefined;
+    for (const state of member.user.sessions) endSession(this.#people, state);
+  }
+
   #forget(member: Member): void {
-    Object.assign(member, { account: 'none', session: undefined });
-    member.contacts.clear();
+    member.account = 'none';
+    this.#endSession(member);
+    removeAccount(this.#people, member.user);
     if (this.#isSpread) this.#notice();
-    for (const { contacts } of this.all) if (contacts.has(member.jid)) contacts.set(member.jid, 'none');
   }
 
   async #askRemoval({ jid }: Member, asker?: Session): Promise<void> {
@@ -200,7 +210,7 @@ export const groupMembers: Model = {
     const members = new Members(stage, node !== undefined);
     for (const random of run.steps(14)) {
       const [member, other] = [random.pick(members.all), random.pick(members.all)];
-      const [isThere, areFriends] = [member.account !== 'none', member.contacts.get(other.jid) === 'both'];
+      const [isThere, areFriends] = [member.account !== 'none', member.user.own(other.jid).from];
       await random.weighted<() => Promise<void>>([
         [4, () => members.regroup(random)],
         [isThere ? (member.session ? 1 : 12) : 0, () => members.logIn(member)],

@@ -2,6 +2,7 @@
  *  Not here: how such a room answers (room.ts), how many a session may visit (places.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Presence } from '../../presence/people.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
 import { DRAIN_MS, GATEWAY, patience } from '../cast.ts';
@@ -9,7 +10,6 @@ import { someHomes } from '../homes/spread.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { presencesIn, wordsOf } from '../stanzas.ts';
-import type { Presence } from '../stanzas.ts';
 import { Room } from './room.ts';
 
 const NICKS = ['jule', 'jule', 'capulet'];

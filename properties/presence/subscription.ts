@@ -1,7 +1,24 @@
 /** What one subscription stanza does to a roster item. Spec: RFC 6121 §3, §A.2, §A.3. Not here: the sessions that read
  *  of it (contacts.ts). @module */
-import { noItem } from '../../presence/people.ts';
-import type { Item } from '../../presence/people.ts';
+
+/** What one roster says of one contact (RFC 6121 §A.1). */
+export interface Item {
+  to: boolean;
+  from: boolean;
+  pendingOut: boolean;
+  pendingIn: boolean;
+  isApproved: boolean;
+  isListed: boolean;
+}
+
+export const noItem: Readonly<Item> = {
+  to: false,
+  from: false,
+  pendingOut: false,
+  pendingIn: false,
+  isApproved: false,
+  isListed: false,
+};
 
 export const TYPES = ['subscribe', 'subscribed', 'unsubscribe', 'unsubscribed'] as const;
 export type SubscriptionType = (typeof TYPES)[number];
