@@ -25,6 +25,7 @@ export async function checkModel(model: Model, seed: number, options?: RunOption
     if (error instanceof Mismatch) return { fault: error.message, step: run.stepCount };
     throw error;
   } finally {
+    if (Object.keys(run.variations).length > 0) run.say(`variations: ${JSON.stringify(run.variations)}`);
     await run.end();
   }
 }

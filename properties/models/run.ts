@@ -1,5 +1,6 @@
 /** One history of a model: its chance, its world, its dialogue and its verdict. @module */
 import { isDeepStrictEqual } from 'node:util';
+import { crc32 } from 'node:zlib';
 import { bounds } from '../simulator/bounds.ts';
 import type { Session } from '../simulator/client/session.ts';
 import type { Heard } from '../simulator/client/stream.ts';
@@ -10,12 +11,17 @@ import { World } from '../simulator/world.ts';
 import type { Wrappers } from '../simulator/world.ts';
 import { Random } from '../world/random.ts';
 
+/** How often a variation is drawn. Most corner cases need several fixtures at once, so it is the exception. */
+const VARIATION_RATE = 0.2;
+
 /** Ends a history at the first difference from its model. */
 export class Mismatch extends Error {}
 
 export interface RunOptions extends Wrappers {
   /** The numbers of the steps that are left out, to reduce a history. */
   readonly dropped?: ReadonlySet<number>;
+  /** Takes the place of the drawn variations, so that a pinned history stays the same when a model gets new ones. */
+  readonly variations?: Readonly<Record<string, unknown>>;
   /** Told of each check that holds. */
   readonly onJudged?: () => void;
   /** Told each line of the dialogue. */
@@ -27,13 +33,38 @@ export class ModelRun {
   readonly random: Random;
   /** How many steps have begun, the dropped ones included. */
   stepCount = 0;
+  /** By name, what `vary` has drawn in place of the usual value. */
+  readonly variations: Record<string, unknown> = {};
+  readonly #seed: number;
   readonly #options: RunOptions;
   readonly #worlds: World[] = [];
   readonly #unread = new Map<Session, Heard[]>();
 
   constructor(seed: number, options: RunOptions = {}) {
     this.random = new Random(seed);
+    this.#seed = seed;
     this.#options = options;
+  }
+
+  /** Draws a size or a fixture for the whole history. The value depends on the seed and the name alone, so asking again
+   *  gives the same, and no other draw changes. */
+  vary<T>(name: string, usual: T, ...others: readonly T[]): T {
+    const { variations } = this.#options;
+    const random = new Random(crc32(`${name} ${this.#seed}`));
+    const drawn = random.chance(VARIATION_RATE) ? random.pick(others) : usual;
+    const value = variations === undefined ? drawn : ((variations[name] ?? usual) as T);
+    if (value !== usual) this.variations[name] = value;
+    return value;
+  }
+
+  /** Draws whether a fixture exists at all. */
+  has(fixture: string): boolean {
+    return this.vary(fixture, true, false);
+  }
+
+  /** Draws whether other steps and failures come between a request and its answer. */
+  get interrupts(): boolean {
+    return this.vary('interruptions', false, true);
   }
 
   /** Starts the servers, with their accounts and nobody logged in. Settings that are not given are the plain ones.

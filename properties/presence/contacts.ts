@@ -5,8 +5,9 @@ import type { People, Presence, Session, User } from './people.ts';
 import { noItem, received, sent, textOf } from './subscription.ts';
 import type { Item, SubscriptionType } from './subscription.ts';
 
-/** A longer request for a subscription is kept without its content (RFC 6121 §3.1.3). */
-export const LONGEST_REQUEST = 2_048;
+/** A longer request for a subscription is kept without its content (RFC 6121 §3.1.3). The oracle counts only its
+ *  status, so a history must not come just below the limit. */
+const LONGEST_REQUEST = 2_048;
 
 function showAll(people: People, user: User, contact: string, isShown: boolean): void {
   for (const session of user.sessions)

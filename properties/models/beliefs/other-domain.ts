@@ -40,6 +40,8 @@ export class OtherDomain {
   isGuestInside = false;
   /** The `id` of each message that it has read. */
   readonly read = new Set<string>();
+  /** How many requests it answers. At the next one it is cut off. */
+  answersLeft = Infinity;
   readonly #world: World;
   readonly #habits: Habits;
   #isReachable = true;
@@ -127,6 +129,7 @@ export class OtherDomain {
     const refuse = (condition: string): void =>
       reply(`<error type="cancel"><${condition} xmlns="${NS.stanzas}"/></error>`, 'error');
     if (type === 'error' || type === 'result') return;
+    if ((type === 'get' || type === 'probe') && (this.answersLeft -= 1) < 0) return this.disconnect('reset');
     if (stanza.name === 'presence') return this.#hearPresence(stanza, say);
     const isThere = this.resources.has(to) || (to === this.guest && this.isGuestInside);
     if (stanza.name === 'message') {

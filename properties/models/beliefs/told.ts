@@ -30,7 +30,9 @@ class Scene extends Stage {
   }
 
   async comeOnline(count = 2): Promise<void> {
-    const absent = this.world.devices.slice(0, count).filter(({ session }) => session === undefined);
+    const absent = this.world.devices
+      .slice(0, this.run.has('desk') ? count : 1)
+      .filter(({ session }) => session === undefined);
     await this.logInAll(...absent.map((device) => [device] as const));
   }
 
@@ -47,6 +49,8 @@ class Scene extends Stage {
     const session = this.#sessions.length > 0 ? random.pick(this.#sessions) : undefined;
     const occupant = `${random.pick(['club', 'inn'])}@${other.domain}/${session?.jid.split('/')[1]}`;
     const what = random.pick(['enters', 'enters', 'leaves', 'writes', 'closes', 'sees a contact', 'sees a contact']);
+    if ((what === 'enters' && !this.run.has('rooms')) || (what === 'sees a contact' && !this.run.has('contact')))
+      return;
     this.run.say(`${session?.name}: ${what} (${occupant})`);
     if (what === 'enters') session?.send(joinXml(occupant));
     else if (what === 'leaves') session?.send(`<presence to="${occupant}" type="unavailable"/>`);
@@ -90,7 +94,7 @@ class Scene extends Stage {
       const hall = session.view.rooms.get(ROOM);
       if (hall?.nick !== undefined) run.expect('the guest is seen', hall.occupants.has('guest'), other.isGuestInside);
     }
-    const jids = sessions.map(({ jid }) => jid);
+    const jids = run.has('contact') ? sessions.map(({ jid }) => jid) : [];
     run.expect('the resources that the other domain sees', [...other.seen].sort(), jids.sort());
     for (const session of this.world.sessions) this.beliefsOf(session);
     const lost = [...this.#sent].filter((id) => !other.read.has(id));
@@ -129,6 +133,13 @@ async function fail(run: ModelRun, scene: Scene, random: Random): Promise<void> 
   await scene.comeOnline(failure === 'SIGKILL' ? random.between(1, 2) : 2);
   await run.rest(awayMs + (awayMs === GONE_MS ? 3 * MINUTE : 0));
   if (awayMs === GONE_MS) scene.judgeAbsence();
+  if (run.interrupts && awayMs === 0) {
+    other.disconnect('reset');
+    other.answersLeft = random.below(5);
+    run.say(`it is back for ${other.answersLeft} answers`);
+    await Promise.all([other.connect(), run.rest(MINUTE)]);
+    other.answersLeft = Infinity;
+  }
   run.say('it is back');
   other.disconnect('reset');
   const connected = other.connect();
@@ -187,7 +198,7 @@ export const nobodyLeftBelieving: Model = {
     });
     run.say(JSON.stringify(habits));
     const other = (scene.other = new OtherDomain(scene.world, habits, chance.fork()));
-    await scene.addContact(JULIET, other.contact, 'both');
+    if (run.has('contact')) await scene.addContact(JULIET, other.contact, 'both');
     await Promise.all([other.connect(), run.rest()]);
     await scene.comeOnline();
     for (const random of run.steps(4)) {
@@ -201,12 +212,12 @@ export const nobodyLeftBelieving: Model = {
         const isOfRooms = random.chance(0.5);
         run.say(`it forgets ${isOfRooms ? 'its occupants' : 'its guest, and a contact changes,'} without a word`);
         if (isOfRooms) other.occupants.clear();
-        else other.toggle('a', true);
+        else if (run.has('contact')) other.toggle('a', true);
         other.isGuestInside &&= isOfRooms;
         await run.rest(isOfRooms ? ROOMS_MS : CONTACTS_MS);
       }
       scene.judge();
     }
-    for (const random of run.steps(1)) if (random.chance(0.4)) await hide(run, scene, random);
+    for (const random of run.steps(1)) if (random.chance(0.4) && run.has('contact')) await hide(run, scene, random);
   },
 };

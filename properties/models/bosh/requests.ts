@@ -65,6 +65,7 @@ class Scene extends Stage {
   /** Both log in unless they are there, and she makes a room. */
   async arrive(): Promise<void> {
     for (const device of [this.#his, this.#hers]) await this.online(device);
+    if (!this.run.has('room')) return;
     // A client destroys some of the rooms that it has made.
     for (let attempt = 0; attempt < 20 && this.juliet.view.rooms.size === 0; attempt += 1) {
       enter(this.juliet, `hall${this.world.nextNumber()}@${ROOMS}`, 'Juliet');
@@ -126,6 +127,7 @@ export const boshRequests: Model = {
     const scene = await new Scene(run).start({
       latencyMs: random.pick([0, 2, 30]),
       storeLatencyMs: random.pick([0, 2, 40]),
+      store: run.vary('store', 'memory', 'batched'),
     });
     const { world, site } = scene;
     await scene.arrive();
@@ -145,7 +147,11 @@ export const boshRequests: Model = {
       const sheWrites = (): void => run.say(`juliet writes ${scene.toHim.write(juliet, ROMEO, chance)}`);
       const endsWith = async (...words: string[]): Promise<void> => {
         await run.rest();
-        run.expect('her session ends with', scene.take(juliet), ['goodbye', ...words, 'closing tag']);
+        run.expect('her session ends with', scene.take(juliet), [
+          ...(run.has('room') ? ['goodbye'] : []),
+          ...words,
+          'closing tag',
+        ]);
       };
       let lateFrom: number | undefined;
       if (act === 'stops reading, and vanishes') juliet.stream.readAt(0);

@@ -37,7 +37,8 @@ export class Scene extends Stage {
   override async start({ hasAcks = false, hasFilter, ...settings }: SceneOptions = {}): Promise<this> {
     const { witness, accounts } = this;
     const extensions = hasFilter === true ? [witness.extension, filter] : [witness.extension];
-    await super.start(settings, { wrapStore: witness.wrapStore, extensions });
+    const contacts = this.run.vary('contacts', 'none', 'both');
+    await super.start({ contacts, ...settings }, { wrapStore: witness.wrapStore, extensions });
     for (const { server } of this.world.sites) server.core.observe(witness.observer);
     for (const jid of [...this.world.accounts, NOBODY])
       accounts.set(jid, Object.assign(new Account(jid, jid === ROMEO ? JULIET : ROMEO), { exists: jid !== NOBODY }));

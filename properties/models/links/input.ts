@@ -113,6 +113,10 @@ async function waitsForStore(scene: Scene, random: Random): Promise<void> {
   receive(scene, `<message id="${id}" from="${TYBALT}" to="${JULIET}/phone"><body>x</body></message>`);
   scene.queued.push(id);
   await scene.check();
+  if (scene.run.interrupts) {
+    await sends('answer')(scene, random);
+    await scene.check();
+  }
   scene.run.say(`the store goes on: ${outcome}`);
   scene.faults.release(outcome);
   scene.queued.pop();

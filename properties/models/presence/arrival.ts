@@ -31,8 +31,8 @@ export const presenceOnArrival: Model = {
       Object.assign(people.userAt(account).own(contact), { from: true, to });
       return stage.addContact(account, contact, to ? 'both' : 'from');
     };
-    await subscribe(JULIET, FRIAR, false);
-    await Promise.all([subscribe(JULIET, ROMEO, true), subscribe(ROMEO, JULIET, true)]);
+    if (run.has('contact elsewhere')) await subscribe(JULIET, FRIAR, false);
+    if (run.has('contact')) await Promise.all([subscribe(JULIET, ROMEO, true), subscribe(ROMEO, JULIET, true)]);
     const [juliet, romeo] = await stage.logInAll([0], [2]);
     const [hers, his] = [people.begin(juliet.jid), people.begin(romeo.jid)];
     // A stranger's probe is answered at once if the roster is at hand.
@@ -45,7 +45,7 @@ export const presenceOnArrival: Model = {
     let waiting: Presence[] = [];
     for (const random of run.steps(7)) {
       const from = random.pick([...speakers, romeo.jid, romeo.jid]);
-      const isBroadcast = from === romeo.jid && random.chance(0.6);
+      const isBroadcast = from === romeo.jid && run.has('contact') && random.chance(0.6);
       const type = (isBroadcast || from !== romeo.jid) && random.chance(0.3) ? 'unavailable' : 'available';
       const said = { from, to: JULIET, type, status: random.text(4) };
       if (from !== romeo.jid && isBehindWrite && random.chance(0.3)) {

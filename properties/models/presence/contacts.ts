@@ -2,8 +2,8 @@
  *  6121 §2.5, §3, §4.3. Not here: what is owed (../../presence/). @module */
 import { isDeepStrictEqual } from 'node:util';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { becomeAvailable, becomeUnavailable } from '../../presence/availability.ts';
-import { LONGEST_REQUEST, changeOf, probe } from '../../presence/contacts.ts';
+import { becomeAvailable, becomeUnavailable, endSession } from '../../presence/availability.ts';
+import { changeOf, probe } from '../../presence/contacts.ts';
 import { People } from '../../presence/people.ts';
 import type { Presence, Session as SessionState } from '../../presence/people.ts';
 import { block } from '../../presence/privacy.ts';
@@ -44,12 +44,11 @@ class Contacts {
   }
 
   async broadcast({ session, state }: Client, random: Random): Promise<void> {
-    const { people, user } = this;
+    const { people } = this;
     const status = state.isShown && random.chance(0.6) ? undefined : random.text(4);
     if (status === undefined) becomeUnavailable(people, state);
     else becomeAvailable(people, state, { status });
-    const isSeenByAll = ![...user.blocked].some((contact) => user.item(contact).from);
-    this.#left = { at: this.#stage.world.loop.now, isSeenByAll };
+    this.#noteBroadcast();
     await this.#stage.send(session, status === undefined ? { type: 'unavailable' } : { status });
   }
 
@@ -64,7 +63,7 @@ class Contacts {
   }
 
   async receive(contact: string, type: SubscriptionType, random: Random): Promise<void> {
-    const length = type === 'subscribe' && random.chance(0.2) ? LONGEST_REQUEST + 1 : 4;
+    const length = type === 'subscribe' && random.chance(0.2) ? 2_100 : 4;
     const stanza = { from: contact, to: JULIET, type, id: random.text(4), status: random.text(length) };
     const act = (): Promise<void> => this.#stage.send('elsewhere', stanza);
     if (this.user.blocked.has(contact)) return act();
@@ -128,6 +127,19 @@ class Contacts {
     }
   }
 
+  #noteBroadcast(): void {
+    const isSeenByAll = ![...this.user.blocked].some((contact) => this.user.item(contact).from);
+    this.#left = { at: this.#stage.world.loop.now, isSeenByAll };
+  }
+
+  async #loseDesk(): Promise<void> {
+    for (const { session, state } of this.clients.splice(1)) {
+      if (state.isShown) this.#noteBroadcast();
+      endSession(this.people, state);
+      await this.#stage.leave(session, 'cut');
+    }
+  }
+
   /** Other steps come while the store writes a change, and it may fail.
    *  @returns the condition of the error, where it comes to nothing */
   async #change(stanza: Presence, act: () => Promise<void>, random: Random): Promise<string | undefined> {
@@ -148,6 +160,7 @@ class Contacts {
         for (const desk of clients.slice(1)) await this.broadcast(desk, random);
       else if (isSilent) await this.#stage.send('elsewhere', { from: stanza.to, to: JULIET, type: 'probe' });
       else await this.probe(stanza.to, random);
+      if (this.#stage.run.interrupts && random.chance(0.5)) await this.#loseDesk();
     }
     const end = isFailing ? 'fail' : 'perform';
     if (isSlow || isFailing)
@@ -181,7 +194,7 @@ export const contactsElsewhere: Model = {
     const stage = await new Stage(run).start({ config, profiles }, { hasGateway: true });
     const contacts = new Contacts(stage);
     const { people, user, clients } = contacts;
-    for (const [number, { roster }] of profiles.entries()) {
+    for (const [number, { roster }] of profiles.slice(0, run.has('desk') ? 2 : 1).entries()) {
       const session = await stage.logIn(number);
       clients.push({ session, state: Object.assign(people.begin(session.jid), { isInterested: roster }) });
     }

@@ -112,6 +112,10 @@ class Members {
     this.#stage.faults.hold('account.remove');
     await this.#askRemoval(member, asker);
     if (random.chance(0.5)) await this.regroup(random);
+    if (run.interrupts) {
+      const other = random.pick(this.all.filter((each) => each !== member));
+      if (other.account === 'there') await (other.session ? this.logOut(other) : this.logIn(other));
+    }
     await this.#stage.act('the store removes it', () => this.#stage.faults.release());
     await this.#expectAccount(member, false);
     this.#forget(member);

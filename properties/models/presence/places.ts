@@ -132,7 +132,7 @@ export const limitedPlaces: Model = {
     const places = new Places(stage, await stage.logIn(0), limit);
     const { told, visits } = places.state;
     const cast = run.random.pick([rooms, people, [...rooms, ...people]]);
-    await places.broadcast(['available']);
+    if (run.has('initial presence')) await places.broadcast(['available']);
     for (const random of run.steps(18)) {
       const anybody = random.pick(cast);
       const known = random.chance(0.8) && told.size > 0 ? random.pick([...told]) : anybody;

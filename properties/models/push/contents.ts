@@ -67,9 +67,9 @@ function summaryOf({ type, sender, body, meanings }: Sent, isOpen: boolean): Rec
 
 function send(scene: Scene, random: Random, situation: Situation): Sent {
   const { phone, desk, romeo } = scene;
-  const isInRoom = (situation === 'detached' || situation === 'frozen') && random.chance(0.45);
+  const isInRoom = (situation === 'detached' || situation === 'frozen') && scene.run.has('room') && random.chance(0.45);
   const type = isInRoom ? 'groupchat' : random.pick(['chat', 'chat', 'chat', 'normal', 'normal', 'headline', 'error']);
-  const isOwn = situation !== 'unregistered' && situation !== 'absent' && random.chance(0.12);
+  const isOwn = situation !== 'unregistered' && situation !== 'absent' && scene.run.has('desk') && random.chance(0.12);
   const body = random.chance(0.6) ? random.pick(['Good night', `a\n${'🌹'.repeat(250)}`]) : undefined;
   // A room takes an invitation or its refusal as a request to itself.
   const possible = children.filter(([, xml]) => !isInRoom || !xml.includes(NS.mucUser));
@@ -89,7 +89,8 @@ async function enterUnread(run: ModelRun, scene: Scene): Promise<void> {
   const { phone, desk, romeo } = scene;
   await scene.enter(await scene.online(romeo));
   scene.write(ROOM, 'groupchat', '<body>history</body>');
-  await scene.enter(await scene.online(desk));
+  if (run.has('desk')) await scene.enter(await scene.online(desk));
+  else await run.rest();
   phone.session?.stream.readAt(0);
   await scene.enter(await scene.online(phone));
   scene.write(phone.jid, 'groupchat', '<body>from no room</body>', romeo);
@@ -122,8 +123,8 @@ export const worthwhile: Model = {
     const { phone, desk } = scene;
     const hasSession = situation !== 'unregistered' && situation !== 'absent';
     if (situation !== 'unregistered') await scene.register(phone);
-    if (hasSession) await scene.online(desk);
-    if (situation === 'detached' || situation === 'frozen') await enterUnread(run, scene);
+    if (hasSession && run.has('desk')) await scene.online(desk);
+    if ((situation === 'detached' || situation === 'frozen') && run.has('room')) await enterUnread(run, scene);
     if (situation === 'absent' || situation === 'detached')
       await scene.leave(phone.session, hasSession ? 'cut' : 'close');
     for (const random of run.steps(situation === 'unsent' || situation === 'frozen' ? 5 : 12)) {

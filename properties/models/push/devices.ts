@@ -107,7 +107,8 @@ export const addressed: Model = {
       profiles.map(({ presence, carbons }) => `priority ${presence}${carbons ? ' with carbons' : ''}`).join(', '),
     );
     if (list !== undefined) await makeLists(scene, list);
-    const all = [await arrange(run, scene, scene.phone, list), await arrange(run, scene, scene.desk, list)];
+    const all = [await arrange(run, scene, scene.phone, list)];
+    if (run.has('desk')) all.push(await arrange(run, scene, scene.desk, list));
     for (const each of run.steps(6)) await step(run, scene, each, all, list);
   },
 };

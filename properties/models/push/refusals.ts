@@ -50,7 +50,8 @@ export const refusals: Model = {
   async play(run) {
     const scene = await new Scene(run).start({});
     const { phone, desk } = scene;
-    for (const device of [desk, phone]) {
+    const others = run.has('desk') ? [desk] : [];
+    for (const device of [...others, phone]) {
       await scene.register(device);
       await scene.leave(device.session);
     }
@@ -76,12 +77,13 @@ export const refusals: Model = {
         const id = scene.write(JULIET, 'chat', CALL);
         await scene.world.loop.pass(50);
         const isKnown = count < MOST_REFUSALS;
-        const nodes = isKnown ? [desk.name, phone.name] : [desk.name];
+        const nodes = (isKnown ? [...others, phone] : others).map(({ name }) => name);
         const refused = isKnown && answer !== 'result' ? [`push-refused ${SERVICE} ${answer}`] : [];
         const told = scene.take().map(({ node }) => node);
         run.expect('the nodes that are told', told.sort(), nodes);
         run.expect(`observers of ${id}`, scene.explanationsOf(id), [
           ...refused,
+          ...(nodes.length === 0 ? ['push-skipped no-device'] : []),
           ...nodes.map(() => `push-sent ${SERVICE}`),
         ]);
         if (!isKnown) break;

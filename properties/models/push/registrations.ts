@@ -51,7 +51,7 @@ class History {
     const surplus = random.chance(0.15) ? random.below(2) : undefined;
     const padded = surplus === undefined ? node : node.padEnd(MOST_CHARACTERS + surplus - form.length, 'n');
     if (surplus === 1) return this.#scene.set(by, enabling(padded, service, form), 'resource-constraint');
-    await this.#scene.set(by, enabling(padded, service, form));
+    if (!(await this.#change(by, enabling(padded, service, form), random))) return;
     this.#drop(service, padded);
     this.#all = [...this.#all, { service, node: padded, secret, by }].slice(-MOST_SERVICES);
   }
@@ -69,8 +69,7 @@ class History {
       await this.#scene.set(session, request, 'internal-server-error');
       return;
     }
-    await this.#scene.set(session, request);
-    this.#drop(service, node);
+    if (await this.#change(session, request, random)) this.#drop(service, node);
   }
 
   async askWrongly(random: Random): Promise<void> {
@@ -140,6 +139,21 @@ class History {
     this.#run.expect('the services are told', told.sort(), calls.flatMap(() => due).sort());
   }
 
+  /** Asks for a change. Its session may end while the store writes it, and the write may fail.
+   *  @returns whether the change is made */
+  async #change(session: Session, payload: string, random: Random): Promise<boolean> {
+    const scene = this.#scene;
+    if (!this.#run.interrupts || random.chance(0.6)) return scene.set(session, payload).then(() => true);
+    scene.faults.hold('document.write', { where });
+    scene.request(session, ['set', payload]);
+    await scene.settle();
+    await scene.leave(session, 'cut');
+    const outcome = scene.faults.held.length > 0 && random.chance(0.4) ? 'fail' : 'perform';
+    await scene.act(`the store is to ${outcome} the write`, () => scene.faults.release(outcome));
+    scene.faults.heal();
+    return outcome === 'perform';
+  }
+
   #deviceOf(random: Random): Device {
     return random.pick([this.#scene.phone, this.#scene.desk]);
   }
@@ -193,8 +207,11 @@ export const registrations: Model = {
   async play(run) {
     const profileOf = (login: Profile['login']): Profile => ({ ...plainProfile, management: 'acks', login });
     const profiles = [profileOf(run.random.pick(['plain', 'plain', 'sasl2'])), profileOf('plain')];
-    const history = new History(run, await new Scene(run).start({ profiles }));
-    for (const random of run.steps(2)) await history.enable(random);
+    const history = new History(
+      run,
+      await new Scene(run).start({ profiles, store: run.vary('store', 'memory', 'batched') }),
+    );
+    for (const random of run.steps(run.has('registration') ? 2 : 0)) await history.enable(random);
     for (const random of run.steps(8)) {
       await history[random.weighted(acts)](random);
       await history.probe(random);

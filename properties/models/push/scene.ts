@@ -39,7 +39,8 @@ export class Scene extends Stage {
 
   /** Also connects the service and Romeo. */
   override async start(settings?: Partial<Settings>, options?: StageOptions): Promise<this> {
-    const { run, world } = await super.start(settings, options);
+    const config = { 'archive.accounts': this.run.has('archive'), ...settings?.config };
+    const { run, world } = await super.start({ ...settings, config }, options);
     [this.phone, this.desk, this.romeo] = world.devices as [Device, Device, Device];
     this.service = world.pushServiceOf(JULIET) as PushService;
     this.service.onRequest = (request) => {

@@ -202,7 +202,7 @@ export const accountsEnd: Model = {
     const model = new Account(isSpread);
     const outcomes: string[] = [];
     core.observe({ onRemoval: ({ outcome }) => void outcomes.push(outcome) });
-    driver.feed({ type: 'groups.changed', groups: { All: ['@all'] } });
+    if (run.has('group')) driver.feed({ type: 'groups.changed', groups: { All: ['@all'] } });
     const romeo = scene.connect('binds, and opens a room and a node', ROMEO);
     const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;
     const room = `<presence to="${ROOM}/romeo"><x xmlns="${NS.muc}"/></presence>${iq('set', form, ROOM)}`;
@@ -217,6 +217,7 @@ export const accountsEnd: Model = {
       const { directed = 0, resources, accounts } = core.census();
       // Another home hears of a removal only when the contacts have been told.
       const known = { ...model.known, ...(isSpread && model.removal && { group }) };
+      known.group &&= run.has('group');
       run.expect('romeo finds juliet in', { group, room: inRoom, node, presence: directed > 1 }, known);
       // The home that has passed a request on reports its failure, too.
       const told = outcomes.splice(0);

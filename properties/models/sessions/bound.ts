@@ -43,6 +43,20 @@ async function bindAfterLogin(scene: Scene, random: Random): Promise<Connection>
   return client;
 }
 
+/** A client is gone before the store has answered for its binding, or has failed. It must leave nothing behind. */
+async function abandonBinding(scene: Scene, random: Random): Promise<void> {
+  const client = scene.connect('binds, and loses its connection while the store is asked').logIn();
+  await scene.step();
+  scene.faults.hold('account.read', { account: JULIET });
+  client.stream.send(bindXml('phone'));
+  await scene.step();
+  client.stream.cut('reset');
+  await scene.step();
+  scene.faults.release(random.pick(['perform', 'fail']));
+  await scene.step();
+  scene.run.expect('accounts in memory', scene.census.accounts, 1);
+}
+
 /** @param archived the ids of the archive's messages; undefined without an archive */
 async function bindWithLogin(
   scene: Scene,
@@ -111,6 +125,7 @@ export const answerToBinding: Model = {
     romeo.due.push('bound');
     await scene.step();
     for (const random of run.steps(4)) {
+      if (run.interrupts) await abandonBinding(scene, random);
       const isInline = random.chance(0.6);
       const client = await (isInline ? bindWithLogin(scene, random, romeo, archived) : bindAfterLogin(scene, random));
       client.stream.close();

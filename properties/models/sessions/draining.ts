@@ -40,7 +40,8 @@ export const drainsInTime: Model = {
     const { driver } = scene.site.server;
     /** Those that drain are in the order in which they have begun to. */
     let occupants: Occupant[] = [];
-    for (const [index, account] of [JULIET, JULIET, ROMEO, ROMEO, ROMEO].entries()) {
+    const accounts = [JULIET, JULIET, ROMEO, ROMEO, ROMEO].slice(0, run.vary('occupants', 5, 1, 2, 3));
+    for (const [index, account] of accounts.entries()) {
       const [name, hasAcks] = [`device${index}`, run.random.chance(0.4)];
       const connection = scene.connect(`binds ${name}${hasAcks ? ' with acknowledgements' : ''}, and enters`, account);
       connection.logIn(bindXml(name) + (hasAcks ? enableXml() : '') + joinXml(`${ROOM}/${name}`));

@@ -120,7 +120,8 @@ export const replacedInOrder: Model = {
   histories: 25,
   async play(run) {
     const isSpread = run.random.chance(0.4);
-    const scene = await new Scene(run).start({}, { node: isSpread ? someHomes(run) : undefined });
+    const config = { 'archive.accounts': run.has('archive') };
+    const scene = await new Scene(run).start({ config }, { node: isSpread ? someHomes(run) : undefined });
     const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;
     const romeo = scene.connect('binds, and opens a room', ROMEO);
     romeo.logIn(`${bindXml('desk')}${joinXml(`${ROOM}/romeo`)}<iq type="set" id="open" to="${ROOM}">${form}</iq>`);

@@ -37,8 +37,8 @@ export const behindArchive: Model = {
   async play(run) {
     const stage = await new Stage(run).start({ config: patient });
     const { world, faults } = stage;
-    const sessions = await stage.logInAll([`${JULIET}/phone`, { presence: 0 }], [`${JULIET}/desk`, { presence: 0 }]);
-    const [phone] = sessions;
+    const phone = await stage.logIn(`${JULIET}/phone`, { presence: 0 });
+    const sessions = run.has('desk') ? [phone, await stage.logIn(`${JULIET}/desk`, { presence: 0 })] : [phone];
     const full = new Set<Session>();
     let waiting: Message[] = [];
     faults.hold('archive.append', { count: Infinity });

@@ -88,7 +88,7 @@ export const reportedFates: Model = {
   spec: ['RFC 6121 §8.5', 'RFC 6120 §8.3.1', 'DESIGN D7'],
   histories: 40,
   async play(run) {
-    const stage = await new Stage(run).start();
+    const stage = await new Stage(run).start({ config: { 'archive.accounts': run.has('archive') } });
     const { world } = stage;
     const [phone, desk, romeo, romeosDesk] = await stage.logInAll(
       [PHONE, { presence: 1, management: run.random.pick(['none', 'acks', 'acks']) }],
@@ -137,7 +137,7 @@ export const reportedFates: Model = {
         routes: end === undefined ? [receiver.jid] : undefined,
         copies: copiers.length > 0 ? copiers.map(({ jid }) => jid) : undefined,
         hasRule: fate === 'dropped',
-        isArchived: isCopied && (fate === 'delivered' || fate === 'stored'),
+        isArchived: run.has('archive') && isCopied && (fate === 'delivered' || fate === 'stored'),
       };
       run.expect('fates', fatesOf(world, id, romeo), [defined(expected)]);
       run.expect('errors', errorsOf(stage, romeo, id), fate === 'bounced' ? [condition] : []);

@@ -37,7 +37,7 @@ export const firstPresence: Model = {
   spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.1.2', 'XEP-0191 §3.3'],
   histories: 60,
   async play(run) {
-    const stage = await new Stage(run).start({ contacts: 'both', config: patient });
+    const stage = await new Stage(run).start({ contacts: run.has('contacts') ? 'both' : 'none', config: patient });
     const { world, faults } = stage;
     const stanza = run.random.pick(stanzas);
     // The roster is read for the first presence of the account.
@@ -122,8 +122,8 @@ export const firstPresence: Model = {
       } else if (act === 'probe') {
         run.say(`${romeo.name} probes`);
         romeo.send(`<presence type="probe" to="${JULIET}"/>`);
-        if (isComing) held.probes += 1;
-        else due.answers += 1;
+        if (run.has('contacts') && isComing) held.probes += 1;
+        else if (run.has('contacts')) due.answers += 1;
       } else if (act === 'block') {
         run.say(`${desk.name} blocks ${NURSE}`);
         world.blocks.command(desk, NURSE, (isBlocked = true));

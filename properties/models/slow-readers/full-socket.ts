@@ -187,8 +187,10 @@ export const fullSocket: Model = {
   spec: ['RFC 6120 §10.1', 'RFC 6121 §8.5', 'XEP-0016 §2.10'],
   histories: 50,
   async play(run) {
-    // Nothing is set aside when the phone is unavailable.
-    const stage = await new Stage(run).start({ contacts: 'both', config: { ...patient, 'offline.asideDays': 0 } });
+    // Nothing is set aside when the phone is unavailable. The archive stays: without it the server does not ask soon
+    // what has left a socket, and in doubt offers the desk what the phone has read (DESIGN D16).
+    const config = { ...patient, 'offline.asideDays': 0 };
+    const stage = await new Stage(run).start({ contacts: 'both', config });
     const sessions = await stage.logInAll(
       [`${JULIET}/phone`, { presence: run.random.below(2) }],
       [`${JULIET}/desk`, { presence: 0 }],

@@ -14,7 +14,8 @@ export const storedWhileFull: Model = {
   spec: ['XEP-0160 §2', 'RFC 6120 §10.1', 'RFC 6121 §8.5.2.1.1'],
   histories: 25,
   async play(run) {
-    const stage = await new Stage(run).start({ config: patient });
+    const config = { ...patient, 'archive.accounts': run.has('archive') };
+    const stage = await new Stage(run).start({ config }, { pageSize: run.vary('page', Infinity, 1, 2) });
     const { world } = stage;
     const phone = await stage.logIn(`${JULIET}/phone`, { presence: -1 });
     const stored: string[] = [];
@@ -63,7 +64,7 @@ export const asideAndUnread: Model = {
   async play(run) {
     const stage = await new Stage(run).start({ bufferBytes: 4_096, config: patient });
     const { world } = stage;
-    const jids = [`${JULIET}/script`, `${JULIET}/bot`];
+    const jids = [`${JULIET}/script`, `${JULIET}/bot`].slice(0, run.has('bot') ? 2 : 1);
     const management = run.random.pick(['none', 'none', 'acks'] as const);
     const heir = run.random.pick([...jids, `${JULIET}/desk`]);
     const sessions = await stage.logInAll(...jids.map((jid, index) => [jid, index > 0 ? { management } : {}] as const));

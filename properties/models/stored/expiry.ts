@@ -35,7 +35,10 @@ export const expiry: Model = {
   histories: 30,
   async play(run) {
     const days = run.random.pick([1, 1, 2, false] as const);
-    const scene = await new Scene(run).start({ config: { 'archive.days': days } }, { wrapStore });
+    const scene = await new Scene(run).start(
+      { config: { 'archive.days': days } },
+      { wrapStore, pageSize: run.vary('page', Infinity, 1, 2) },
+    );
     const { faults, romeo, site } = scene;
     const device = scene.device(`${JULIET}/phone`, { management: 'acks', presence: 0 });
     /** By `id`, since when the archive has a message. */

@@ -32,7 +32,7 @@ export const offlineMessages: Model = {
     const hasArchive = run.random.chance(0.6);
     const hasLists = run.random.chance(0.4);
     const config = { 'offline.limit': limit, 'offline.asideDays': asideDays, 'archive.accounts': hasArchive };
-    const scene = await new Scene(run).start({ config });
+    const scene = await new Scene(run).start({ config, store: run.vary('store', 'memory', 'batched') });
     const { romeo, site, world } = scene;
     const nurse = scene.device(`${NURSE}/desk`);
     const rules = new OfflineRules(limit, asideDays * DAY_MS);
@@ -132,7 +132,7 @@ export const offlineMessages: Model = {
       rules.pass(hours * 3_600_000);
     }
 
-    for (const random of run.steps(2)) {
+    for (const random of run.steps(run.has('stored messages') ? 2 : 0)) {
       send(random);
       await judge();
     }

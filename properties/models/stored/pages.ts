@@ -202,7 +202,8 @@ export const pagesOfMessages: Model = {
     };
     const scene = await new Scene(run, STEP_MS).start({ config }, { pageSize: run.random.between(1, 3) });
     const paging = new Paging(run, scene, keepsAside);
-    for (let count = run.random.between(1, 5); count > 0; count -= 1) await paging.send(true);
+    for (let count = run.has('stored messages') ? run.random.between(1, 5) : 0; count > 0; count -= 1)
+      await paging.send(true);
     for (const random of run.steps(16)) {
       const { phone, isReading } = paging;
       if (phone === undefined) {

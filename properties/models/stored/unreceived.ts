@@ -210,7 +210,7 @@ export const unreceivedMessages: Model = {
       await random.weighted<() => unknown>([
         [2.5, () => sendSome(random)],
         [session === undefined ? 10 : 0, () => logIn(random.pick([0, 0, -1]))],
-        [desk.session === undefined ? 3 : 0, () => scene.logIn(desk)],
+        [desk.session === undefined && run.has('desk') ? 3 : 0, () => scene.logIn(desk)],
         [session !== undefined && !isAsleep ? 6 : 0, () => fallAsleep(random, session as Session)],
         [isAsleep ? 1 : 0, () => wake(session as Session)],
         [session?.stream.state === 'open' ? 0.7 : 0, () => end(session as Session)],

@@ -3,10 +3,13 @@ import { expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from '../../../properties/models/homes/moved.ts';
+import type { Model } from '../../../properties/models/model.ts';
 import { contactsElsewhere } from '../../../properties/models/presence/contacts.ts';
+import type { RunOptions } from '../../../properties/models/run.ts';
 import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.ts';
 
-test.each([
+// A failure prints its variations, which go behind the seed.
+test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a late message does not make an older one timely', deadSocket, 1171275782],
   ['each message that a socket gives back takes its former position', deadSocket, 1812469231],
   ['a last activity may differ by milliseconds', restartChangesNothing, 1172841297],
@@ -15,6 +18,6 @@ test.each([
   ['unavailable presence to a bare JID leaves that to a full JID', homesLookLikeOneCore, 1812472842],
   ['the answer to a probe may wait for the store', contactsElsewhere, 510433821],
   ['that to a probe for a full JID has no time to wait for', contactsElsewhere, 510435626],
-])('%s', async (_what, model, seed) => {
-  expect(await checkModel(model, seed)).toBeUndefined();
+])('%s', async (_what, model, seed, variations = {}) => {
+  expect(await checkModel(model, seed, { variations })).toBeUndefined();
 });
