@@ -33,7 +33,7 @@ export const shortName = (jid: string): string => jid.replaceAll('@verona.test',
 /** The entries of an object that differ from those of a plain one. */
 function differences(of: object, plain: object): string[] {
   return Object.entries(plain).flatMap(([key, value]) => {
-    const text = JSON.stringify(of[key as keyof typeof of]);
+    const text = JSON.stringify(of[key as keyof typeof of] ?? value);
     return text === JSON.stringify(value) ? [] : `${key} ${text.replaceAll('"', '')}`;
   });
 }

@@ -140,6 +140,7 @@ export class World implements DeviceHost {
         credentials,
         random: entropy,
         config: configOf({ ...own, ...settings.config }),
+        sizes: settings.sizes,
         disk,
         extensions,
         onRunning: () => this.failures.noteRunning(domain, loop.now),

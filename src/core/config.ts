@@ -2,6 +2,7 @@
  *  (runtime), the configuration file (cli). @module */
 import type { ArchiveConfig, CallsConfig, FilesConfig, PubsubConfig, RoomsConfig } from './config-services.ts';
 import type { OfferedOperation } from './operation.ts';
+import { defaultSizes, type Sizes } from './sizes.ts';
 
 export * from './config-services.ts';
 
@@ -157,6 +158,9 @@ export interface CoreConfig extends AccountLimits {
   /** Characters of one page of stored or archived messages: what a client that reads slowly must be able to leave unread; 262,144 unless given, and
    *  never more than `resumption.queue`. A message that is longer is a page of its own. */
   readonly pageLength?: number;
+  /** Other sizes of batches and pages, for the simulation.
+   *  @internal */
+  readonly sizes?: Partial<Sizes>;
   /** Whether clients and other servers are offered to acknowledge what they get (XEP-0198); true unless given. */
   readonly streamManagement?: boolean;
   /** Those that are not given are those of {@link defaultResumption}. */
@@ -212,7 +216,8 @@ export const archivesAccounts = ({ archive }: CoreConfig): boolean =>
   archive !== undefined && archive.accounts !== false;
 
 /** The characters of one page of messages. */
-export const pageLengthOf = ({ pageLength = 262_144, resumption }: CoreConfig): number => Math.min(pageLength, resumption?.queue ?? defaultResumption.queue);
+export const pageLengthOf = ({ pageLength = defaultSizes.pageLength, resumption, sizes }: CoreConfig): number =>
+  Math.min(sizes?.pageLength ?? pageLength, resumption?.queue ?? defaultResumption.queue);
 
 /** The defaults of federation, where there is any.
  *  @example

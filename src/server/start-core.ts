@@ -20,7 +20,10 @@ import { keptSecret, makeSecret, readSecret } from '../config/secret.ts';
 import { pagesOriginOf } from './pages/origin.ts';
 
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
-export type CoreExternals = Pick<CoreConfig, 'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery'>;
+export type CoreExternals = Pick<
+  CoreConfig,
+  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes'
+>;
 
 /** Reads the secrets that a configuration names, and makes the core's configuration.
  *  @param sharedSecret what all processes of a cluster have in the place of a secret of their own */

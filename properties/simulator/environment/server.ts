@@ -85,6 +85,7 @@ export interface ServerParts {
   readonly loop: ProcessLoop;
   readonly random: Random;
   readonly config: Config;
+  readonly sizes?: CoreConfig['sizes'] | undefined;
   readonly disk: Pick<Disk, 'open' | 'removed'>;
   readonly connect: Connect;
   /** The keys of the one password that everybody has. */
@@ -134,6 +135,7 @@ export class Server {
       startedAt: now(),
       recovery: recoveryOf(config, now()),
       ...(files && { files }),
+      ...(parts.sizes && { sizes: parts.sizes }),
     });
     const features = [...featuresOf(config), ...(parts.extensions ?? [])];
     const core = parts.wrapCore(createCore(coreConfig, features), coreConfig, config);

@@ -3,6 +3,7 @@
  *  a new switch or limit is covered without an entry here. @module */
 import fc from 'fast-check';
 import { configKeys } from '../../../src/config/config-schema.ts';
+import { defaultSizes, type Sizes } from '../../../src/core/sizes.ts';
 import type { DiskOptions } from '../environment/disk.ts';
 import type { LineOptions } from '../environment/line.ts';
 import type { BoshManner, Transport } from '../environment/server.ts';
@@ -35,6 +36,8 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly servers: 1 | 2;
   /** Keys of the configuration file that differ from the defaults. */
   readonly config: Readonly<Record<string, boolean | number>>;
+  /** The batches and pages of the core that are smaller than in a real server. */
+  readonly sizes?: Partial<Sizes>;
   /** The subscriptions at the beginning. `any`: each roster has its own idea of each contact, as after a loss. */
   readonly contacts: 'none' | 'both' | 'any';
   readonly timerLatenessMs: number;
@@ -63,6 +66,7 @@ export const plainProfile: Profile = {
 export const plainSettings: Omit<Settings, 'seed' | 'profiles'> = {
   servers: 1,
   config: {},
+  sizes: {},
   contacts: 'none',
   store: 'memory',
   storeLatencyMs: 0,
@@ -107,6 +111,14 @@ const change = fc.oneof(
 /** One of the values, each as often as it is listed. */
 export const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
 
+/** Most sizes are lowered together, since a history uses few of them. A `…Length` counts characters. */
+const smallSizes: fc.Arbitrary<Partial<Sizes>> = fc.record(
+  Object.fromEntries(
+    Object.keys(defaultSizes).map((name) => [name, name.endsWith('Length') ? oneOf(1, 600, 15_000) : oneOf(1, 2, 3)]),
+  ),
+  { requiredKeys: [] },
+);
+
 const profile: fc.Arbitrary<Profile> = fc.record({
   transport: oneOf('tls', 'tls', 'starttls', 'websocket'),
   login: oneOf('plain', 'scram', 'scram', 'sasl2', 'token'),
@@ -125,6 +137,7 @@ export const settings: fc.Arbitrary<Settings> = fc.record({
     { weight: 3, arbitrary: fc.constant({}) },
     { weight: 2, arbitrary: fc.array(change, { minLength: 3, maxLength: 12 }).map(Object.fromEntries) },
   ),
+  sizes: fc.oneof({ weight: 2, arbitrary: fc.constant({}) }, { weight: 1, arbitrary: smallSizes }),
   contacts: oneOf('none', 'both', 'any'),
   store: oneOf('memory', 'memory', 'memory', 'memory', 'batched', 'batched', 'sqlite', 'sqlite'),
   storeLatencyMs: oneOf(0, 2, 2, 40),

@@ -8,8 +8,6 @@ import { isWaiting } from '../stanzas/time.ts';
 
 /** Milliseconds between two times that it is looked for. */
 const PAUSE = 600_000;
-/** Messages that are removed at a time: SQLite needs some 30 ms for them, and others wait. */
-const BITE = 250;
 const MONTH = 2_592_000_000;
 
 /** For how many milliseconds messages are kept. */
@@ -28,8 +26,8 @@ export function tidy(kernel: Kernel): void {
   const before = at - retentionOf(kernel.config);
   const bite = (): void =>
     kernel.ask(
-      { op: 'archive.expire', before, limit: BITE },
-      (removed) => void (removed >= BITE && bite()),
+      { op: 'archive.expire', before, limit: kernel.sizes.sweepBatch },
+      (removed) => void (removed >= kernel.sizes.sweepBatch && bite()),
       () => {},
     );
   bite();

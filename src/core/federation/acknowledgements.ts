@@ -15,8 +15,6 @@ import { Arrivals } from './arrivals.ts';
 import { handedOver } from './outbound-stanza.ts';
 import type { OutboundStanza, Sender } from './outbound-stanza.ts';
 
-/** The number of unacknowledged stanzas at which an acknowledgement is requested at once. */
-const window = 100;
 /** The delay between a stanza and the request for its acknowledgement. Requests are cheap between servers, and a short
  *  delay leaves less in doubt when a connection breaks. */
 const askAfterMs = 100;
@@ -62,7 +60,7 @@ export class Acknowledgements {
     this.#kernel = kernel;
     this.#stream = stream;
     this.#name = stream.id;
-    this.#advance({ type: 'counting.begun', modulus: MODULUS, window });
+    this.#advance({ type: 'counting.begun', modulus: MODULUS, window: kernel.sizes.serverWindow });
   }
 
   /** The stream on which counting has begun; those that resume it keep this name. */

@@ -232,7 +232,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
     copied: (had ?? copied) && refill(noneCopied(kernel), [...(had ?? []), ...(copied ?? [])]),
   } satisfies Partial<StoreCursor>);
   resource.deferred = new DeferredStanzas();
-  for (const xml of moved.deferred) resource.deferred.defer(xml, undefined, resource.jid);
+  for (const xml of moved.deferred) resource.deferred.defer(xml, undefined, resource.jid, kernel.sizes.deferredLength);
   for (const id of moved.requests) resource.requests.set(id, stepIq.initial);
   if (fetched !== undefined) (resource.cursor.fetched = new Fetched()).add(...fetched);
   return resource;

@@ -11,8 +11,6 @@ import type { ArchivePage } from '../store/archive-operations.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 
-const PAGE = 250;
-
 /** Stores what a former core may not have delivered.
  *  @param until the time from which on the archive has this core's own messages, where it serves already */
 export function* storeUnreceived(kernel: Kernel, account: BareJid, noted: UnreceivedNote, until?: number): Task {
@@ -29,7 +27,7 @@ export function* storeUnreceived(kernel: Kernel, account: BareJid, noted: Unrece
       ...(until !== undefined && until >= since && { end: until }),
       ...(last !== undefined && { after: last }),
       isLast: false,
-      limit: PAGE,
+      limit: kernel.sizes.recoveryPage,
       maxLength: pageLengthOf(kernel.config),
     });
     const owed = (page?.messages ?? [])

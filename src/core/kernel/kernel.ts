@@ -27,6 +27,7 @@ import type { Farewell } from '../state/presence-records.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { StreamId } from '../input.ts';
 import { FIRST_SHARD } from '../shards.ts';
+import { defaultSizes, type Sizes } from '../sizes.ts';
 import type { Secrets } from './secrets.ts';
 import type { Service } from './service.ts';
 import type { PeerStream, Push, Reconciliation, Wiring } from './wiring.ts';
@@ -83,6 +84,7 @@ export class Kernel extends TaskRunner implements Host {
   readonly detached = new Set<Resource>();
   waitingLength = 0;
   readonly resumptionLimits: ResumptionLimits;
+  readonly sizes: Sizes;
   /** Streams of other servers and of components. */
   readonly peers = new Map<StreamId, PeerStream>();
   /** The domains that the operator has blocked while the server runs, beside `federation.deny`. */
@@ -153,6 +155,7 @@ export class Kernel extends TaskRunner implements Host {
     this.notes = shard && new Notes(this, shard, home !== undefined || recovery?.acrossRestarts === true, this.home);
     this.startedAt = config.startedAt;
     this.resumptionLimits = { ...defaultResumption, ...config.resumption };
+    this.sizes = { ...defaultSizes, ...config.sizes };
     this.wiring = wiring(this);
     this.features = features;
     this.interceptors = features.filter(({ stanza }) => stanza !== undefined);

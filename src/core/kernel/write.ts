@@ -20,7 +20,7 @@ export function write(kernel: Kernel, resource: Resource, xml: string, receipt?:
   if (resource.push?.discards(xml) === true) return receipt?.(false);
   const { deferred } = resource;
   if (deferred !== undefined) {
-    if (deferred.defer(xml, receipt, resource.jid)) return;
+    if (deferred.defer(xml, receipt, resource.jid, kernel.sizes.deferredLength)) return;
     for (const before of deferred.take(xml)) writeNow(kernel, resource, before.xml, before.receipt);
   }
   writeNow(kernel, resource, xml, receipt);

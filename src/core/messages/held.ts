@@ -16,8 +16,6 @@ import type { Account, Entry, HeldMessage, HeldStanza, Resource } from '../state
 const HELD_LENGTH = 4_194_304;
 /** How much may be held back for all accounts together before those are slowed down who cause it. */
 const ALL_HELD_LENGTH = 67_108_864;
-/** How many repeated messages are decided about at a time: a few milliseconds of work (DESIGN D12). */
-export const SLICE = 100;
 
 /** Puts a stanza on a route; while the route is held back, in its turn. Nothing is put on a route that has closed.
  *  @param done told whether it was received; a stanza is not sent to a route that drains by then
@@ -101,7 +99,7 @@ export function resume(kernel: Kernel, account: Account): void {
   if (backlog.phase !== 'idle') return;
   backlog.phase = 'releasing';
   try {
-    let slice = SLICE;
+    let slice = kernel.sizes.releaseBatch;
     while (backlog.isStale) {
       backlog.isStale = false;
       for (const held of backlog.all()) {

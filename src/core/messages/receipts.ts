@@ -10,8 +10,9 @@ import { put } from './held.ts';
 import { reportDelivery } from './report.ts';
 import { noteSent, watchSocket } from './unreceived.ts';
 
-/** So many copies, or characters of them, gather in one socket before the core asks whether they have left. */
-const MOST_COPIES = 64;
+/** A resource remembers so many positions of messages that it has had before the store has recorded them. */
+const MOST_UNRECORDED = 64;
+/** So many characters gather in one socket before the core asks whether they have left. */
 const MOST_CHARACTERS = 32_768;
 /** While the store doesn't answer, a copy counts as gone once so many characters follow it: no socket holds as much. */
 const MOST_UNCONFIRMED = 4_194_304;
@@ -68,7 +69,7 @@ function noteWritten(kernel: Kernel, copy: Copy): void {
   if (isOnly && xml === entry.xml && wasAvailable === undefined && written.copies.length === 0) {
     if (isNoted) written.numbers.push(entry.archived ?? 0);
     const positions = (route.cursor.unrecorded ??= []);
-    if (positions.push(entry.position) > MOST_COPIES) positions.shift();
+    if (positions.push(entry.position) > MOST_UNRECORDED) positions.shift();
     // The note must not pass the number as the message leaves.
     entry.archived = undefined;
     settleCopy(kernel, copy, true);
@@ -78,7 +79,8 @@ function noteWritten(kernel: Kernel, copy: Copy): void {
   written.copies.push(copy);
   written.length += xml.length;
   while (written.length > MOST_UNCONFIRMED && written.copies.length > 1) settleWritten(kernel, route, 1, 0);
-  if (written.copies.length >= MOST_COPIES || written.length >= MOST_CHARACTERS || wasAvailable) confirm(kernel, route);
+  if (written.copies.length >= kernel.sizes.socketCopies || written.length >= MOST_CHARACTERS || wasAvailable)
+    confirm(kernel, route);
 }
 
 /** Asks whether the copies in the socket of a route have left the process, if anything depends on that.

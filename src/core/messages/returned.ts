@@ -21,7 +21,6 @@ import { isArchived, isLasting } from './content.ts';
 /** How many messages and characters of a conversation are searched for the one that another server returns. */
 const SEARCHED_MESSAGES = 1_000;
 const SEARCHED_LENGTH = 2_000_000;
-const PAGE_MESSAGES = 100;
 
 const keepsErrors = ({ notes, config }: Kernel): boolean => notes !== undefined && archivesAccounts(config);
 
@@ -77,7 +76,7 @@ function* lastSenderOf(kernel: Kernel, { attrs: { from = '', id } }: Element, ow
   let range: ArchiveQuery = {
     ...conversation,
     isLast: true,
-    limit: PAGE_MESSAGES,
+    limit: kernel.sizes.searchPage,
     maxLength: pageLengthOf(kernel.config),
   };
   for (let count = 0, length = 0; count < SEARCHED_MESSAGES && length < SEARCHED_LENGTH;) {

@@ -8,8 +8,6 @@ import type { Entry, Resource } from '../state/resources.ts';
 
 const TIMER = 'unreceived';
 const PAUSE = 500;
-/** How many messages a note names one by one. From the next on, a crash repeats also those that were received. */
-const MOST_LISTED = 1_000;
 
 /** To be called before the archive is asked to keep a message that stays in the inbox afterwards. */
 export function watchOver({ at, notes }: Kernel, owner: BareJid): void {
@@ -73,7 +71,7 @@ export function noteReceived(kernel: Kernel, notes: Notes): void {
   for (const owner of notes.unreceived.keys()) updateNote(kernel, owner);
 }
 
-function updateNote({ notes, accounts }: Kernel, owner: BareJid): void {
+function updateNote({ notes, accounts, sizes }: Kernel, owner: BareJid): void {
   const watch = notes?.unreceived.get(owner);
   if (notes === undefined || watch?.isStale !== true) return;
   watch.isStale = false;
@@ -83,13 +81,13 @@ function updateNote({ notes, accounts }: Kernel, owner: BareJid): void {
   for (const { written } of watch.sockets) for (const number of written?.numbers ?? []) owed.push(number);
   owed.sort((a, b) => a - b);
   if (owed.length > 0 || entries.some(({ state }) => state.value === 'accepted'))
-    return notes.owe(watch, owner, '', noteOf(watch, owed));
+    return notes.owe(watch, owner, '', noteOf(watch, owed, sizes.notedMessages));
   notes.release(watch);
   notes.unreceived.delete(owner);
 }
 
-function noteOf({ since, upTo: last }: Unreceived, owed: readonly number[]): UnreceivedNote {
-  const upTo = Math.min(last, (owed[MOST_LISTED] ?? Infinity) - 1);
+function noteOf({ since, upTo: last }: Unreceived, owed: readonly number[], mostListed: number): UnreceivedNote {
+  const upTo = Math.min(last, (owed[mostListed] ?? Infinity) - 1);
   const listed = owed.filter((number) => number <= upTo);
   const [first] = listed;
   return first === undefined

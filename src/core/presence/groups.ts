@@ -12,9 +12,6 @@ import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { sendPresence } from './subscriptions.ts';
 
-/** The most contacts that are pushed to one client at a time. It gets the rest with its next roster request. */
-const MOST_PUSHES = 500;
-
 /** Puts the accounts that there are into groups.
  *  @param groups those that there are already, with their names, unless given */
 export function* regroup(kernel: Kernel, groups?: Groups, names?: DisplayNames): Task {
@@ -90,7 +87,7 @@ function share(kernel: Kernel, account: Account, roster: Roster, changed: Readon
   );
   if (contacts.length === 0) return;
   roster.groupsVersion = groups.version;
-  if (contacts.length > MOST_PUSHES) roster.isBehind = true;
+  if (contacts.length > kernel.sizes.groupPushes) roster.isBehind = true;
   for (const [index, contact] of contacts.entries()) {
     const shared = groups.between(jid, contact);
     const wasShown = isSubscriber(roster, contact);
@@ -101,6 +98,6 @@ function share(kernel: Kernel, account: Account, roster: Roster, changed: Readon
     shareContact(kernel, account, roster, contact, shared);
     if (isShown && !wasShown) sendPresence(kernel, account, contact, true);
     if (!hadSeen && isSubscribed(roster, contact)) kernel.extensions.haveMet(jid, contact);
-    if (index < MOST_PUSHES) pushContact(kernel, account, roster, contact, index === contacts.length - 1);
+    if (index < kernel.sizes.groupPushes) pushContact(kernel, account, roster, contact, index === contacts.length - 1);
   }
 }

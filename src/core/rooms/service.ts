@@ -90,7 +90,7 @@ class Rooms implements Service, RoomsAtHome {
     const { secrets, config: { archive } } = kernel;
     this.#surroundings = {
       limits, openAfterMs, secret, secrets, hasArchive: archive !== undefined && archive.rooms !== false,
-      retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config),
+      retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config), sizes: kernel.sizes,
       transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event),
       serverDomain: kernel.config.domain,
       isServerAdmin: (user) => user === kernel.config.domain || kernel.config.admins?.includes(user) === true,

@@ -15,9 +15,6 @@ import { serialize } from '../xml/writer.ts';
 import { Element } from 'ltx';
 import { endedAt, remember } from './ended.ts';
 
-/** The number of unacknowledged stanzas at which an acknowledgement is requested at once. */
-const window = 10;
-
 /** For how long after a failed resumption a client's stanzas may be repetitions; it resends them as soon as it has a
  *  new session. */
 const repeatingMs = 60_000;
@@ -52,7 +49,7 @@ export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): 
 
 /** Begins to count, once the client has been told so. */
 export function beginCounting(kernel: Kernel, resource: Resource): void {
-  advanceOutbox(kernel, resource, { type: 'counting.begun', modulus: MODULUS, window });
+  advanceOutbox(kernel, resource, { type: 'counting.begun', modulus: MODULUS, window: kernel.sizes.clientWindow });
 }
 
 /** The resumption time in milliseconds: the seconds that the client asks for, up to a limit. */

@@ -8,9 +8,6 @@ import { childElements } from '../stanzas/stanza.ts';
 import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 
-/** The most characters that are deferred; beyond it, all are sent. */
-const most = 262_144;
-
 interface Deferred {
   readonly from: string;
   readonly xml: string;
@@ -25,8 +22,9 @@ export class DeferredStanzas {
   #last = 0;
 
   /** Keeps a stanza, if it can wait.
+   *  @param most beyond so many deferred characters, none can
    *  @returns false when it can't */
-  defer(xml: string, receipt: Receipt | undefined, own: string): boolean {
+  defer(xml: string, receipt: Receipt | undefined, own: string, most: number): boolean {
     if (xml.startsWith('<iq') || this.#length > most) return false;
     const stanza = parse(xml);
     const { from = own, to = '' } = stanza.attrs;

@@ -1,10 +1,11 @@
 /** Many unacknowledged messages are decided about again over many steps. Spec: XEP-0198 §5, DESIGN D7, D12. @module */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { SLICE } from '../../../src/core/messages/held.ts';
+import { defaultSizes } from '../../../src/core/sizes.ts';
 import { heard } from '../../world/heard.ts';
 import { InProcess, worldConfig } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 
+const SLICE = defaultSizes.releaseBatch;
 const many = 10 * SLICE;
 const ids = (count: number) => Array.from({ length: count }, (_, id) => String(id));
 let world: InProcess;

@@ -12,6 +12,7 @@ import { restoreRoom } from '../../../src/core/rooms/state/record.ts';
 import { addressOf } from '../../../src/core/rooms/state/room.ts';
 import type { Room, Sent } from '../../../src/core/rooms/state/room.ts';
 import { secretsOf } from '../../../src/core/secrets.ts';
+import { defaultSizes } from '../../../src/core/sizes.ts';
 import { runs } from '../../effort.ts';
 
 const limits = { ...defaultRoomLimits, sessions: 3 };
@@ -41,7 +42,7 @@ const userOf = (who: string): string => jidOf(who).bare;
 
 function newRoom(): Room {
   const room = restoreRoom({ room: 'verona@rooms.example' as BareJid, creator: userOf(owner) as BareJid, options: { 'muc#roomconfig_persistentroom': ['1'] }, affiliations: [{ jid: userOf(owner) as BareJid, affiliation: 'owner' }] }, {
-    limits, openAfterMs: Infinity, pageLength: 262_144, secret: 'a secret', secrets: secretsOf({}),
+    limits, openAfterMs: Infinity, sizes: defaultSizes, pageLength: 262_144, secret: 'a secret', secrets: secretsOf({}),
     transit: (_machine, _of, step, state, event) => step(state, event),
   });
   if (room === undefined) throw new Error('no room');

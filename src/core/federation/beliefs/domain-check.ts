@@ -10,15 +10,11 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { pauseAfter, SHORT_OUTAGE_MS } from './backoff.ts';
 
-/** At most 100 checks a second go to one domain. */
-const BATCH = 50;
 const BATCH_PAUSE_MS = 500;
 /** How long after the last ping a server may still answer a probe. */
 export const GRACE_MS = 5_000;
 /** A server whose connections break all the time is checked no more often. */
 const LEAST_INTERVAL_MS = 10_000;
-/** Contacts are probed at every fourth routine check: there are more of them than of rooms. */
-const ROUNDS_PER_PROBE = 4;
 
 /** `rooms`: the visits to the domain's rooms. `beliefs`: also its contacts, and its guests in rooms here. `all`: after
  *  a failure, the domain is also shown this server's users again. */
@@ -105,7 +101,7 @@ export class DomainCheck {
     this.end();
     const routine = (): void => {
       this.#routineRounds += 1;
-      this.#reach(this.#routineRounds % ROUNDS_PER_PROBE === 0 ? 'beliefs' : 'rooms');
+      this.#reach(this.#routineRounds % this.#kernel.sizes.roundsPerProbe === 0 ? 'beliefs' : 'rooms');
     };
     this.#kernel.startTimer(this.#timer, 'checkInterval', routine);
   }
@@ -141,7 +137,8 @@ export class DomainCheck {
   /** @param areAnswered the domain has answered the pings so far. From silence follows nothing where it does not. */
   #ask(checks: readonly Check[], first: number, areAnswered: boolean): void {
     const turn = this.#turn;
-    for (const check of checks.slice(first, first + BATCH)) check.ask();
+    const next = first + this.#kernel.sizes.checkBatch;
+    for (const check of checks.slice(first, next)) check.ask();
     if (turn !== this.#turn) return;
     this.#ping((isAnswered) => {
       const isSure = areAnswered && isAnswered;
@@ -153,8 +150,8 @@ export class DomainCheck {
       };
       // Silence decides nothing after the first questions, so the further ones need no grace.
       const graceMs = checks === this.#round ? GRACE_MS : BATCH_PAUSE_MS;
-      if (first + BATCH >= checks.length) this.#kernel.startTimer(this.#timer, '', conclude, graceMs);
-      else this.#kernel.startTimer(this.#timer, '', () => this.#ask(checks, first + BATCH, isSure), BATCH_PAUSE_MS);
+      if (next >= checks.length) this.#kernel.startTimer(this.#timer, '', conclude, graceMs);
+      else this.#kernel.startTimer(this.#timer, '', () => this.#ask(checks, next, isSure), BATCH_PAUSE_MS);
     });
   }
 

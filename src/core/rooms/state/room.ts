@@ -19,6 +19,7 @@ import type { Configuration } from './configuration.ts';
 import { History } from './history.ts';
 import { keyOf } from './identifiers.ts';
 import { Recent } from '../../recent.ts';
+import type { Sizes } from '../../sizes.ts';
 
 /** Something to be sent: one stanza, to one or to many. */
 export interface Sent {
@@ -97,6 +98,7 @@ export interface Surroundings {
   readonly retentionMs?: number;
   /** Characters of one page of an archive. */
   readonly pageLength: number;
+  readonly sizes: Sizes;
   /** The domain of the server's accounts, from which the server itself sends. */
   readonly serverDomain?: string;
   /** Whether a user administers the server. The server itself does, too. */

@@ -104,7 +104,6 @@ export function* numberOf({ jid, archiveIds, surroundings }: Room, id: string): 
 
 /** How many archived messages are read at most to fill a history: 50 messages with 500 read markers each. */
 const MOST_SCANNED = 25_000;
-const SCAN_PAGE = 500;
 
 /** Extends a room's history backwards from its archive until it is full. This runs when the room is loaded and after a
  *  retraction, so the history is always the same part of the archive, whenever the server was started. */
@@ -114,12 +113,13 @@ export function* fillHistory(room: Room): Task {
   if (!isArchiving(room) || history.isComplete) return;
   const owner = room.jid.bare;
   const { history: most, historyCharacters: maxLength } = room.surroundings.limits;
+  const { historyPage } = room.surroundings.sizes;
   try {
     let before = oldest && (yield* numberOf(room, oldest.id ?? ''));
     if (oldest !== undefined && before === undefined) return;
     for (let scanned = 0; scanned < MOST_SCANNED;) {
       if (history.all.length >= most) return;
-      const bounds = { limit: scanned === 0 ? most : SCAN_PAGE, maxLength, ...(before !== undefined && { before }) };
+      const bounds = { limit: scanned === 0 ? most : historyPage, maxLength, ...(before !== undefined && { before }) };
       const page = yield* ask({ op: 'archive.read', owner, isLast: true, ...bounds });
       for (const { at, xml, ...archived } of page?.messages.toReversed() ?? []) {
         const message = parse(xml);
