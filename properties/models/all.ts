@@ -17,6 +17,7 @@ import { decidedAgain, decidedWhenArchived } from './delivery/changes.ts';
 import { archivedOnce } from './delivery/rooms.ts';
 import { followsTheTables } from './delivery/tables.ts';
 import type { Model } from './model.ts';
+import { operationsTakeEffect } from './operations/operations.ts';
 import { presenceOnArrival } from './presence/arrival.ts';
 import { contactsElsewhere } from './presence/contacts.ts';
 import { groupMembers } from './presence/groups.ts';
@@ -102,6 +103,9 @@ export const models: readonly Model[] = [
   rememberedCounts,
   drainsInTime,
   accountsEnd,
+
+  // Operations
+  operationsTakeEffect,
 
   // BOSH
   boshRequests,

@@ -16,6 +16,15 @@ export interface Incident {
   readonly isPending: () => boolean;
 }
 
+/** An operation, or a call of the embedding program. */
+export interface AskedOperation {
+  readonly name: string;
+  readonly domain: string;
+  readonly at: number;
+  /** `done`, or the condition of its refusal. */
+  outcome?: string;
+}
+
 /** Every kind of incident ends a session. */
 export const ENDINGS = ['password', 'removal', 'dismissal'] as const;
 
@@ -33,6 +42,7 @@ export class Conditions {
   healsAt = -1;
   diskStalledUntil = -1;
   readonly incidents: Incident[] = [];
+  readonly operations: AskedOperation[] = [];
   /** Owner and contact, where the owner has ever approved a subscription of the contact. */
   readonly approvals = new Set<string>();
   /** The operator has put people into shared groups, which are in no stored roster. */

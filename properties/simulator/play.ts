@@ -16,6 +16,7 @@ import { Obligations } from './obligations.ts';
 import type { Outcome } from './obligations.ts';
 import { perform } from './perform/all.ts';
 import { close, enter, messageOf, speeds } from './perform/clients.ts';
+import { awaitCue } from './perform/cues.ts';
 import type { Statement, Theorem } from './theorem.ts';
 import { comesToRest } from './theorems/resources.ts';
 import { World } from './world.ts';
@@ -99,6 +100,7 @@ class Run {
         device.logIn(true);
         await this.#rest('acts');
       }
+      if (act.cue !== undefined) await awaitCue(this.world, act.cue);
       this.#watcher?.act?.(act);
       perform(this.world, act, index + 1);
       await this.#pause((pause = act.then));

@@ -141,6 +141,7 @@ export class World implements DeviceHost {
         random: entropy,
         config: configOf({ ...own, ...settings.config }),
         sizes: settings.sizes,
+        guardsLogins: settings.guardsLogins,
         disk,
         extensions,
         onRunning: () => this.failures.noteRunning(domain, loop.now),

@@ -86,16 +86,17 @@ export class EventLoop {
   }
 
   /** Lets time pass.
+   *  @param isEnough ends it early; it is asked after each task
    *  @throws (rejects) Livelock */
-  async pass(ms: number): Promise<void> {
+  async pass(ms: number, isEnough?: () => boolean): Promise<void> {
     this.#maxTasks += (ms / 1_000) * TASKS_PER_IDLE_SECOND;
-    await this.#runFor(ms);
+    await this.#runFor(ms, isEnough);
   }
 
-  async #runFor(ms: number): Promise<void> {
+  async #runFor(ms: number, isEnough?: () => boolean): Promise<void> {
     let isOver = false;
     this.#agenda.after(ms, () => (isOver = true));
-    await this.#runUntil(() => isOver);
+    await this.#runUntil(() => isOver || isEnough?.() === true);
   }
 
   /** Runs until there has been no I/O for so long.

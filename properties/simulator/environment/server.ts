@@ -5,8 +5,9 @@ import type { IncomingMessage } from 'node:http';
 import { WebSocketServer } from 'ws';
 import type { Config } from '../../../src/config/config.ts';
 import { Files } from '../../../src/server/data/files.ts';
+import type { OperatedServer } from '../../../src/server/operations/operation.ts';
 import { coreConfigWith, featuresOf, recoveryOf } from '../../../src/server/start-core.ts';
-import { saslOptionsOf, stopTimeoutOf } from '../../../src/server/start-runtime.ts';
+import { saslOptionsOf, stopTimeoutOf, throttleOptionsOf } from '../../../src/server/start-runtime.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, PeerKind, StreamId } from '../../../src/core/input.ts';
@@ -25,6 +26,7 @@ import type { StartableDriver } from '../../../src/runtime/driver/driver.ts';
 import { surroundingsOf } from '../../../src/runtime/listeners/listener.ts';
 import { Liveness } from '../../../src/runtime/connection/liveness.ts';
 import type { Log } from '../../../src/runtime/log.ts';
+import { loginThrottle } from '../../../src/runtime/logins/throttle.ts';
 import type { Connect } from '../../../src/runtime/driver/performer.ts';
 import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
 import type { Secured } from '../../../src/runtime/tls/securing.ts';
@@ -37,6 +39,7 @@ import type { Disk } from './disk.ts';
 import type { EventLoop, ProcessClock } from './event-loop.ts';
 import { HttpPort } from './http-port.ts';
 import type { End } from './line.ts';
+import { operatedOf } from './operated.ts';
 import { SimulatedSocket } from './socket.ts';
 
 /** 2026-01-01, the time of day at which each history begins. */
@@ -86,6 +89,7 @@ export interface ServerParts {
   readonly random: Random;
   readonly config: Config;
   readonly sizes?: CoreConfig['sizes'] | undefined;
+  readonly guardsLogins?: boolean | undefined;
   readonly disk: Pick<Disk, 'open' | 'removed'>;
   readonly connect: Connect;
   /** The keys of the one password that everybody has. */
@@ -96,6 +100,7 @@ export interface ServerParts {
   readonly clockSkewMs: () => number;
   /** May end the process. */
   readonly beforeStep: () => void;
+  readonly onEffect: (effect: Effect) => void;
   /** Told when the process has recovered, and takes connections. */
   readonly onRunning: () => void;
   readonly wrapCore: CoreWrapper;
@@ -111,6 +116,7 @@ export class Server {
   state: 'starting' | 'running' | 'stopping' | 'ended' = 'starting';
   readonly core: Core;
   readonly driver: StartableDriver;
+  readonly operated: OperatedServer;
   readonly sockets = new Set<SimulatedSocket>();
   readonly #config: Config;
   readonly #store: Store;
@@ -150,8 +156,11 @@ export class Server {
     const deriveCredentials = (): Promise<Credentials> => loop.thread(Promise.resolve(credentials));
     const options = { store, authenticator, deriveCredentials, log, clock: now, entropy, connect, recovers: true };
     const savesSessions = coreConfig.recovery?.acrossRestarts === true;
-    const running = this.#whileRunning(this.core, parts.beforeStep);
-    this.driver = createDriver({ ...options, savesSessions, core: running }, this.#clock);
+    const running = this.#whileRunning(this.core, parts);
+    const throttle = loginThrottle(throttleOptionsOf(config), () => loop.now);
+    const guard = parts.guardsLogins && { loginProtection: { ...throttleOptionsOf(config), secret, count: throttle } };
+    this.driver = createDriver({ ...options, ...guard, savesSessions, core: running }, this.#clock);
+    this.operated = operatedOf({ config, core: this.core, driver: this.driver, throttle, store, log, loop, entropy });
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };
     this.#surroundings = (kind) => ({ ...surroundingsOf(listening, liveness, kind, false), ...parts.observer });
@@ -220,15 +229,19 @@ export class Server {
   kill(): void {
     this.state = 'ended';
     this.#clock.stop();
+    // The operations that wait for the core have real timers, which only an answer clears.
+    void this.operated.calls.during(async () => {});
     this.#httpPort?.kill();
     for (const socket of this.sockets) socket.destroy();
   }
 
   /** The sockets of a killed process still emit events here, which no core may see. */
-  #whileRunning(core: Core, beforeStep: () => void): Pick<Core, 'step' | 'order'> {
+  #whileRunning(core: Core, { beforeStep, onEffect }: ServerParts): Pick<Core, 'step' | 'order'> {
     const step = (told: Input | AnyOrder, at: number): readonly Effect[] => {
       if (this.state !== 'ended') beforeStep();
-      return this.state === 'ended' ? [] : tell(core, told, at);
+      const effects = this.state === 'ended' ? [] : tell(core, told, at);
+      for (const effect of effects) onEffect(effect);
+      return effects;
     };
     return { step, order: step };
   }

@@ -46,12 +46,19 @@ export class Site {
   server: Server;
   /** How far its time of day has jumped ahead. */
   clockSkewMs = 0;
+  /** Told of each effect of its cores. */
+  onEffect: ServerParts['onEffect'] | undefined;
   readonly #parts: SiteParts;
   /** The failures that wait for their step. */
   readonly #aimed = new Set<{ steps: number; readonly isAtStore: boolean; readonly run: () => void }>();
 
-  constructor(parts: Omit<SiteParts, 'clockSkewMs' | 'beforeStep'>) {
-    this.#parts = { ...parts, clockSkewMs: () => this.clockSkewMs, beforeStep: () => this.#beforeStep() };
+  constructor(parts: Omit<SiteParts, 'clockSkewMs' | 'beforeStep' | 'onEffect'>) {
+    this.#parts = {
+      ...parts,
+      clockSkewMs: () => this.clockSkewMs,
+      beforeStep: () => this.#beforeStep(),
+      onEffect: (effect) => this.onEffect?.(effect),
+    };
     this.config = parts.config;
     this.disk = parts.disk;
     this.server = new Server(this.#parts);

@@ -1,5 +1,5 @@
 /** All that a client, an operator or the network can do in a history. A new input of the server gets an act here, and
- *  its effect in ../perform; the coverage table fails until it has. @module */
+ *  its effect in ../perform; test/properties/acts.test.ts fails until it has. @module */
 import fc from 'fast-check';
 import { contents, presences, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content, Request } from '../client/stanzas.ts';
@@ -141,6 +141,12 @@ const parameters = {
       'link',
     ),
   },
+  /** An operation on a room, about the account of a device; or an announcement at the server of that room. */
+  operate: {
+    room,
+    about: device,
+    what: oneOf('create', 'members only', 'open', 'make member', 'ban', 'destroy', 'announce'),
+  },
   peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },
   /** Two requests to a server of another make, to which there has been no link. */
   foreign: { by: device, manner: keysOf(manners) },
@@ -155,6 +161,8 @@ const options = {
   link: { ...aim, server },
   disk: aim,
   restart: aim,
+  /** The token of the device is revoked too, if it has named itself at its login. */
+  dismiss: { isRevoked: fc.boolean() },
   announce: submission,
   call: submission,
 };
@@ -163,8 +171,17 @@ const options = {
  *  then so many seconds. */
 export type Pause = 'none' | 'moment' | 'rest' | 10 | 130 | 700;
 
+/** What an act can wait for: an effect of a core whose answer is then still to come (../perform/cues.ts). */
+export type Cue = 'any step' | 'store' | 'connect' | 'authenticated' | 'bound' | 'ack request' | 'ping' | 'probe';
+
+interface Timing {
+  readonly cue?: Cue;
+  readonly then: Pause;
+}
+
 type Values<Model> = { readonly [Key in keyof Model]: Model[Key] extends fc.Arbitrary<infer Value> ? Value : never };
-export type ActOf<K extends Kind> = { readonly do: K; readonly then: Pause } & Values<(typeof parameters)[K]>
+export type ActOf<K extends Kind> = { readonly do: K } & Timing
+  & Values<(typeof parameters)[K]>
   & (K extends keyof typeof options ? Partial<Values<(typeof options)[K]>> : unknown);
 export type Act = { [K in Kind]: ActOf<K> }[Kind];
 

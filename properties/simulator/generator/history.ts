@@ -5,6 +5,7 @@ import { actOf } from './acts.ts';
 import type { Act, Kind, Pause } from './acts.ts';
 import { openings } from './openings.ts';
 import type { Opening } from './openings.ts';
+import { races } from './races.ts';
 import { lastsDays, oneOf, settings } from './settings.ts';
 import type { Profile, Settings } from './settings.ts';
 
@@ -31,14 +32,14 @@ const subjects: readonly Weights[] = [
   rooms,
   connections,
   connections,
-  { join: 14, moderate: 24, say: 2 },
+  { join: 14, moderate: 24, operate: 6, say: 2 },
   { presence: 6, unavailable: 3, directed: 14, login: 3, disk: 1 },
   { invisible: 12, presence: 10, unavailable: 4, directed: 2 },
   { subscription: 30, roster: 6, presence: 4 },
   { block: 7, presence: 3, directed: 2, subscription: 2, close: 4 },
   { clientState: 4, carbons: 4, assortment: 3, presence: 3, login: 3 },
   { request: 12, misaddress: 2, announce: 1, call: 1 },
-  { announce: 5, call: 8, cut: 2, login: 2 },
+  { announce: 5, call: 8, operate: 3, join: 2, cut: 2, login: 2 },
   { link: 5, deny: 2, join: 6, close: 3 },
   { disk: 6, clock: 1, request: 5, abort: 3, cut: 3, peer: 3 },
   { restart: 2 },
@@ -114,30 +115,34 @@ const swarm = fc
 
 const opening = fc.oneof(fc.constant<Opening>({ acts: [] }), oneOf(...Object.values(openings)));
 
-/** @param length how many acts a history has at most */
+/** @param length how many acts a history has at most, beside those of its opening and its races */
 export function histories(length = 40): fc.Arbitrary<History> {
   const drawn = fc.tuple(swarm, opening, oneOf(...paces), oneOf(...casts), oneOf(undefined, 0, 1));
   return drawn
     .chain(([weighted, first, pace, cast, room]) => {
-      const act = fc.oneof(...weighted.map(([kind, weight]) => ({ weight, arbitrary: actOf(kind, pace) })));
+      const act = fc
+        .oneof(...weighted.map(([kind, weight]) => ({ weight, arbitrary: actOf(kind, pace) })))
+        .map((each) => narrowed(each, cast, room));
       // What an opening has built up lasts for some acts only.
       const maxLength = first.acts.length === 0 ? length : Math.ceil(length / 2);
-      const acts = fc.array(
-        act.map((each) => narrowed(each, cast, room)),
-        { minLength: Math.ceil(maxLength / 2), maxLength, size: 'max' },
-      );
-      return fc.record({
-        settings: settings.map((each) => settingsFor(first, each)),
-        acts: acts.map((some) => [...first.acts, ...some]),
+      const acts = fc.array(act, { minLength: Math.ceil(maxLength / 2), maxLength, size: 'max' });
+      const placed = fc.array(fc.tuple(races(act), fc.nat()), { maxLength: 2 });
+      return fc.tuple(settings, acts, placed).map(([own, some, raced]): History => {
+        const runs = some.map((each): readonly Act[] => [each]);
+        // A race takes the place of two acts, so that histories hardly grow.
+        for (const [race, place] of raced) runs.splice(place % runs.length, 2, race.acts);
+        const parts = [first, ...raced.map(([race]) => race)];
+        return { settings: parts.reduce(settingsFor, own), acts: [...first.acts, ...runs.flat()] };
       });
     })
     .map(withTelephones)
     .map(withDiscreetPush)
     .map(withSavedSessions)
+    .map(withFewPages)
     .map(withBosh);
 }
 
-function settingsFor({ settings: own, isResumable }: Opening, drawn: Settings): Settings {
+function settingsFor(drawn: Settings, { settings: own, isResumable }: Opening): Settings {
   const profiles = drawn.profiles.map((profile, device): Profile => {
     return isResumable && device === 0 ? { ...profile, management: 'resumption' } : profile;
   });
@@ -162,6 +167,14 @@ function withDiscreetPush({ settings: drawn, acts }: History): History {
 function withSavedSessions({ settings: drawn, acts }: History): History {
   if (drawn.seed % 2 === 0 || !acts.some((act) => act.do === 'restart')) return { settings: drawn, acts };
   return { settings: { ...drawn, config: { ...drawn.config, 'resumption.acrossRestarts': true } }, acts };
+}
+
+/** Each page takes a round trip, so hundreds of tiny ones would hold a message up for longer than real ones can. */
+function withFewPages({ settings: drawn, acts }: History): History {
+  const { pageLength: _, ...sizes } = drawn.sizes ?? {};
+  const backlog = acts.reduce((sum, act) => sum + (act.do === 'burst' ? act.count : 0), 0);
+  const isLong = backlog > 64 || acts.some((act) => act.do === 'flood');
+  return { settings: isLong ? { ...drawn, sizes } : drawn, acts };
 }
 
 /** In one history of seven the web clients use BOSH. The seed decides, so that nothing more is drawn. A client that

@@ -10,12 +10,12 @@ export interface Opening {
   readonly isResumable?: true;
 }
 
-const [PHONE, DESK, ROMEO, NURSE] = [0, 1, 2, 4];
-const [LOCAL_ROOM, REMOTE_ROOM] = [0, 1] as const;
+export const [PHONE, DESK, ROMEO, NURSE] = [0, 1, 2, 4];
+export const [LOCAL_ROOM, REMOTE_ROOM] = [0, 1] as const;
 const then = 'rest';
 
-const available = (by: number): Act => ({ do: 'presence', by, priority: 0, then });
-const join = (by: number, room: 0 | 1): Act => ({ do: 'join', by, room, nick: 'own', then });
+export const available = (by: number): Act => ({ do: 'presence', by, priority: 0, then });
+export const join = (by: number, room: 0 | 1): Act => ({ do: 'join', by, room, nick: 'own', then });
 const joinShared = (by: number, room: 0 | 1): Act => ({ do: 'join', by, room, nick: 'shared', then });
 const whisper = (room: 0 | 1): Act => ({ do: 'moderate', by: ROMEO, room, to: PHONE, what: 'private', then });
 const failingDisk: Act = { do: 'disk', server: 0, how: 'fail', forMs: 100, then: 'none' };
@@ -28,7 +28,7 @@ const burst = (by: number, to: number, count: 8 | 20 | 48): Act => ({
   count,
   then,
 });
-const chat = (by: number, to: number): Act => ({
+export const chat = (by: number, to: number): Act => ({
   do: 'message',
   by,
   to,

@@ -45,6 +45,8 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly links: 'certified' | 'dialback' | 'mixed';
   /** Push is as most have it: the service learns neither sender nor text, and wants a secret with each request. */
   readonly isPushDiscreet?: boolean;
+  /** Failed logins are counted, and disabled accounts refused. */
+  readonly guardsLogins?: boolean;
   readonly profiles: readonly Profile[];
 }
 

@@ -4,15 +4,18 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Call } from '../../../src/core/call.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { BackendError } from '../../../src/server/operations/backend-error.ts';
+import { perform } from '../../../src/server/operations/perform.ts';
 import type { Device } from '../client/device.ts';
 import { PASSWORD } from '../client/login.ts';
 import type { Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
-import type { Incident } from '../conditions.ts';
+import type { AskedOperation, Incident } from '../conditions.ts';
+import type { Site } from '../environment/site.ts';
 import { RESTARTS } from '../failures.ts';
 import type { ActOf } from '../generator/acts.ts';
 import type { World } from '../world.ts';
-import { deviceOf, homeOf, otherOf, serverOf } from './cast.ts';
+import { deviceOf, homeOf, otherOf, roomOf, serverOf } from './cast.ts';
 import type { Performers } from './cast.ts';
 
 /** @param asker the session that asks for the change; the operator does without one
@@ -89,7 +92,22 @@ function callOf(world: World, act: ActOf<'call'>, id: string): Call {
   }
 }
 
-export const byOperator: Performers<'password' | 'remove' | 'dismiss' | 'groups' | 'reload' | 'call' | 'announce'> = {
+/** Notes what is asked of a server, and its answer when that comes. The history goes on meanwhile. */
+function noteAnswer({ conditions, loop }: World, { domain }: Site, name: string, answer: Promise<unknown>): void {
+  const asked: AskedOperation = { name, domain, at: loop.now };
+  conditions.operations.push(asked);
+  answer.then(
+    () => (asked.outcome = 'done'),
+    (error: unknown) => (asked.outcome = error instanceof BackendError ? error.condition : 'internal-server-error'),
+  );
+}
+
+const operate = (world: World, site: Site, name: string, input: object): void =>
+  noteAnswer(world, site, name, perform(site.server.operated, { by: 'operator' }, name, input));
+
+type OfOperator = 'password' | 'remove' | 'dismiss' | 'operate' | 'groups' | 'reload' | 'call' | 'announce';
+
+export const byOperator: Performers<OfOperator> = {
   password: (world, { by, who }) => {
     const device = deviceOf(world, by);
     const { account } = device;
@@ -122,11 +140,31 @@ export const byOperator: Performers<'password' | 'remove' | 'dismiss' | 'groups'
       );
     });
   },
-  dismiss: (world, { by }) => {
+  dismiss: (world, { by, isRevoked }) => {
     const device = deviceOf(world, by);
-    const call = { type: 'session.end', address: device.sessions.at(-1)?.jid ?? device.jid } as const;
-    note(world, 'dismissal', device.account);
-    homeOf(world, device).server.driver.feed({ type: 'call.made', id: world.nextNumber(), call });
+    const { account, jid, registration } = device;
+    const site = homeOf(world, device);
+    const id = [...(site.server.core.sessions?.() ?? [])].find((session) => session.jid === jid)?.device;
+    note(world, 'dismissal', account);
+    if (isRevoked !== true || id === undefined) return operate(world, site, 'sessions.end', { session: jid });
+    registration.doubt(world.loop.now);
+    world.atNextRest.push(() => void registration.doubt(world.loop.now));
+    operate(world, site, 'devices.revoke', { account, device: id });
+  },
+  operate: (world, act, id) => {
+    const [room, { account }] = [roomOf(world, act.room), deviceOf(world, act.about)];
+    const operations = {
+      create: ['rooms.create', { room }],
+      'members only': ['rooms.configure', { room, membersOnly: true }],
+      open: ['rooms.configure', { room, membersOnly: false, moderated: false }],
+      'make member': ['rooms.setMember', { room, account, affiliation: 'member' }],
+      ban: ['rooms.setMember', { room, account, affiliation: 'outcast' }],
+      destroy: ['rooms.destroy', { room }],
+      announce: ['server.announce', { text: id }],
+    } as const;
+    const [name, input] = operations[act.what];
+    if (act.what !== 'announce') for (const each of world.accounts) world.conditions.change(each);
+    operate(world, serverOf(world, act.room), name, input);
   },
   groups: (world, { server, is }) => {
     world.conditions.hasGroups = true;
@@ -140,8 +178,9 @@ export const byOperator: Performers<'password' | 'remove' | 'dismiss' | 'groups'
     site.server.driver.feed({ type: 'config.changed', config: { admins: hasAdmin ? [`admin@${site.domain}`] : [] } });
   },
   call: (world, act, id) => {
-    const { core, driver } = homeOf(world, deviceOf(world, act.about)).server;
-    driver.feed({ type: 'call.made', id: world.nextNumber(), call: callOf(world, act, id) });
+    const [site, call] = [homeOf(world, deviceOf(world, act.about)), callOf(world, act, id)];
+    const { core, driver, operated } = site.server;
+    noteAnswer(world, site, call.type, operated.calls.make(call));
     // An administrator's list of sessions asks the connections too, in whatever state they are.
     if (act.what === 'sessions') for (const { stream } of core.sessions?.() ?? []) driver.connectionOf(stream);
   },

@@ -7,6 +7,7 @@ import { followUps, refusals } from './follow-ups.ts';
 import { foreignServers } from './foreign.ts';
 import { boundedDrain, echo, goodbye } from './goodbyes.ts';
 import { integrity } from './integrity.ts';
+import { operationsAnswered } from './operations.ts';
 import { order } from './order.ts';
 import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
 import { discreet, notWoken } from './push-restraint.ts';
@@ -34,6 +35,7 @@ export const theorems: readonly Theorem[] = [
   programs,
   nothingStranded,
   answers,
+  operationsAnswered,
   foreignServers,
   order,
   roomMessages,

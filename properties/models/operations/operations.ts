@@ -1,0 +1,184 @@
+/** A model of every operation that changes something, and of each such call of the control socket. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { draftInvitation } from '../../../src/server/control/invitations.ts';
+import { findPasswordLink } from '../../../src/server/pages/password-links.ts';
+import { PASSWORD } from '../../simulator/client/login.ts';
+import { plainProfile } from '../../simulator/generator/settings.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import { DOMAIN, JULIET, OTHER_DOMAIN, ROOM, State } from './state.ts';
+
+/** Operations read the real clock, so the simulated one runs ahead of it: no login token looks expired. */
+const CENTURY_MS = 3_155_760_000_000;
+const NAMES = ['paris', 'tybalt'];
+const account = JULIET as BareJid;
+
+/** Does what its name says, and changes the state as the server should have changed. */
+type Step = (state: State, name: string, random: Random) => Promise<void>;
+
+const unless = (thing: unknown): string | false => !thing && 'item-not-found';
+
+/** Changes the account by an operation, or by the call of the control socket that does the same.
+ *  @returns whether it is changed */
+async function change(state: State, name: string, input: object, call: () => Promise<unknown>): Promise<boolean> {
+  const refusal = name.endsWith('.add') ? state.account !== undefined && 'conflict' : unless(state.account);
+  if (name.startsWith('control.')) state.run.expect(name, await state.finish(call()), !refusal);
+  else await state.operate(name, { account, ...input }, refusal);
+  return !refusal;
+}
+
+const setPassword: Step = async (state, name, random) => {
+  const password = random.pick([PASSWORD, PASSWORD, PASSWORD, 'another password']);
+  const call = async (): Promise<boolean> => {
+    const keys = await state.site.server.operated.deriveCredentials(password);
+    return name === 'control.add'
+      ? state.control.add(account, keys)
+      : state.control.changePassword(account, keys, true);
+  };
+  if (!(await change(state, name, { password }, call))) return;
+  state.account = { isDisabled: state.account?.isDisabled ?? false, isPasswordKnown: password === PASSWORD };
+  state.online.clear();
+  state.withToken.clear();
+};
+
+const setDisabled: Step = async (state, name, random) => {
+  const isDisabled = name.startsWith('control.') ? random.chance(0.3) : name === 'accounts.disable';
+  await change(state, name, {}, () => state.control.setDisabled(account, isDisabled));
+  if (state.account !== undefined) state.account.isDisabled = isDisabled;
+  if (isDisabled) state.online.clear();
+};
+
+const remove: Step = async (state, name) => {
+  if (!(await change(state, name, {}, () => state.control.remove(account)))) return;
+  if (state.room?.affiliation === 'member') state.room.affiliation = 'none';
+  state.account = undefined;
+  state.online.clear();
+};
+
+const create: Step = async (state, name, random) => {
+  const [ids, chosen] = [name === 'tokens.create' ? state.tokens : state.invitations, random.pick(NAMES)];
+  // An invitation replaces the former one with its name.
+  const made = await state.operate(name, { name: chosen }, ids === state.tokens && ids.has(chosen) && 'conflict');
+  if (made !== undefined) ids.set(chosen, made['id'] as string);
+};
+
+const revoke: Step = async (state, name, random) => {
+  const [ids, chosen] = [name === 'tokens.revoke' ? state.tokens : state.invitations, random.pick(NAMES)];
+  await state.operate(name, { id: ids.get(chosen) ?? '00' }, unless(ids.delete(chosen)));
+};
+
+const inviteAndRevoke: Step = async (state) => {
+  const { control, run, site } = state;
+  const draft = draftInvitation(site.config, {});
+  if (typeof draft === 'string') return run.check(draft);
+  await state.finish(control.invite(DOMAIN, draft.invitation));
+  for (const isOpen of [true, false])
+    run.expect('the invitation is open', await state.finish(control.revoke(DOMAIN, draft.invitation.id)), isOpen);
+};
+
+const configure: Step = async (state, name, random) => {
+  const settings = { name: random.pick(NAMES), membersOnly: random.chance(0.4) };
+  const refusal = name === 'rooms.create' ? state.room !== undefined && 'conflict' : unless(state.room);
+  if (await state.operate(name, { room: ROOM, ...settings }, refusal))
+    state.room = { affiliation: 'none', ...state.room, ...settings };
+};
+
+const setBlocked: Step = async (state, name) => {
+  await state.operate(name, { domain: OTHER_DOMAIN }, unless(name === 'links.block' || state.isBlocked));
+  state.isBlocked = name === 'links.block';
+};
+
+/** By the name of the operation, or `control.` and the name of the call. A test compares the names with the source. */
+export const steps: Readonly<Record<string, Step>> = {
+  'accounts.add': setPassword,
+  'accounts.setPassword': setPassword,
+  'accounts.disable': setDisabled,
+  'accounts.enable': setDisabled,
+  'accounts.remove': remove,
+  async 'accounts.passwordLink'(state, name) {
+    const { config, disk } = state.site;
+    const made = await state.operate(
+      name,
+      { account },
+      state.account?.isDisabled ? 'not-allowed' : unless(state.account),
+    );
+    const link = made && (await findPasswordLink(disk.direct, config, new URL(made['url'] as string).pathname));
+    state.run.expect('the account of the link', link?.account, made && account);
+  },
+  'control.add': setPassword,
+  'control.changePassword': setPassword,
+  'control.setDisabled': setDisabled,
+  'control.remove': remove,
+  'control.invite': inviteAndRevoke,
+  'control.revoke': inviteAndRevoke,
+  async 'sessions.end'(state, name, random) {
+    const device = random.pick(state.devices);
+    await state.operate(name, { session: device.jid }, unless(state.online.delete(device)));
+  },
+  async 'devices.revoke'(state, name, random) {
+    const device = random.pick(state.devices);
+    const listed = state.account && (await state.finish(state.list('devices.list', { account })));
+    const id = listed?.find(({ session }) => session === device.jid)?.['device'] ?? '0'.repeat(32);
+    if (await state.operate(name, { account, device: id }, unless(state.online.delete(device))))
+      state.withToken.delete(device);
+  },
+  'invitations.create': create,
+  'invitations.revoke': revoke,
+  'tokens.create': create,
+  'tokens.revoke': revoke,
+  'rooms.create': configure,
+  'rooms.configure': configure,
+  async 'rooms.setMember'(state, name, random) {
+    const affiliation = random.pick(['member', 'none', 'outcast']);
+    await state.operate(name, { room: ROOM, account, affiliation }, unless(state.room));
+    if (state.room !== undefined) state.room.affiliation = affiliation;
+  },
+  async 'rooms.destroy'(state, name) {
+    await state.operate(name, { room: ROOM }, unless(state.room));
+    state.room = undefined;
+  },
+  'links.block': setBlocked,
+  'links.unblock': setBlocked,
+  async 'server.announce'(state, name, random) {
+    const text = `notice ${random.next()}`;
+    await state.operate(name, { text });
+    for (const session of state.devices.flatMap((device) => device.session ?? [])) {
+      const copies = state.run.take(session).filter((heard) => String(heard).includes(text));
+      state.run.expect(`the announcements for ${session.name}`, copies.length, 1);
+    }
+  },
+  async 'server.clearLoginDelay'(state, name) {
+    const answer = await state.operate(name, { ip: '192.0.2.1' });
+    state.run.expect<unknown>('there were failed logins', answer?.['hadFailures'], state.hasFailedLogins);
+    state.hasFailedLogins = false;
+  },
+};
+
+/** A history keeps to two subjects, so that its steps meet what earlier ones have made. */
+const subjects = [...Map.groupBy(Object.entries(steps), ([name]) => name.split('.')[0]).values()];
+
+export const operationsTakeEffect: Model = {
+  number: 'T8',
+  name: 'an operation does what it says, and nothing else',
+  statement:
+    'An operation is refused exactly if its object is missing, or exists already. Afterwards every list shows its '
+    + 'effect, in pages of any length; the sessions that it concerns have ended, and no others; and a client can log '
+    + 'in, enter a room and reach another server exactly if it may.',
+  spec: ['XEP-0133 §4', 'XEP-0045 §10', 'XEP-0484 §3.6'],
+  histories: 30,
+  async play(run) {
+    const profile = { ...plainProfile, login: 'token' } as const;
+    const config = { 'invitations.enabled': true, 'auth.maxDelayMs': 0, 'ports.https': 5443 };
+    const world = await run.start({ servers: 2, config, guardsLogins: true, profiles: [profile, profile] });
+    const state = new State(run, world);
+    const chosen = [run.random.pick(subjects), run.random.pick(subjects)].flat();
+    state.site.clockSkewMs = CENTURY_MS;
+    for (const random of run.steps(Math.min(12, 2 * chosen.length))) {
+      const [name, step] = random.pick(chosen);
+      run.say(name);
+      await step(state, name, random);
+      await state.judgeLists(random.pick([1, 2, 50]));
+      await state.judgeClient(random.pick(state.devices));
+    }
+  },
+};

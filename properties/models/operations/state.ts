@@ -1,0 +1,128 @@
+/** What the operations should have made of a server, and how that is compared with its lists and with what its clients
+ *  can do. Not here: the operations (operations.ts). @module */
+import { accountsOf } from '../../../src/server/control/accounts.ts';
+import type { Accounts } from '../../../src/server/control/accounts.ts';
+import { BackendError } from '../../../src/server/operations/backend-error.ts';
+import type { Page } from '../../../src/server/operations/page.ts';
+import { perform } from '../../../src/server/operations/perform.ts';
+import type { Device } from '../../simulator/client/device.ts';
+import { ping } from '../../simulator/client/stanzas.ts';
+import type { Site } from '../../simulator/environment/site.ts';
+import { enter } from '../../simulator/perform/clients.ts';
+import { DOMAINS } from '../../simulator/world.ts';
+import type { World } from '../../simulator/world.ts';
+import type { ModelRun } from '../run.ts';
+
+export const [DOMAIN, OTHER_DOMAIN] = DOMAINS;
+export const [JULIET, ROOM] = [`juliet@${DOMAIN}`, `hall@rooms.${DOMAIN}`];
+
+type Output = Readonly<Record<string, string>>;
+
+export class State {
+  /** Juliet's account. Her devices know one password. */
+  account: { isDisabled: boolean; isPasswordKnown: boolean } | undefined = { isDisabled: false, isPasswordKnown: true };
+  room: { name: string; membersOnly: boolean; affiliation: string } | undefined;
+  isBlocked = false;
+  hasFailedLogins = false;
+  /** The devices that have a session, and those that have a token. */
+  readonly online = new Set<Device>();
+  readonly withToken = new Set<Device>();
+  /** The ids of open invitations and of API tokens, by their names. */
+  readonly invitations = new Map<string, string>();
+  readonly tokens = new Map<string, string>();
+  readonly run: ModelRun;
+  readonly site: Site;
+  readonly devices: readonly Device[];
+
+  constructor(run: ModelRun, { sites, devices }: World) {
+    this.run = run;
+    this.site = sites[0] as Site;
+    this.devices = devices.filter(({ account }) => account === JULIET);
+  }
+
+  /** What the control socket offers. */
+  get control(): Accounts {
+    return accountsOf(this.site.server.operated.store, this.site.server.operated.runtime);
+  }
+
+  /** Runs the world until it rests, by which time the work must have ended. */
+  async finish<T>(work: Promise<T>): Promise<T> {
+    let hasEnded = false;
+    void Promise.allSettled([work]).then(() => (hasEnded = true));
+    await this.run.rest();
+    this.run.check(!hasEnded && 'an operation does not end');
+    return work;
+  }
+
+  /** @param refusal the condition with which the operation must be refused; false where it must succeed
+   *  @returns undefined after a refusal */
+  async operate(name: string, input: object, refusal: string | false = false): Promise<Output | undefined> {
+    const answer = await this.finish(this.#ask<Output>(name, input).catch((error: BackendError) => error));
+    this.run.expect(`the refusal of ${name}`, answer instanceof BackendError && answer.condition, refusal);
+    return answer instanceof BackendError ? undefined : answer;
+  }
+
+  /** Reads a list page by page. */
+  async list(name: string, input: object, after?: string): Promise<Output[]> {
+    const { items, next, total } = await this.#ask<Page<Output>>(name, { ...input, ...(after && { after }) });
+    const all = [...items, ...(next === undefined ? [] : await this.list(name, input, next))];
+    if (after === undefined) this.run.expect(`the total of ${name}`, total, all.length);
+    return all;
+  }
+
+  /** @param limit the items of a page */
+  async judgeLists(limit: number): Promise<void> {
+    const { account, room, run } = this;
+    const expect = async (name: string, fields: string, expected: unknown[], input = {}): Promise<void> => {
+      const items = await this.list(name, { ...input, limit });
+      const rows = items.map((item) => fields.replace(/\w+/g, (field) => `${item[field]}`));
+      run.expect(name, rows.sort(), expected.filter(Boolean).sort());
+    };
+    const sessions = [...this.online].map(({ jid }) => `${jid} connected tcp`);
+    const devices = [...this.withToken].map((device) => (this.online.has(device) ? device.jid : 'undefined'));
+    const accounts = [account && `${JULIET} ${account.isDisabled} false`, `romeo@${DOMAIN} false false`];
+    const members = room?.affiliation === 'none' ? [] : [`${JULIET} ${room?.affiliation}`];
+    const lists = [
+      expect('accounts.list', 'account isDisabled isAdmin', accounts),
+      expect('sessions.list', 'session state transport', sessions),
+      account && expect('devices.list', 'session', devices, { account: JULIET }),
+      expect('rooms.list', 'room name', [room && `${ROOM} ${room.name}`]),
+      room && expect('rooms.members', 'account affiliation', members, { room: ROOM }),
+      expect('links.blocked', 'domain', [this.isBlocked && OTHER_DOMAIN]),
+      expect('invitations.list', 'name', [...this.invitations.keys()]),
+      expect(
+        'tokens.list',
+        'name,isValid',
+        [...this.tokens.keys()].map((name) => `${name},true`),
+      ),
+    ];
+    await this.finish(Promise.all(lists.flatMap((each) => each ?? [])));
+  }
+
+  /** The right sessions have ended. Then a device tries to log in, to enter the room, and to reach the other server. */
+  async judgeClient(device: Device): Promise<void> {
+    const { account, room, run, online } = this;
+    const isWelcome = room?.affiliation === 'member' || (room?.affiliation === 'none' && !room.membersOnly);
+    const isInside = ({ session }: Device): boolean => session?.view.rooms.get(ROOM)?.nick !== undefined;
+    for (const each of this.devices) {
+      run.expect(`${each.name} has a session`, each.session !== undefined, online.has(each));
+      run.check(isInside(each) && !isWelcome && `${each.name} is still in the room`);
+    }
+    let answer: string | undefined;
+    device.online((session) => {
+      if (room !== undefined) enter(session, ROOM, device.name);
+      session.request(['get', ping, OTHER_DOMAIN], ({ attrs }) => (answer = attrs.type));
+    });
+    await run.rest();
+    if (account?.isPasswordKnown !== true) this.hasFailedLogins = true;
+    else if (!account.isDisabled) for (const set of [online, this.withToken]) set.add(device);
+    run.expect(`${device.name} can log in`, device.session !== undefined, online.has(device));
+    if (!online.has(device)) return;
+    run.expect(`${device.name} is in the room`, isInside(device), isWelcome);
+    run.expect(`the answer of ${OTHER_DOMAIN}`, answer, this.isBlocked ? 'error' : 'result');
+  }
+
+  #ask<T>(name: string, input: object): Promise<T> {
+    return perform(this.site.server.operated, { by: 'operator' }, name, input) as Promise<T>;
+  }
+}

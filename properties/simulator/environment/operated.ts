@@ -1,0 +1,56 @@
+/** A simulated process as the operations see it. It stands in for src/server/administration.ts, which needs ports,
+ *  certificates and the real clock. @module */
+import type { Config } from '../../../src/config/config.ts';
+import type { Core } from '../../../src/core/server.ts';
+import type { ScramFamily } from '../../../src/core/store/keys.ts';
+import type { ScramKeys } from '../../../src/core/store/store.ts';
+import type { StartableDriver } from '../../../src/runtime/driver/driver.ts';
+import { Removals } from '../../../src/runtime/driver/removals.ts';
+import type { LoginThrottle } from '../../../src/runtime/logins/throttle.ts';
+import { scramKeys } from '../../../src/runtime/sasl/credentials.ts';
+import type { RunningServer } from '../../../src/runtime/server.ts';
+import { BlockList, BlockedDomains } from '../../../src/server/blocked-domains.ts';
+import type { Certificates } from '../../../src/server/certificates.ts';
+import { LastLogins } from '../../../src/server/control/last-logins.ts';
+import type { Engine } from '../../../src/server/engine.ts';
+import { openQueries } from '../../../src/server/monitoring/queries.ts';
+import { Calls } from '../../../src/server/operations/calls.ts';
+import type { OperatedServer } from '../../../src/server/operations/operation.ts';
+import type { EventLoop } from './event-loop.ts';
+
+interface Process extends Pick<OperatedServer, 'store' | 'log'> {
+  readonly loop: Pick<EventLoop, 'thread'>;
+  readonly entropy: (length: number) => Uint8Array;
+  readonly config: Config;
+  readonly core: Core;
+  readonly driver: StartableDriver;
+  readonly throttle: LoginThrottle;
+}
+
+/** Runtime, engine and certificates lack what only `server.health` and `messages.explain` read. */
+export function operatedOf({ config, core, driver, throttle, store, log, loop, entropy }: Process): OperatedServer {
+  const deriveCredentials: OperatedServer['deriveCredentials'] = async (password) => {
+    const keysOf = (family: ScramFamily): Promise<ScramKeys> =>
+      loop.thread(scramKeys(family, password, Buffer.from(entropy(8)), 1));
+    return { 'SCRAM-SHA-1': await keysOf('SCRAM-SHA-1'), 'SCRAM-SHA-256': await keysOf('SCRAM-SHA-256') };
+  };
+  const feed: StartableDriver['feed'] = (input) => driver.feed(input);
+  const runtime: Partial<RunningServer> = {
+    connectionOf: (stream) => driver.connectionOf(stream),
+    removeAccount: (account) => new Removals(core, driver).remove(account),
+    endSessions: (account, reason) => feed({ type: 'password.changed', account, isDisabled: reason === 'disabled' }),
+    setGroups: () => feed({ type: 'groups.changed' }),
+  };
+  const engine: Partial<Engine> = { driven: { core }, listings: core };
+  const parts = { runtime: runtime as RunningServer, engine: engine as Engine, store, feed, deriveCredentials };
+  const blockList = BlockList.of(store, config.domain);
+  const askNodes = openQueries({
+    ...parts,
+    certificates: {} as Certificates,
+    data: undefined,
+    blocked: new BlockedDomains(blockList, (domains) => feed({ type: 'domains.blocked', domains })),
+    machine: { warnings: () => [], clearLoginDelay: throttle.clear },
+  });
+  const lastLogins = new LastLogins(store, log);
+  return { ...parts, config: () => config, calls: new Calls(parts), askNodes, lastLogins, log };
+}
