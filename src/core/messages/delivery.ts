@@ -13,7 +13,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { itemAgainst } from '../privacy/filter.ts';
 import type { Resource } from '../state/resources.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../store/store.ts';
-import { whenReceived, write } from '../kernel/write.ts';
+import { advanceOutbox, whenReceived, write } from '../kernel/write.ts';
 import { Recent } from '../recent.ts';
 import { STORE_RETRY_MS } from '../store/task.ts';
 import { resume } from './held.ts';
@@ -120,11 +120,20 @@ function sendPage(kernel: Kernel, resource: Resource, { messages, more }: Offlin
   if (wasAvailable()) cursor.seenAvailable = cursor.seen;
   if (upTo === 0) account.inbox.noteEmptied(asked);
   else forget(kernel, resource, upTo, more ? undefined : asked, wasAvailable);
-  if (more) return advanceDelivery(kernel, resource, { type: 'page.sent' });
+  if (more) {
+    advanceDelivery(kernel, resource, { type: 'page.sent' });
+    return requestPageAck(kernel, resource);
+  }
   cursor.upTo = asked;
   advanceDelivery(kernel, resource, {
     type: asked === account.inbox.storedVersion ? 'reading.ended' : 'page.outdated',
   });
+}
+
+/** The next page waits for the acknowledgement of this one, so that is requested without the usual delay. */
+export function requestPageAck(kernel: Kernel, resource: Resource): void {
+  if (resource.delivery.value === 'confirming' && resource.outbox?.state.value === 'due')
+    advanceOutbox(kernel, resource, { type: 'ack.wanted' });
 }
 
 /** Whether a resource has not had a message yet, also when it was here before, and may have it. */
