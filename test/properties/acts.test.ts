@@ -31,12 +31,11 @@ test('drawn histories give a core every input, order and call', async () => {
   };
   const played = new Map<string, number>();
   for (let seed = 1; seed <= 1_000 && missing.size > 0; seed += 1) {
-    const history = historyOf(seed);
-    // A history whose acts have all been played in several others is unlikely to bring anything new.
-    const variants = [...new Set(history.acts.map(variantOf))];
-    if (variants.every((variant) => (played.get(variant) ?? 0) >= 5)) continue;
-    for (const variant of variants) played.set(variant, (played.get(variant) ?? 0) + 1);
-    await play(history, { theorems: [], wrapCore });
+    const { settings, acts: all } = historyOf(seed);
+    // An act that several histories have played is unlikely to bring anything new.
+    const acts = all.filter((act) => (played.get(variantOf(act)) ?? 0) < 8);
+    for (const variant of new Set(acts.map(variantOf))) played.set(variant, (played.get(variant) ?? 0) + 1);
+    if (acts.length > 0) await play({ settings, acts }, { theorems: [], wrapCore });
   }
   expect([...missing]).toEqual([]);
 }, 120_000);

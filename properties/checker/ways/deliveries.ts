@@ -58,7 +58,7 @@ function wayOf(decision: Decision, routes: readonly Route[]): keyof Count | unde
   };
   if (isLike(routes, addressedIn(decision, routes))) return 'explored';
   // An error that the archive keeps goes the way of a normal message (decision 0033).
-  const isKept = isToFull && (type === 'normal' || type === 'error') && isLike(routes, 'bare', 'normal');
+  const isKept = (type === 'error' || (isToFull && type === 'normal')) && isLike(routes, 'bare', 'normal');
   const isScreened =
     reach === 'eligible'
     && isLike(

@@ -115,7 +115,9 @@ export class State {
     });
     await run.rest();
     if (account?.isPasswordKnown !== true) this.hasFailedLogins = true;
-    else if (!account.isDisabled) for (const set of [online, this.withToken]) set.add(device);
+    // A token is stored before the server sees that the account is disabled. It is listed, though nobody gets it.
+    else this.withToken.add(device);
+    if (account?.isPasswordKnown === true && !account.isDisabled) online.add(device);
     run.expect(`${device.name} can log in`, device.session !== undefined, online.has(device));
     if (!online.has(device)) return;
     run.expect(`${device.name} is in the room`, isInside(device), isWelcome);

@@ -100,7 +100,7 @@ export interface ServerParts {
   readonly clockSkewMs: () => number;
   /** May end the process. */
   readonly beforeStep: () => void;
-  readonly onEffect: (effect: Effect) => void;
+  readonly onEffect?: (effect: Effect) => void;
   /** Told when the process has recovered, and takes connections. */
   readonly onRunning: () => void;
   readonly wrapCore: CoreWrapper;
@@ -240,7 +240,7 @@ export class Server {
     const step = (told: Input | AnyOrder, at: number): readonly Effect[] => {
       if (this.state !== 'ended') beforeStep();
       const effects = this.state === 'ended' ? [] : tell(core, told, at);
-      for (const effect of effects) onEffect(effect);
+      for (const effect of effects) onEffect?.(effect);
       return effects;
     };
     return { step, order: step };

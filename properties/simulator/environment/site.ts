@@ -47,7 +47,7 @@ export class Site {
   /** How far its time of day has jumped ahead. */
   clockSkewMs = 0;
   /** Told of each effect of its cores. */
-  onEffect: ServerParts['onEffect'] | undefined;
+  onEffect: ServerParts['onEffect'];
   readonly #parts: SiteParts;
   /** The failures that wait for their step. */
   readonly #aimed = new Set<{ steps: number; readonly isAtStore: boolean; readonly run: () => void }>();

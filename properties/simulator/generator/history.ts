@@ -149,11 +149,12 @@ function settingsFor(drawn: Settings, { settings: own, isResumable }: Opening): 
   return { ...drawn, profiles, ...own };
 }
 
-/** A device that dozes is a telephone, and those can resume their sessions. */
+/** A device that dozes is a telephone, and those can resume their sessions. One that is revoked has a token. */
 function withTelephones({ settings: drawn, acts }: History): History {
   const dozes = (device: number): boolean => acts.some((act) => act.do === 'doze' && act.by === device);
   const profiles = drawn.profiles.map((profile, device): Profile => {
-    return dozes(device) ? { ...profile, management: 'resumption' } : profile;
+    const isRevoked = acts.some((act) => act.do === 'dismiss' && act.isRevoked === true && act.by === device);
+    return { ...profile, ...(dozes(device) && { management: 'resumption' }), ...(isRevoked && { login: 'token' }) };
   });
   return { settings: { ...drawn, profiles }, acts };
 }
