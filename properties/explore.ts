@@ -7,24 +7,25 @@
  *  @module */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { TraceError, decodeTrace, encodeTrace } from '../src/core/traces/trace.ts';
-import { checks } from './checks.ts';
 import type { Check, CheckScope } from './checker/check.ts';
 import { Composed } from './checker/composed.ts';
 import { explore } from './checker/explore.ts';
 import { statements } from './checker/monitors.ts';
-import { checkFederated, federatedTheorems } from './checker/federated/check.ts';
-import { federatedProgrammes } from './checker/federated/programmes.ts';
-import { wrongSites } from './checker/federated/wrong-sites.ts';
 import { checkSchedules } from './checker/schedules/check.ts';
 import type { ScheduleCheck } from './checker/schedules/check.ts';
 import { countsOf, formatCounts } from './checker/schedules/counts.ts';
-import { lineOf } from './checker/schedules/programme.ts';
+import { hasNetwork, lineOf } from './checker/schedules/programme.ts';
 import type { Programme } from './checker/schedules/programme.ts';
-import { programmes } from './checker/schedules/programmes.ts';
+import {
+  federatedProgrammes, localProgrammes, programmeNamed, programmes,
+} from './checker/schedules/programmes/all.ts';
+import { federatedTheorems } from './checker/schedules/theorems/all.ts';
+import { wrongSites } from './checker/schedules/wrong-sites.ts';
 import { composedCheck } from './checker/scopes.ts';
 import { traceOf } from './checker/trace.ts';
 import { negativeControls } from './checker/variants.ts';
 import { acceptTrace, sumOf, wordsOf } from './checker/ways/traces.ts';
+import { checks } from './checks.ts';
 import { exploreCluster } from './cluster/commands.ts';
 import { readCommandLine } from './command-line.ts';
 
@@ -54,7 +55,7 @@ const LONG_PROGRAMME_STEPS = 90_000;
 const isInScope = (programme: Programme): boolean =>
   values.scope !== 'test' || countsOf(programme).steps < LONG_PROGRAMME_STEPS;
 const summary: object[] = [];
-const counts = new Map([...programmes, ...federatedProgrammes].map((each) => [each.name, countsOf(each)]));
+const counts = new Map(programmes.map((each) => [each.name, countsOf(each)]));
 let failures = 0;
 
 const dialogue = (way: readonly string[]): string => way.map((step, index) => `    ${String(index + 1).padStart(2)}  ${step}`).join('\n');
@@ -93,7 +94,11 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
   summary.push({ check: check.name, scope: name, bounds, states: found.states, transitions: found.transitions, depth: found.depth, seconds, broken: [...found.broken.keys()], seen: Object.fromEntries(seen) });
 }
 
-function reportSchedules(check: string, { name, bounds }: Programme, { schedules, steps, premises, broken }: ScheduleCheck): void {
+/** @returns how often the premise of each theorem occurred */
+function checkProgramme(programme: Programme): ScheduleCheck['premises'] {
+  const { name, bounds } = programme;
+  const { schedules, steps, premises, broken } = checkSchedules(programme);
+  const check = hasNetwork(programme) ? 'schedules of two cores' : 'core schedules';
   const seen = Object.entries(premises).filter(([, times]) => times > 0);
   console.log(`  ${name}: ${schedules} schedules, ${steps} steps; ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}\n    bounds: ${bounds}`);
   for (const [what, { fault, dialogue: way }] of broken) fail(`${what}: ${fault}\n${dialogue(way)}`);
@@ -107,32 +112,28 @@ function reportSchedules(check: string, { name, bounds }: Programme, { schedules
     }
   }
   summary.push({ check, scope: name, schedules, steps, premises, broken: [...broken.keys()] });
+  return premises;
 }
 
 function checkCore(): void {
   console.log('\nThe real core: every schedule of each programme');
-  for (const programme of programmes.filter(isInScope))
-    reportSchedules('core schedules', programme, checkSchedules(programme));
+  localProgrammes.filter(isInScope).forEach(checkProgramme);
 }
 
 function checkTwoCores(): void {
   console.log('\nTwo real cores and the lines between them: every schedule of each programme, but for the order of steps of different servers');
-  const premises = federatedProgrammes.filter(isInScope).map((programme) => {
-    const found = checkFederated(programme);
-    reportSchedules('schedules of two cores', programme, found);
-    return found.premises;
-  });
+  const premises = federatedProgrammes.filter(isInScope).map(checkProgramme);
   for (const { name } of federatedTheorems) if (premises.every((times) => times[name] === 0)) fail(`${name} holds for want of its premise`);
   console.log('\nWrong servers: each must be refuted');
-  for (const { name, programme: wanted, refutes, moves, make } of wrongSites) {
-    const programme = federatedProgrammes.find((each) => each.name === wanted);
-    const broken = programme === undefined ? undefined : checkFederated(programme, { make, until: refutes }).broken;
-    const missed = refutes.filter((each) => broken?.has(each) !== true);
-    const longest = Math.max(0, ...refutes.map((each) => broken?.get(each)?.dialogue.length ?? 0));
-    if (programme === undefined || missed.length > 0) fail(`one that ${name} is not refuted by ${missed.join(', ')}`);
+  for (const { name, programme: wanted, refutes, moves, makeCore } of wrongSites) {
+    const programme = programmeNamed(wanted);
+    const { broken } = checkSchedules(programme, { makeCore, until: refutes });
+    const missed = refutes.filter((each) => !broken.has(each));
+    const longest = Math.max(0, ...refutes.map((each) => broken.get(each)?.dialogue.length ?? 0));
+    if (missed.length > 0) fail(`one that ${name} is not refuted by ${missed.join(', ')}`);
     else if (longest !== moves) fail(`one that ${name}: the dialogue has ${longest} moves and not ${moves}`);
     else console.log(`\n  one that ${name}, in: ${wanted}\n  before: ${programme.before.flatMap((client) => client.does.map((deed) => lineOf(client, deed))).join('; ')}`);
-    for (const each of refutes) if (broken?.has(each) === true) console.log(`  refutes ${each}: ${broken.get(each)?.fault}\n${dialogue(broken.get(each)?.dialogue ?? [])}`);
+    for (const each of refutes) if (broken.has(each)) console.log(`  refutes ${each}: ${broken.get(each)?.fault}\n${dialogue(broken.get(each)?.dialogue ?? [])}`);
   }
 }
 
@@ -159,11 +160,9 @@ async function exploreAll(): Promise<void> {
 /** Plays the chosen programmes and nothing else. A programme that breaks a theorem keeps its recorded counts. */
 function playProgrammes(): void {
   const isChosen = (each: Programme): boolean => each.name.includes(values.programme ?? '') && isInScope(each);
-  const ofOneCore = isWanted('core') ? programmes.filter(isChosen) : [];
-  const ofTwoCores = isWanted('two cores') ? federatedProgrammes.filter(isChosen) : [];
-  if (ofOneCore.length + ofTwoCores.length === 0) fail('no programme matches --only and --programme');
-  for (const programme of ofOneCore) reportSchedules('core schedules', programme, checkSchedules(programme));
-  for (const programme of ofTwoCores) reportSchedules('schedules of two cores', programme, checkFederated(programme));
+  const chosen = programmes.filter((each) => isChosen(each) && isWanted(hasNetwork(each) ? 'two cores' : 'core'));
+  if (chosen.length === 0) fail('no programme matches --only and --programme');
+  chosen.forEach(checkProgramme);
   if (values.update) writeFileSync(new URL('checker/schedules/counts.json', import.meta.url), formatCounts(counts));
   console.log(failures === 0 ? '\nEvery theorem holds in these programmes.' : `\n${failures} failed`);
 }

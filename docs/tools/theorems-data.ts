@@ -2,23 +2,21 @@
  *  the counts from the summaries of the last runs. Not here: how either is written (theorems.ts). @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { federatedTheorems } from '../../properties/checker/federated/check.ts';
-import { federatedProgrammes } from '../../properties/checker/federated/programmes.ts';
-import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
+import type { Check } from '../../properties/checker/check.ts';
+import { endsCheck } from '../../properties/checker/ends/check.ts';
 import { countsOf } from '../../properties/checker/schedules/counts.ts';
 import type { Programme } from '../../properties/checker/schedules/programme.ts';
-import { programmes } from '../../properties/checker/schedules/programmes.ts';
-import { scheduleTheorems } from '../../properties/checker/schedules/check.ts';
-import { endsCheck } from '../../properties/checker/ends/check.ts';
+import { federatedProgrammes, localProgrammes } from '../../properties/checker/schedules/programmes/all.ts';
+import { federatedTheorems, localTheorems } from '../../properties/checker/schedules/theorems/all.ts';
+import { wrongSites } from '../../properties/checker/schedules/wrong-sites.ts';
 import { composedCheck } from '../../properties/checker/scopes.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
 import { checks } from '../../properties/checks.ts';
-import type { Check } from '../../properties/checker/check.ts';
 import type { Summary } from '../../properties/mutants/run.ts';
-import survivors from '../../properties/mutants/survivors.json' with { type: 'json' };
 import { statements } from '../../properties/simulator/check.ts';
 import { allTheorems as theorems } from '../../properties/theorems.ts';
 import type { GroupSheet, MutantsSheet, ScopeSheet, TheoremsSheet } from '../../src/inspector/data/theorems.ts';
+import survivors from '../../properties/mutants/survivors.json' with { type: 'json' };
 
 /** The ways of checking, in the order of the pages. */
 export const ways = {
@@ -95,8 +93,8 @@ const programmeOf = ({ name, about, bounds }: Programme): ScopeSheet =>
 function coreGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
   return {
     name: 'one core', about: 'A few clients and a slow store, in every order of their turns.', way: ways.core, command: 'npm run explore',
-    theorems: scheduleTheorems.map(({ name, statement, formula, spec }) => ({ name, statement, formula, spec })),
-    scopes: programmes.map(programmeOf), ...premisesOf(explored, 'core schedules'),
+    theorems: localTheorems.map(({ name, statement, formula, spec }) => ({ name, statement, formula, spec })),
+    scopes: localProgrammes.map(programmeOf), ...premisesOf(explored, 'core schedules'),
   };
 }
 

@@ -3,17 +3,17 @@
  *  with `--check` it writes nothing and fails on a difference. Not here: what they say (theorems-data.ts). @module */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bounds } from '../../properties/simulator/bounds.ts';
-import { models } from '../../properties/models/all.ts';
-import type { Model } from '../../properties/models/model.ts';
-import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
+import { wrongSites } from '../../properties/checker/schedules/wrong-sites.ts';
 import { controls } from '../../properties/cluster/controls.ts';
 import { listOf } from '../../properties/cluster/plan.ts';
 import { disturbances, programmes } from '../../properties/cluster/programmes.ts';
 import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
+import { models } from '../../properties/models/all.ts';
+import type { Model } from '../../properties/models/model.ts';
 import { assumptions, provedTheorems } from '../../properties/prove/theorems.ts';
-import { nobodyWaits, wrongShares } from '../../test/runtime/turns/nobody-waits.ts';
+import { bounds } from '../../properties/simulator/bounds.ts';
 import type { GroupSheet, TheoremsSheet } from '../../src/inspector/data/theorems.ts';
+import { nobodyWaits, wrongShares } from '../../test/runtime/turns/nobody-waits.ts';
 import { pageData, theoremsData, ways } from './theorems-data.ts';
 
 const number = (value: number): string => value.toLocaleString('en-US');

@@ -2,10 +2,10 @@
  *  that sends it is delivered; what is heard later was stored, and so that nothing stays in store everybody logs in once more
  *  at the end. Not here: the same on a core, whose
  *  store can be slow and whose memory can be looked into (world/world.ts). @module */
-import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { deedOf, jidOf, NAMES } from '../arbitrary/history.ts';
 import type { Act, AnyDeed, History } from '../arbitrary/history.ts';
+import { itemOf } from '../world/parse.ts';
 import type { MessageFate, Run, SentMessage, Session, Shown } from '../world/run.ts';
 import { stanzaOf } from '../world/stanza.ts';
 import type { TestedClient, TestedServer } from './tested-server.ts';
@@ -107,7 +107,7 @@ class Play {
   async #connect(jid: string): Promise<LiveSession> {
     const heard: (Element | 'closed')[] = [];
     const hear = (xml: string): void => {
-      const item = xml.startsWith('</') ? 'closed' : parse(xml.replace(/^<(stream:\w+)/, '<$1 xmlns:stream="http://etherx.jabber.org/streams"'));
+      const item = itemOf(xml);
       heard.push(item);
       this.#shown.push({ to: jid, what: xml });
       if (item !== 'closed' && item.name === 'message') this.#note(jid, item);

@@ -7,7 +7,7 @@ import { GROUP } from '../arbitrary/deeds-at-nodes.ts';
 import type { AnyDeed } from '../arbitrary/history.ts';
 import type { KeptNode } from '../store/node-model.ts';
 import type { Contents } from './contents.ts';
-import type { Client } from './client.ts';
+import type { App } from './app.ts';
 import { itemName, itemsIn } from './node-stanzas.ts';
 import type { Published } from './run.ts';
 
@@ -21,7 +21,7 @@ interface Publication {
 /** Somebody has learnt of an item without right, unless the store says otherwise once it has carried out what it was
  *  asked by then: memory is ahead of it. */
 interface Doubt {
-  readonly client: Client;
+  readonly client: App;
   readonly item: Publication;
   readonly isGone: boolean;
   readonly what: string;
@@ -30,11 +30,11 @@ interface Doubt {
 
 /** A client has been told of an item by itself. */
 interface Notice {
-  readonly client: Client;
+  readonly client: App;
   readonly item: Publication;
 }
 
-const bareOf = ({ jid }: Pick<Client, 'jid'>): BareJid => jid.replace(/\/.*/s, '') as BareJid;
+const bareOf = ({ jid }: Pick<App, 'jid'>): BareJid => jid.replace(/\/.*/s, '') as BareJid;
 const keyOf = ({ owner, node }: Pick<Publication, 'owner' | 'node'>): string => `${owner} ${node}`;
 const numbersOf = ({ items }: KeptNode): readonly number[] => items.flatMap(({ id }) => itemsIn(id));
 
@@ -55,7 +55,7 @@ export class NodeWatch implements Published {
   readonly misheard: string[] = [];
   notices = 0;
   readonly #contents: Contents;
-  readonly #live: () => Iterable<Client>;
+  readonly #live: () => Iterable<App>;
   readonly #all: Publication[] = [];
   #asked = 0;
   #answered = 0;
@@ -65,21 +65,21 @@ export class NodeWatch implements Published {
   #told: Notice[] = [];
   #published = 0;
   /** Which nodes each client has heard of by then. */
-  #before = new Map<Client, ReadonlySet<string>>();
+  #before = new Map<App, ReadonlySet<string>>();
 
   /** @param live the clients that are there */
-  constructor(contents: Contents, live: () => Iterable<Client>) {
+  constructor(contents: Contents, live: () => Iterable<App>) {
     this.#contents = contents;
     this.#live = live;
   }
 
   /** The items that a user has published, oldest first, and the number of the next one. */
-  of(client: Client): { readonly published: readonly Publication[]; readonly number: number } {
+  of(client: App): { readonly published: readonly Publication[]; readonly number: number } {
     return { published: this.#all.filter(({ owner }) => owner === bareOf(client)), number: this.#all.length + 1 };
   }
 
   /** A client is about to do something. */
-  begin(client: Client, deed: AnyDeed): void {
+  begin(client: App, deed: AnyDeed): void {
     this.#deeds.push(deed);
     if (deed.do === 'publish') this.#all.push({ number: this.#all.length + 1, owner: bareOf(client), node: deed.node });
   }
@@ -98,7 +98,7 @@ export class NodeWatch implements Published {
   }
 
   /** A client hears something. */
-  hear(client: Client, stanza: Element | 'closed', xml: string): void {
+  hear(client: App, stanza: Element | 'closed', xml: string): void {
     if (stanza === 'closed') return;
     const isCalm = this.#asked === this.#answered;
     // The picture in presence is another one as soon as the store has said which.
@@ -126,7 +126,7 @@ export class NodeWatch implements Published {
   /** Something is done, and the store has nothing left to do: everybody has heard what there was to hear. */
   settle(): void {
     if (this.#asked !== this.#answered) return;
-    const after = new Map<Client, ReadonlySet<string>>();
+    const after = new Map<App, ReadonlySet<string>>();
     for (const client of this.#live()) {
       const heard = this.#contents.nodes().filter((node) => this.#hears(client, node));
       after.set(client, new Set(heard.map(keyOf)));
@@ -138,7 +138,7 @@ export class NodeWatch implements Published {
     this.#told = [];
   }
 
-  #note(client: Client, item: Publication | undefined): void {
+  #note(client: App, item: Publication | undefined): void {
     if (item === undefined) return;
     this.notices += 1;
     const all = numbersOf(
@@ -156,7 +156,7 @@ export class NodeWatch implements Published {
   }
 
   /** What a client was told of a node, and what it ought to have been. */
-  #compare(client: Client, node: KeptNode): void {
+  #compare(client: App, node: KeptNode): void {
     const told = this.#told
       .filter((notice) => notice.client === client && keyOf(notice.item) === keyOf(node))
       .map(({ item }) => item.number);
@@ -195,7 +195,7 @@ export class NodeWatch implements Published {
   }
 
   /** Whether a client wants to hear of a node, and sees its owner. */
-  #hears(client: Client, { owner, node }: KeptNode): boolean {
+  #hears(client: App, { owner, node }: KeptNode): boolean {
     return client.interests.includes(node) && this.#sees(bareOf(client), owner);
   }
 

@@ -7,13 +7,24 @@ const MOST = 5_000;
 const known = new Map<string, Element>();
 
 /** Reads one element, as ltx does. Whoever gets it may change it. */
-export function parse(xml: string): Element {
+export const parse = (xml: string): Element => copyOf(peek(xml));
+
+export const closingTag = '</stream:stream>';
+
+/** Reads a first-level element of a stream, or its closing tag. */
+export function itemOf(xml: string): Element | 'closed' {
+  if (xml.startsWith('</')) return 'closed';
+  return parse(xml.replace(/^<(stream:\w+)/, '<$1 xmlns:stream="http://etherx.jabber.org/streams"'));
+}
+
+/** Reads one element without copying it, so nobody may change it. */
+export function peek(xml: string): Element {
   let element = known.get(xml);
   if (element === undefined) {
     if (known.size === MOST) known.clear();
     known.set(xml, (element = read(xml)));
   }
-  return copyOf(element);
+  return element;
 }
 
 function copyOf({ name, attrs, children }: Element): Element {

@@ -1,23 +1,14 @@
 /** Cores that are wrong about archives and copies, each refuted by T13. Not here: other wrong cores (wrong-cores.ts).
  *  @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchiveEntry, ArchiveOutcome, ArchivingRequest } from '../../src/core/store/archive-operations.ts';
 import type { Effect } from '../../src/core/effect.ts';
-import type { Input } from '../../src/core/input.ts';
+import type { ArchiveEntry, ArchiveOutcome, ArchivingRequest } from '../../src/core/store/archive-operations.ts';
 import type { StoreReply, StoreRequest } from '../../src/core/store/store.ts';
-import { realCore } from './world.ts';
+import { replacing, stepping, without } from './tamper.ts';
 import type { CoreMaker } from './world.ts';
 import type { WrongCore } from './wrong-core.ts';
 
 const bareOf = (jid: string): BareJid => jid.replace(/\/.*/s, '') as BareJid;
-
-/** The real core with each of its effects replaced. */
-const replacing =
-  (replace: (effect: Effect, at: number) => readonly Effect[]): CoreMaker =>
-  (wanted) => {
-    const core = realCore(wanted);
-    return { ...core, step: (input, at) => core.step(input, at).flatMap((effect) => replace(effect, at)) };
-  };
 
 /** What is sent, changed by a pattern. */
 const rewriting = (pattern: RegExp): CoreMaker =>
@@ -64,15 +55,14 @@ const archivesCopies: CoreMaker = replacing((effect, at) => {
 });
 
 /** Gives the numbers itself, and doesn't wait for the archive. */
-const tellsTooEarly: CoreMaker = (wanted) => {
-  const core = realCore(wanted);
+const tellsTooEarly: CoreMaker = stepping((core) => {
   const answered = new Set<number>();
   let last = 0;
   const outcomeOf = ({ offline }: ArchiveEntry): ArchiveOutcome => ({
     id: (last += 1),
     ...(offline && { waits: true }),
   });
-  const step = (input: Input, at: number): readonly Effect[] => {
+  return (input, at) => {
     if (input.type === 'store.replied' && answered.delete(input.request)) return [];
     const effects = [...core.step(input, at)];
     for (const effect of effects) {
@@ -88,8 +78,7 @@ const tellsTooEarly: CoreMaker = (wanted) => {
     }
     return effects;
   };
-  return { ...core, step };
-};
+});
 
 const refutes = ['every device has every message'];
 
@@ -116,7 +105,7 @@ export const wrongArchives: readonly WrongCore[] = [
   {
     name: 'own-messages-missing',
     about: 'tells the other clients of a user nothing of what one of them sends',
-    make: replacing((effect) => (effect.type === 'send' && effect.xml.includes('<sent ') ? [] : [effect])),
+    make: without(/<sent /),
     refutes,
   },
   { name: 'blocked-and-archived', about: 'archives what is blocked, too', make: archivingMore(unasked), refutes },

@@ -2,34 +2,18 @@
  *  with. `npm run properties -- --core NAME` shows how a failure looks. Not here: wrong machines
  *  (checker/). @module */
 import type { Effect } from '../../src/core/effect.ts';
-import type { Core } from '../../src/core/server.ts';
-import { realCore } from './world.ts';
+import { droppingByPresence, isSend, stepping, tampered } from './tamper.ts';
 import type { CoreMaker } from './world.ts';
 import { wrongArchives } from './wrong-archives.ts';
-import { wrongPublishers } from './wrong-publishers.ts';
 import type { WrongCore } from './wrong-core.ts';
-
-/** A core whose effects are tampered with on their way out. */
-const tampered = (tamper: (effects: readonly Effect[]) => readonly Effect[]): CoreMaker => (wanted) => {
-  const core = realCore(wanted);
-  return { ...core, step: (input, at) => tamper(core.step(input, at)) };
-};
+import { wrongPublishers } from './wrong-publishers.ts';
 
 const isGoodbye = (effect: Effect): boolean => effect.type === 'send' && /^<presence[^>]*type="unavailable"/.test(effect.xml);
 
 /** What Openfire 4.6.0 did (OF-2012): initial presence made a route, and unavailable presence ended it. */
-const deafAfterUnavailable: CoreMaker = (wanted) => {
-  const core = realCore(wanted);
-  const deaf = new Set<string>();
-  const step: Core['step'] = (input, at) => {
-    if (input.type === 'stream.element' && input.element.name === 'presence' && input.element.attrs.to === undefined) {
-      if (input.element.attrs.type === 'unavailable') deaf.add(input.stream);
-      else if (input.element.attrs.type === undefined) deaf.delete(input.stream);
-    }
-    return core.step(input, at).filter((effect) => !(effect.type === 'send' && deaf.has(effect.stream) && /^<(message|presence)/.test(effect.xml)));
-  };
-  return { ...core, step };
-};
+const deafAfterUnavailable = droppingByPresence(
+  (effect, isAvailable) => isSend(effect, /^<(message|presence)/) && isAvailable.get(effect.stream) === false,
+);
 
 /** What changes the lists of an account is asked of the store in the step that tells whom it concerns. */
 const isChangingLists = (effects: readonly Effect[]): boolean => effects.some((effect) => effect.type === 'store' && effect.operation.op === 'privacy.write');
@@ -37,11 +21,10 @@ const isChangingLists = (effects: readonly Effect[]): boolean => effects.some((e
 const attributeOf = (xml: string, name: string): string => new RegExp(`^<[^>]* ${name}="([^"]*)"`).exec(xml)?.[1] ?? '';
 
 /** The end of a session goes to everybody who was ever told of it, whatever its lists say by then. */
-const leaksAtTheEnd: CoreMaker = (wanted) => {
-  const core = realCore(wanted);
+const leaksAtTheEnd: CoreMaker = stepping((core) => {
   const resources = new Map<string, string>();
   const told = new Map<string, Map<string, string>>();
-  const step: Core['step'] = (input, at) => {
+  return (input, at) => {
     const effects = [...core.step(input, at)];
     for (const effect of effects) {
       if (effect.type !== 'send') continue;
@@ -61,13 +44,12 @@ const leaksAtTheEnd: CoreMaker = (wanted) => {
     told.delete(gone ?? '');
     return effects;
   };
-  return { ...core, step };
-};
+});
 
 /** All of them. */
 export const wrongCores: readonly WrongCore[] = [
   {
-    name: 'no-goodbye', about: 'tells nobody, not even itself, that a resource is gone', make: tampered((effects) => effects.filter((effect) => !isGoodbye(effect))),
+    name: 'no-goodbye', about: 'tells nobody, not even itself, that a resource is gone', make: tampered(() => (effects) => effects.filter((effect) => !isGoodbye(effect))),
     refutes: ['a stream ends with the resource\'s own goodbye', 'nobody goes on believing in a resource that is gone'],
   },
   {
@@ -75,11 +57,11 @@ export const wrongCores: readonly WrongCore[] = [
     refutes: ['a stream ends with the resource\'s own goodbye', 'a connected resource is reached at its full JID'],
   },
   {
-    name: 'backwards', about: 'sends what one step brings backwards', make: tampered((effects) => [...effects].reverse()),
+    name: 'backwards', about: 'sends what one step brings backwards', make: tampered(() => (effects) => [...effects].reverse()),
     refutes: ['a stream ends with the resource\'s own goodbye'],
   },
   {
-    name: 'block-without-unavailable', about: 'tells nobody that it is blocked from now on', make: tampered((effects) => (isChangingLists(effects) ? effects.filter((effect) => !isGoodbye(effect)) : effects)),
+    name: 'block-without-unavailable', about: 'tells nobody that it is blocked from now on', make: tampered(() => (effects) => (isChangingLists(effects) ? effects.filter((effect) => !isGoodbye(effect)) : effects)),
     refutes: ['a block is a filter between two users', 'nobody goes on believing in a resource that is gone, whatever is blocked, listed or invisible'], longest: 10, within: 3000,
   },
   {
@@ -87,7 +69,7 @@ export const wrongCores: readonly WrongCore[] = [
     refutes: ['a block is a filter between two users'], longest: 10,
   },
   {
-    name: 'silent-requests', about: 'tells nobody of a request to subscribe', make: tampered((effects) => effects.filter((effect) => effect.type !== 'send' || attributeOf(effect.xml, 'type') !== 'subscribe')),
+    name: 'silent-requests', about: 'tells nobody of a request to subscribe', make: tampered(() => (effects) => effects.filter((effect) => effect.type !== 'send' || attributeOf(effect.xml, 'type') !== 'subscribe')),
     refutes: ['each client reads the presence that it is owed, and no other'], within: 40,
   },
   ...wrongArchives,

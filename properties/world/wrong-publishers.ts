@@ -2,11 +2,10 @@
  *  effects that are tampered with. Not here: other wrong cores (wrong-cores.ts). @module */
 import type { Effect } from '../../src/core/effect.ts';
 import type { Input, StreamId } from '../../src/core/input.ts';
-import { realCore } from './world.ts';
+import { tampered } from './tamper.ts';
+import type { Send } from './tamper.ts';
 import type { CoreMaker } from './world.ts';
 import type { WrongCore } from './wrong-core.ts';
-
-type Send = Extract<Effect, { type: 'send' }>;
 
 const attributeOf = (xml: string, name: string): string => new RegExp(`^<[^>]* ${name}="([^"]*)"`).exec(xml)?.[1] ?? '';
 const isNotice = (effect: Effect): effect is Send =>
@@ -57,22 +56,16 @@ class Memory {
 }
 
 /** The real core with its effects changed by what it remembers; each core has a memory of its own. */
-const remembering =
-  (make: () => (effects: readonly Effect[], memory: Memory) => readonly Effect[]): CoreMaker =>
-  (wanted) => {
-    const core = realCore(wanted);
+const remembering = (make: () => (effects: readonly Effect[], memory: Memory) => readonly Effect[]): CoreMaker =>
+  tampered(() => {
     const memory = new Memory();
     const tamper = make();
-    return {
-      ...core,
-      step: (input, at) => {
-        memory.take(input);
-        const effects = core.step(input, at);
-        memory.hear(effects);
-        return tamper(effects, memory);
-      },
+    return (effects, input) => {
+      memory.take(input);
+      memory.hear(effects);
+      return tamper(effects, memory);
     };
-  };
+  });
 
 const replacing = (replace: (effect: Effect, memory: Memory) => readonly Effect[]): CoreMaker =>
   remembering(() => (effects, memory) => effects.flatMap((effect) => replace(effect, memory)));

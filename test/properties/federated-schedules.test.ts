@@ -2,57 +2,45 @@
  *  a theorem must refute. `npm run explore` has the larger programmes. Checked within the bounds of each programme,
  *  not beyond them. @module */
 import { describe, expect, test } from 'vitest';
-import { checkFederated, federatedTheorems } from '../../properties/checker/federated/check.ts';
-import { compareRooms } from '../../properties/checker/federated/compare.ts';
-import { commutes, isMishap } from '../../properties/checker/federated/moves.ts';
-import type { FederatedMove } from '../../properties/checker/federated/moves.ts';
-import { federatedProgrammes } from '../../properties/checker/federated/programmes.ts';
-import type { FederatedProgramme } from '../../properties/checker/federated/programme.ts';
-import { roomProgrammes } from '../../properties/checker/federated/room-programmes.ts';
-import { FederatedWorld } from '../../properties/checker/federated/world.ts';
-import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
+import { checkSchedules } from '../../properties/checker/schedules/check.ts';
+import { compareRooms } from '../../properties/checker/schedules/compare.ts';
 import { countsOf } from '../../properties/checker/schedules/counts.ts';
-import { programmes } from '../../properties/checker/schedules/programmes.ts';
+import { commutes, isMishap } from '../../properties/checker/schedules/moves.ts';
+import type { Move } from '../../properties/checker/schedules/moves.ts';
+import type { Programme } from '../../properties/checker/schedules/programme.ts';
+import { federatedProgrammes, programmeNamed } from '../../properties/checker/schedules/programmes/all.ts';
+import { roomProgrammes } from '../../properties/checker/schedules/programmes/rooms.ts';
 import { schedulesOf } from '../../properties/checker/schedules/schedules.ts';
+import { federatedTheorems } from '../../properties/checker/schedules/theorems/all.ts';
+import { World } from '../../properties/checker/schedules/world.ts';
+import { wrongSites } from '../../properties/checker/schedules/wrong-sites.ts';
 import { isWhole } from '../effort.ts';
 import { isSmall } from './small.ts';
 
 const names = federatedTheorems.map(({ name }) => name);
-const isPlayed = (programme: FederatedProgramme): boolean => isWhole || isSmall(programme);
-
-function programmeOf(wanted: string): FederatedProgramme {
-  const programme = federatedProgrammes.find(({ name }) => name === wanted);
-  if (programme === undefined) throw new Error(`no programme ${wanted}`);
-  return programme;
-}
+const isPlayed = (programme: Programme): boolean => isWhole || isSmall(programme);
 
 describe('every schedule of two servers', () => {
   // That every premise occurs takes the larger programmes: `npm run explore` sees to it.
   test.each(federatedProgrammes.filter((programme) => programme.run === 'test' && isSmall(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6, T10)', (programme) => {
-    const { schedules, steps, broken } = checkFederated(programme);
+    const { schedules, steps, broken } = checkSchedules(programme);
     expect([...broken]).toEqual([]);
     expect({ schedules, steps }, 'if the change is intended, run npm run counts').toEqual(countsOf(programme));
-  });
-
-  test('no two programmes have one name', () => {
-    // Those of one core too: the counts of both kinds are recorded by name.
-    const all = [...programmes, ...federatedProgrammes].map(({ name }) => name);
-    expect(new Set(all).size).toBe(all.length);
   });
 });
 
 describe('of two schedules that differ only in the order of steps of different servers one is played', () => {
   const whole = ['directed presence across, and then the end', 'a message that comes back', 'a remote room with two occupants, in a room of ours', 'unavailable and the end in one write', 'a block across'];
   /** What each server does, in its order, and what goes wrong, before which of the steps of both. */
-  const classOf = (moves: readonly FederatedMove[]): string => JSON.stringify(['verona.test', 'mantua.test'].map((site) => moves.filter((move) => move.site === site)).concat([moves.flatMap((move, place) => (isMishap(move) ? [{ ...move, place }] : []))]));
+  const classOf = (moves: readonly Move[]): string => JSON.stringify(['verona.test', 'mantua.test'].map((site) => moves.filter((move) => move.site === site)).concat([moves.flatMap((move, place) => (isMishap(move) ? [{ ...move, place }] : []))]));
 
-  test.each(whole.filter((name) => isPlayed(programmeOf(name))))('%s: each class of schedules is there, and the clients hear the same in all of it', (name) => {
-    const programme = programmeOf(name);
+  test.each(whole.filter((name) => isPlayed(programmeNamed(name))))('%s: each class of schedules is there, and the clients hear the same in all of it', (name) => {
+    const programme = programmeNamed(name);
     const isCalm = programme.mayExpire === undefined && programme.mayFallSilent === undefined;
     const heard = new Map<string, string>();
-    const reduced = [...schedulesOf(() => new FederatedWorld(programme), commutes)];
-    const outcomes = (run: (typeof reduced)[number]['run']): string => JSON.stringify(run.sessions.map((session) => session.heard.map(({ xml, name: what }) => xml || what)));
-    for (const { moves, run } of schedulesOf(() => new FederatedWorld(programme))) {
+    const reduced = [...schedulesOf(() => new World(programme), commutes)];
+    const outcomes = (run: (typeof reduced)[number]['run']): string => JSON.stringify(run.sessions.map((session) => session.heard.map(({ xml }) => xml)));
+    for (const { moves, run } of schedulesOf(() => new World(programme))) {
       const before = heard.get(classOf(moves));
       expect(before ?? outcomes(run)).toBe(outcomes(run));
       heard.set(classOf(moves), outcomes(run));
@@ -77,8 +65,8 @@ describe('the model of the rooms and the rooms of this project', () => {
 });
 
 describe('wrong servers', () => {
-  test.each(wrongSites)('one that $name is refuted by $refutes, and the dialogue is short', ({ programme, refutes, make, moves }) => {
-    const { broken } = checkFederated(programmeOf(programme), { make, until: refutes });
+  test.each(wrongSites)('one that $name is refuted by $refutes, and the dialogue is short', ({ programme, refutes, makeCore, moves }) => {
+    const { broken } = checkSchedules(programmeNamed(programme), { makeCore, until: refutes });
     expect(Math.max(...refutes.map((name) => broken.get(name)?.dialogue.length ?? Infinity))).toBe(moves);
   });
 

@@ -2,18 +2,19 @@
  *  refute. `npm run explore` has the larger programmes. Checked within the bounds of each programme, not
  *  beyond them. @module */
 import { describe, expect, test } from 'vitest';
-import { checkSchedules, scheduleTheorems } from '../../properties/checker/schedules/check.ts';
+import { checkSchedules } from '../../properties/checker/schedules/check.ts';
 import { countsOf } from '../../properties/checker/schedules/counts.ts';
-import { programmes } from '../../properties/checker/schedules/programmes.ts';
+import { localProgrammes, programmeNamed, programmes } from '../../properties/checker/schedules/programmes/all.ts';
+import { localTheorems } from '../../properties/checker/schedules/theorems/all.ts';
 import { wrongCores } from '../../properties/checker/schedules/wrong-cores.ts';
 import { isSmall } from './small.ts';
 
-const names = scheduleTheorems.map(({ name }) => name);
+const names = localTheorems.map(({ name }) => name);
 
 describe('every schedule', () => {
   const premises = new Map<string, number>();
 
-  test.each(programmes.filter((programme) => programme.run === 'test' && isSmall(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6)', (programme) => {
+  test.each(localProgrammes.filter((programme) => programme.run === 'test' && isSmall(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6)', (programme) => {
     const { schedules, steps, broken, ...found } = checkSchedules(programme);
     for (const [name, times] of Object.entries(found.premises)) premises.set(name, (premises.get(name) ?? 0) + times);
     expect([...broken]).toEqual([]);
@@ -31,10 +32,8 @@ describe('every schedule', () => {
 });
 
 describe('wrong cores', () => {
-  test.each(wrongCores)('one that $name is refuted by $refutes, and the dialogue is short', ({ programme: wanted, refutes, makeCore }) => {
-    const programme = programmes.find(({ name }) => name === wanted);
-    if (programme === undefined) throw new Error(`no programme ${wanted}`);
-    const { broken } = checkSchedules(programme, { makeCore, until: refutes });
+  test.each(wrongCores)('one that $name is refuted by $refutes, and the dialogue is short', ({ programme, refutes, makeCore }) => {
+    const { broken } = checkSchedules(programmeNamed(programme), { makeCore, until: refutes });
     for (const name of refutes) expect(broken.get(name)?.dialogue.length, name).toBeLessThanOrEqual(5);
   });
 

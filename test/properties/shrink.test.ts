@@ -1,3 +1,4 @@
+/** The one shrinker of counterexamples: properties/shrink.ts. @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { list, shrink, shrinkAsync } from '../../properties/shrink.ts';

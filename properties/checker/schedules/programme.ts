@@ -1,7 +1,8 @@
 /** A programme: what each of a few clients does, one thing after the other, and what has happened before.
  *  In what order the clients and the store get their turns is not part of it: every order is tried. Not
- *  here: the orders (schedules.ts), the programmes themselves (programmes.ts). @module */
+ *  here: the orders (schedules.ts), the programmes themselves (programmes/). @module */
 import type { StoreOperation } from '../../../src/core/store/store.ts';
+import { stanzaOf } from '../../world/stanza.ts';
 
 /** One thing that a client does. */
 export type Deed =
@@ -45,14 +46,14 @@ export type Deed =
   | { readonly do: 'together'; readonly deeds: readonly Deed[] };
 
 /** A client, by the full JID that it binds, and what it does in this order. */
-export interface Client {
+export interface Script {
   readonly jid: string;
   /** Tells it from another client that binds the same full JID. */
   readonly device?: string;
   readonly does: readonly Deed[];
 }
 
-/** A small concurrent programme. */
+/** A small concurrent programme. Its clients are all of `localhost`, or of `verona.test` and `mantua.test`. */
 export interface Programme {
   readonly name: string;
   /** What races with what, in a sentence. */
@@ -62,9 +63,9 @@ export interface Programme {
   /** With the tests, or only in full. */
   readonly run: 'test' | 'full';
   /** Done first and in this order, while the store answers at once. */
-  readonly before: readonly Client[];
+  readonly before: readonly Script[];
   /** What is done in every order. */
-  readonly clients: readonly Client[];
+  readonly clients: readonly Script[];
   /** One request of this kind may fail. */
   readonly mayFail?: StoreOperation;
   /** The store sets aside what only resources without available presence have had. Otherwise it knows nothing of that, as a store may. */
@@ -77,7 +78,37 @@ export interface Programme {
   readonly erased?: string;
   /** T5: who must not see, whether this account is there at all. */
   readonly stranger?: { readonly jid: string; readonly of: string };
+  /** The domain that has a server of rooms; none has by default. */
+  readonly rooms?: 'rooms.verona.test' | 'rooms.mantua.test';
+  /** Whether the rooms are those of this project, or the model of room.ts, which answers when its turn comes. */
+  readonly roomsAre?: 'model' | 'real';
+  /** At some moment the model of the rooms says nothing any more. */
+  readonly mayFallSilent?: true;
+  /** This server stops at some moment (RFC 6120 §4.9.3.20). */
+  readonly mayStop?: 'verona.test' | 'mantua.test';
+  /** One line may break, and what is on its way over it is lost. */
+  readonly mayCut?: true;
+  /** The first attempt to connect may fail. */
+  readonly mayRefuse?: true;
+  /** The deadline of a drain, or of a link, may come at any moment while it runs. */
+  readonly mayExpire?: 'drain' | 'link';
+  /** The store answers at once. */
+  readonly isStoreQuick?: true;
+  /** No certificate is trusted: servers prove themselves by dialback (XEP-0220). */
+  readonly isUncertified?: true;
 }
+
+/** The name of a server that a JID belongs to. */
+export const siteOf = (jid: string): string => jid.slice(jid.indexOf('@') + 1).split('/')[0] ?? '';
+
+/** Whether a programme has two servers and a network between them. */
+export const hasNetwork = ({ clients }: Programme): boolean => clients.some(({ jid }) => siteOf(jid) !== 'localhost');
+
+/** Deeds that are left out of a run. */
+export type Erasure = (client: Script, deed: Deed) => boolean;
+
+/** Clients that do the same things before. */
+export const before = (...clients: readonly (readonly [jid: string, ...does: Deed[]])[]): Script[] => clients.map(([jid, ...does]) => ({ jid, does }));
 
 /** Opens a stream and binds. */
 export const connect: Deed = { do: 'connect' };
@@ -140,31 +171,35 @@ export const together = (...deeds: Deed[]): Deed => ({ do: 'together', deeds });
 /** The bare JID of a JID. */
 export const bareOf = (jid: string): string => (jid.includes('/') ? jid.slice(0, jid.indexOf('/')) : jid);
 
-/** What a client sends for a deed; undefined for one that is no stanza.
+/** The stanzas that a client sends for a deed, in order.
  *  @param id names a message or an iq, and no other of the programme */
-export function stanzaOf(deed: Deed, id: string): string | undefined {
+export function stanzasOf(deed: Deed, id: string): readonly string[] {
   switch (deed.do) {
-    case 'available': return `<presence><priority>${deed.priority}</priority></presence>`;
-    case 'unavailable': return '<presence type="unavailable"/>';
-    case 'directed': return `<presence to="${deed.to}"${deed.isAvailable ? '' : ' type="unavailable"'}/>`;
-    case 'subscription': return `<presence to="${deed.to}" type="${deed.type}"/>`;
-    case 'probe': return `<presence to="${deed.to}" type="probe"/>`;
-    case 'message': return `<message to="${deed.to}" type="${deed.type}" id="${id}">${deed.isTyping === true ? '<composing xmlns="http://jabber.org/protocol/chatstates"/>' : '<body>x</body>'}</message>`;
-    case 'carbons': return `<iq id="${id}" type="set"><enable xmlns="urn:xmpp:carbons:2"/></iq>`;
-    case 'read': return `<iq id="${id}" type="set"><query xmlns="urn:xmpp:mam:2"/></iq>`;
-    case 'roster': return `<iq id="${id}" type="get"><query xmlns="jabber:iq:roster"/></iq>`;
-    case 'ping': return `<iq id="${id}" type="get"${deed.to === undefined ? '' : ` to="${deed.to}"`}><ping xmlns="urn:xmpp:ping"/></iq>`;
-    case 'join': return `<presence id="${id}" to="${deed.occupant}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`;
-    case 'unlock': return `<iq id="${id}" to="${deed.room}" type="set"><query xmlns="http://jabber.org/protocol/muc#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`;
+    case 'available':
+    case 'unavailable':
+    case 'directed':
+    case 'subscription':
+    case 'probe':
+    case 'message': return stanzaOf(deed, id);
+    case 'carbons': return [`<iq id="${id}" type="set"><enable xmlns="urn:xmpp:carbons:2"/></iq>`];
+    case 'read': return [`<iq id="${id}" type="set"><query xmlns="urn:xmpp:mam:2"/></iq>`];
+    case 'roster': return [`<iq id="${id}" type="get"><query xmlns="jabber:iq:roster"/></iq>`];
+    case 'ping': return [`<iq id="${id}" type="get"${deed.to === undefined ? '' : ` to="${deed.to}"`}><ping xmlns="urn:xmpp:ping"/></iq>`];
+    case 'join': return [`<presence id="${id}" to="${deed.occupant}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`];
+    case 'unlock': return [`<iq id="${id}" to="${deed.room}" type="set"><query xmlns="http://jabber.org/protocol/muc#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`];
     case 'block':
-    case 'unblock': return `<iq id="${id}" type="set"><${deed.do} xmlns="urn:xmpp:blocking"><item jid="${deed.of}"/></${deed.do}></iq>`;
-    case 'leave': return `<presence id="${id}" to="${deed.occupant}" type="unavailable"/>`;
-    default: return undefined;
+    case 'unblock': return [`<iq id="${id}" type="set"><${deed.do} xmlns="urn:xmpp:blocking"><item jid="${deed.of}"/></${deed.do}></iq>`];
+    case 'leave': return [`<presence id="${id}" to="${deed.occupant}" type="unavailable"/>`];
+    case 'conceal': return [
+      `<list name="hidden"><item type="jid" value="${deed.of}" action="deny" order="1"><presence-out/></item></list>`,
+      '<active name="hidden"/>',
+    ].map((query) => `<iq id="${id}" type="set"><query xmlns="jabber:iq:privacy">${query}</query></iq>`);
+    default: return [];
   }
 }
 
 /** A deed as a person reads it. */
-export function lineOf(client: Client, deed: Deed): string {
+export function lineOf(client: Script, deed: Deed): string {
   const { jid, device } = client;
   const who = device === undefined ? jid : `${jid} (${device})`;
   switch (deed.do) {

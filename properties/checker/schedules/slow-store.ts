@@ -3,9 +3,9 @@
  *  (src/core/store/store.ts). A request that is to wait until a stream's output has left the process (`after`)
  *  is made only then. Not here: what a request does (world/contents.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ArchivedMessage } from '../../../src/core/store/archive-operations.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input, StreamId } from '../../../src/core/input.ts';
+import type { ArchivedMessage } from '../../../src/core/store/archive-operations.ts';
 import type { StoreOperation } from '../../../src/core/store/store.ts';
 import { accountsOf, contentsOf } from '../../world/contents.ts';
 import type { Contents } from '../../world/contents.ts';

@@ -1,156 +1,301 @@
-/** The real core in the hands of a schedule: at each moment there are some moves, somebody chooses one, and
- *  the core takes a step. Nothing is asynchronous, so the same moves give the same run. Not here: who
- *  chooses (schedules.ts), what clients say and hear (clients.ts). @module */
-import type { Input } from '../../../src/core/input.ts';
-import type { Fate, Transition } from '../../../src/core/kernel/observer.ts';
-import type { Core } from '../../../src/core/server.ts';
-import { Clients } from './clients.ts';
-import type { Erasure } from './clients.ts';
-import { bareOf, lineOf } from './programme.ts';
-import type { Client, Deed, Programme } from './programme.ts';
-import { heardIn } from './run.ts';
-import type { Run } from './run.ts';
-import type { Game } from './schedules.ts';
-import { SlowStore, lineOfStore } from './slow-store.ts';
-import type { StoreMove } from './slow-store.ts';
-
-/** A turn: of a client, whose next deed it is, or of the store; or the time for a client's return is over. */
-export type Move = StoreMove | { readonly turn: 'client'; readonly client: number; readonly deed: number } | { readonly turn: 'time'; readonly timer: string };
+/** The servers of a programme in the hands of a schedule: at each moment there are some moves, somebody chooses one,
+ *  and a core takes a step. A single server is the case in which the network stays empty. Not here: who chooses
+ *  (schedules.ts), what a move is (moves.ts), what is between two servers (network.ts). @module */
+import type { Effect } from '../../../src/core/effect.ts';
+import type { Driver, StepClock } from '../../world/driver.ts';
+import { heardIn } from '../../world/transcript.ts';
+import { realCore } from '../../world/world.ts';
+import { RoomComponent } from './component.ts';
+import type { Move } from './moves.ts';
+import { Network } from './network.ts';
+import { hasNetwork, siteOf } from './programme.ts';
+import type { Deed, Erasure, Programme, Script } from './programme.ts';
+import type { Arrived, Mishap, Run, Waiting } from './run.ts';
+import { Site } from './site.ts';
+import type { SiteMaker, Surroundings } from './site.ts';
+import type { SlowStore } from './slow-store.ts';
 
 /** One run under way. */
-export class World implements Game<Move, Run> {
-  readonly #core: Core;
+export class World {
   readonly #programme: Programme;
   readonly #isErased: Erasure;
-  readonly #store: SlowStore;
+  readonly #sites: readonly Site[];
   readonly #next: number[];
-  readonly #clients: Clients;
-  readonly #fates: (Fate & { at: number })[] = [];
+  readonly #network: Network;
+  /** The model of the rooms, where it is played with. */
+  readonly #component: RoomComponent | undefined;
+  readonly #arrived: Arrived[] = [];
+  readonly #mishaps: Mishap[] = [];
+  readonly #waiting: Waiting[] = [];
   readonly #restedAt: number[] = [];
   readonly #ranOutAt: number[] = [];
-  readonly #reports: string[] = [];
-  /** The times for the return of clients. */
-  readonly #timers = new Set<string>();
-  #steps = 0;
+  readonly #clock: StepClock = { now: 0 };
   #ids = 0;
+  #hasBegun = false;
 
-  /** Begins with what has happened before. */
-  constructor(programme: Programme, core: Core, isErased: Erasure = () => false) {
-    this.#core = core;
+  /** Begins with what has happened before, while everything is quick. */
+  constructor(programme: Programme, makeCore: SiteMaker = realCore, isErased: Erasure = () => false) {
     this.#programme = programme;
     this.#isErased = isErased;
     this.#next = programme.clients.map(() => 0);
-    this.#clients = new Clients({ domain: 'localhost', step: (input) => this.#step(input), steps: () => this.#steps });
-    const accounts = new Set([...programme.before, ...programme.clients].map(({ jid }) => bareOf(jid)));
-    this.#store = new SlowStore(accounts, programme.mayFail, (stream) => this.#clients.leavingOf(stream), programme.setsAside);
-    core.observe({
-      onFate: (fate) => this.#fates.push({ ...fate, at: this.#steps }),
-      ...(comesBack(programme) && { onTransition: ({ machine, of, from, to }: Transition) => void (machine === 'session' && to === 'ended' && from !== to && this.#clients.noteEnd(of)) }),
-    });
+    const domains = hasNetwork(programme) ? ['verona.test', 'mantua.test'] : ['localhost'];
+    const surroundings: Surroundings = { clock: this.#clock, perform: (site, effect) => this.#perform(site, effect) };
+    this.#sites = domains.map((domain) => new Site(domain, programme, makeCore, surroundings));
+    this.#network = new Network(this.#sites, programme.isUncertified !== true);
+    if (programme.rooms !== undefined && programme.roomsAre !== 'real')
+      this.#component = new RoomComponent(this.#site(programme.rooms.slice('rooms.'.length)), programme.rooms);
     for (const client of programme.before) {
       for (const deed of client.does) {
         this.#do(client, deed, `before-${(this.#ids += 1)}`);
         this.#settle();
       }
     }
+    this.#hasBegun = true;
   }
 
-  /** What may happen next, in a fixed order: a client's next deed once its resource is bound, and the
-   *  store's turns. */
+  /** What may happen next, in a fixed order. */
   moves(): Move[] {
-    const moves: Move[] = this.#store.moves();
-    this.#programme.clients.forEach((client, index) => {
-      const deed = client.does[this.#next[index] ?? 0];
-      if (deed !== undefined && this.#clients.mayDo(client, deed)) moves.push({ turn: 'client', client: index, deed: this.#next[index] ?? 0 });
-    });
-    if (this.#programme.mayRunOut === true) for (const timer of this.#timers) moves.push({ turn: 'time', timer });
-    return moves;
+    const moves = [...this.#usualMoves(), ...this.#clientMoves()];
+    const windows = this.#programme.mayRunOut ? this.#resumptionWindows() : [];
+    return [...moves, ...(moves.length > 0 ? this.#mishapsToCome() : []), ...this.#stops(), ...windows];
   }
 
   /** Makes a move; one that means nothing at this moment is left out. */
   make(move: Move): void {
-    if (move.turn === 'time') return this.#runOut(move.timer);
-    if (move.turn !== 'client') {
-      const input = this.#store.make(move);
-      if (input !== undefined) this.#step(input);
-      return;
+    switch (move.turn) {
+      case 'client':
+        return this.#makeClient(move.client, move.deed);
+      case 'read':
+        return this.#read(move.line, move.site ?? '');
+      case 'connect':
+        return this.#network.connect(this.#site(move.site), move.stream);
+      case 'refuse':
+        if (this.#network.isAttempted(this.#site(move.site), move.stream)) this.#note('refused', move.site);
+        return this.#network.refuse(this.#site(move.site), move.stream);
+      case 'cut':
+        if (this.#network.cut(move.line)) this.#note('cut');
+        return undefined;
+      case 'expire':
+        return this.#expire(this.#site(move.site), move.timer);
+      case 'room':
+        return this.#component && this.#answerAs(this.#component);
+      case 'silence':
+        this.#note('silent', move.site);
+        if (this.#component !== undefined) this.#component.rooms.isSilent = true;
+        return undefined;
+      case 'stop':
+        this.#note('stop', move.site);
+        return this.#site(move.site).driver.step({ type: 'server.stopping' });
+      default: {
+        const input = this.#site(move.site).store.make({ turn: move.turn, request: move.request });
+        if (input !== undefined) this.#site(move.site).driver.step(input);
+      }
     }
-    const client = this.#programme.clients[move.client];
-    const deed = client?.does[move.deed];
-    if (client === undefined || deed === undefined) return;
-    this.#next[move.client] = move.deed + 1;
-    this.#do(client, deed, `${move.client}-${move.deed}`);
   }
 
-  /** A move as a person reads it. */
-  lineOf(move: Move): string {
-    if (move.turn === 'time') return `the time for a return is over: ${move.timer}`;
-    if (move.turn !== 'client') return lineOfStore(move);
-    const client = this.#programme.clients[move.client];
-    const deed = client?.does[move.deed];
-    return client === undefined || deed === undefined ? '' : lineOf(client, deed);
-  }
-
-  /** Comes to an end: the store answers everything, whoever is away does not come back, and the other sessions close one after the other. */
+  /** Comes to an end: everything that is under way arrives, whoever is away does not come back, and the other sessions
+   *  close one after the other. */
   finish(): Run {
     this.#settle();
-    for (const stream of this.#clients.dead) this.#step({ type: 'stream.lost', stream });
-    for (const timer of this.#timers) {
-      this.#runOut(timer);
+    for (const { driver } of this.#sites)
+      for (const stream of driver.dead) driver.step({ type: 'stream.lost', stream });
+    for (const move of this.#resumptionWindows()) {
+      this.make(move);
       this.#settle();
     }
-    for (const session of this.#clients.unended()) {
-      this.#clients.say(session, { do: 'close' }, '');
-      this.#settle();
+    for (const { sessions } of this.#sites) {
+      for (const session of sessions.unended()) {
+        sessions.say(session, { do: 'close' }, '');
+        this.#settle();
+      }
     }
-    const { sessions } = this.#clients;
-    // Each stream ends with its connection, and only then is it known that nothing comes back from it.
-    if (this.#core.census().accounts > 0) for (const { stream } of sessions) this.#step({ type: 'stream.lost', stream });
-    this.#settle();
-    const accounts = new Set(sessions.map(({ jid }) => bareOf(jid)));
-    for (const { jid } of this.#programme.clients) accounts.add(bareOf(jid));
-    const kept = new Map([...accounts].map((account) => [account, this.#store.keptFor(account).map((xml) => heardIn(xml, 0).id)]));
-    const archived = new Map([...accounts].map((account) => [account, this.#store.archivedFor(account).map(({ id, xml }) => ({ id: heardIn(xml, 0).id, number: id }))]));
-    return {
-      archived,
-      sessions, fates: this.#fates, ranOutAt: this.#ranOutAt, restedAt: this.#restedAt, kept, failures: this.#store.failures,
-      reports: this.#reports, census: this.#core.census(), steps: this.#steps,
-    };
+    // Links and drains end by their timers. A server without a network must have no timer left (T8).
+    if (hasNetwork(this.#programme)) this.#runOut();
+    else this.#disconnect();
+    return this.#run();
   }
 
-  #do(client: Client, deed: Deed, id: string): void {
-    if (!this.#isErased(client, deed)) this.#clients.do(client, deed, id);
+  /** What must happen sooner or later, in a fixed order. */
+  #usualMoves(): Move[] {
+    const ofStores = this.#sites.flatMap(({ domain, store }) =>
+      store.moves().map((move) => ({ site: domain, ...move })),
+    );
+    return [...ofStores, ...this.#network.moves(), ...this.#roomMoves('room')];
   }
 
-  #runOut(timer: string): void {
-    if (!this.#timers.delete(timer)) return;
-    this.#ranOutAt.push(this.#steps + 1);
-    this.#step({ type: 'timer.fired', timer });
+  /** While the model of the rooms has something to answer, it may do so, or fall silent. */
+  #roomMoves(turn: 'room' | 'silence'): Move[] {
+    return this.#component?.rooms.mayAnswer === true ? [{ site: this.#component.site.domain, turn }] : [];
+  }
+
+  #clientMoves(): Move[] {
+    const moves: Move[] = [];
+    this.#programme.clients.forEach((client, index) => {
+      const place = this.#next[index] ?? 0;
+      const deed = client.does[place];
+      const site = siteOf(client.jid);
+      if (deed !== undefined && this.#site(site).sessions.mayDo(client, deed))
+        moves.push({ site, turn: 'client', client: index, deed: place });
+    });
+    return moves;
+  }
+
+  /** What may happen, once, and only while something else is to happen: at the end it would be no different. */
+  #mishapsToCome(): Move[] {
+    const { mayCut, mayExpire, mayFallSilent, mayRefuse } = this.#programme;
+    const has = (what: Mishap['what']): boolean => this.#mishaps.some((mishap) => mishap.what === what);
+    const moves: Move[] = [];
+    if (mayRefuse && !has('refused')) moves.push(...this.#network.refusals());
+    if (mayCut && !has('cut')) moves.push(...this.#network.cuts());
+    if (mayFallSilent && !has('silent')) moves.push(...this.#roomMoves('silence'));
+    if (mayExpire !== undefined && !has(mayExpire)) {
+      const isMeant = (timer: string): boolean =>
+        mayExpire === 'drain' ? timer.startsWith('route') : timer.endsWith('linkTimeout');
+      moves.push(...this.#expiries(({ timers }) => [...timers.keys()].filter(isMeant)));
+    }
+    return moves;
+  }
+
+  #resumptionWindows(): Move[] {
+    return this.#expiries((driver) => driver.timersOf('session'));
+  }
+
+  #expiries(timersOf: (driver: Driver) => readonly string[]): Move[] {
+    return this.#sites.flatMap(({ domain, driver }) =>
+      timersOf(driver).map((timer): Move => ({ site: domain, turn: 'expire', timer })),
+    );
+  }
+
+  #expire({ domain, driver }: Site, timer: string): void {
+    if (!driver.timers.has(timer)) return;
+    if (timer.startsWith('session')) this.#ranOutAt.push(this.#clock.now + 1);
+    else this.#note(timer.startsWith('route') ? 'drain' : 'link', domain);
+    driver.expire(timer);
+  }
+
+  #stops(): Move[] {
+    const { mayStop } = this.#programme;
+    return mayStop === undefined || this.#mishaps.some(({ what }) => what === 'stop')
+      ? []
+      : [{ site: mayStop, turn: 'stop' }];
+  }
+
+  #makeClient(index: number, place: number): void {
+    const client = this.#programme.clients[index];
+    const deed = client?.does[place];
+    if (client === undefined || deed === undefined) return;
+    this.#next[index] = place + 1;
+    this.#do(client, deed, `${index}-${place}`);
+  }
+
+  #do(client: Script, deed: Deed, id: string): void {
+    if (!this.#isErased(client, deed)) this.#site(siteOf(client.jid)).sessions.do(client, deed, id);
+    this.#hurry();
+  }
+
+  #read(name: string, site: string): void {
+    const item = this.#network.read(name, site);
+    if (item === undefined) return;
+    if (item.xml !== '') this.#noteArrival(site, item.xml);
+    for (const input of item.inputs) this.#site(site).driver.step(input);
+    this.#hurry();
+  }
+
+  #noteArrival(site: string, xml: string): void {
+    this.#arrived.push({ site, ...heardIn(xml, this.#clock.now + 1) });
+  }
+
+  #answerAs(component: RoomComponent): void {
+    for (const xml of component.rooms.answer()) {
+      if (heardIn(xml, 0).to.includes(`@${component.site.domain}/`)) this.#noteArrival(component.site.domain, xml);
+      component.say(xml);
+    }
+    this.#hurry();
+  }
+
+  #perform(site: Site, effect: Effect): void {
+    if (this.#component?.hear(effect) !== true) this.#network.perform(site, effect);
+  }
+
+  /** Where the store is quick, it answers before anything else happens. */
+  #hurry(): void {
+    if (this.#programme.isStoreQuick !== true || !this.#hasBegun) return;
+    for (const site of this.#sites) {
+      for (let [move] = site.store.moves(); move !== undefined; [move] = site.store.moves())
+        this.make({ site: site.domain, ...move });
+    }
   }
 
   #settle(): void {
-    for (let [move] = this.#store.moves(); move !== undefined; [move] = this.#store.moves()) {
-      const input = this.#store.make(move);
-      if (input !== undefined) this.#step(input);
-    }
-    this.#restedAt.push(this.#steps);
+    for (let [move] = this.#usualMoves(); move !== undefined; [move] = this.#usualMoves()) this.make(move);
+    this.#restedAt.push(this.#clock.now);
+    for (const site of this.#sites) this.#waiting.push(site.waiting());
   }
 
-  #step(input: Input): void {
-    this.#steps += 1;
-    for (const effect of this.#core.step(input, this.#steps)) {
-      if (effect.type === 'store') this.#store.ask(effect);
-      else if (effect.type === 'report') this.#reports.push(String(effect.error));
-      else if (effect.type === 'startTimer' && effect.timer.startsWith('session ')) this.#timers.add(effect.timer);
-      else if (effect.type === 'cancelTimer') this.#timers.delete(effect.timer);
-      else if (effect.type === 'close') this.#clients.hearClosed(effect.stream);
-      else if (effect.type === 'send') this.#clients.hear(effect.stream, effect.xml);
+  /** Ends the clients' connections: only then does a server know that nothing comes back from their streams. */
+  #disconnect(): void {
+    for (const { driver, sessions } of this.#sites) {
+      if (driver.core.census().accounts === 0) continue;
+      for (const { stream } of sessions.all) driver.step({ type: 'stream.lost', stream });
     }
-    const answer = this.#store.answerInPassing();
-    if (answer !== undefined) this.#step(answer);
-    this.#clients.react();
+    this.#settle();
+  }
+
+  /** All timers run out, the shortest first. Nothing is under way: a deadline of a drain that is still needed is one
+   *  too many, unless something has gone wrong before. */
+  #runOut(): void {
+    for (let left = 100; left > 0; left -= 1) {
+      const [next] = this.#sites
+        .flatMap(({ driver }) => [...driver.timers].map(([timer, delay]) => ({ driver, timer, delay })))
+        .sort((a, b) => a.delay - b.delay);
+      if (next === undefined) return;
+      next.driver.expire(next.timer);
+      this.#settle();
+    }
+  }
+
+  #note(what: Mishap['what'], site = ''): void {
+    const isStep = what !== 'cut' && what !== 'silent';
+    this.#mishaps.push({ at: this.#clock.now + (isStep ? 1 : 0), what, site });
+  }
+
+  #site(domain: string | undefined): Site {
+    const site = this.#sites.find((each) => each.domain === domain);
+    if (site === undefined) throw new Error(`no server of ${domain}`);
+    return site;
+  }
+
+  #run(): Run {
+    const sites = this.#sites;
+    const fates = sites.flatMap((site) => site.fates);
+    const census = sumOf(sites.map(({ driver }) => driver.core.census()));
+    const byAccount = <T>(read: (store: SlowStore, account: string) => T): Map<string, T> =>
+      new Map(sites.flatMap(({ accounts, store }) => accounts.map((account) => [account, read(store, account)])));
+    return {
+      sessions: sites.flatMap(({ sessions }) => sessions.all),
+      fates: fates.filter(({ fate }) => fate !== 'routed'),
+      routed: fates.filter(({ fate }) => fate === 'routed'),
+      arrived: this.#arrived,
+      mishaps: this.#mishaps,
+      waiting: this.#waiting,
+      ranOutAt: this.#ranOutAt,
+      restedAt: this.#restedAt,
+      kept: byAccount((store, account) => store.keptFor(account).map((xml) => heardIn(xml, 0).id)),
+      archived: byAccount((store, account) =>
+        store.archivedFor(account).map(({ id, xml }) => ({ id: heardIn(xml, 0).id, number: id })),
+      ),
+      failures: sumOf(sites.map(({ store }) => store.failures)),
+      reports: sites.flatMap(({ reports }) => reports),
+      // The component that the model of the rooms is stays as long as its server.
+      census: { ...census, peers: census.peers - (this.#component?.isConnected === true ? 1 : 0) },
+      steps: this.#clock.now,
+    };
   }
 }
 
-/** Whether a client in it may come back to a session. */
-const comesBack = ({ before, clients }: Programme): boolean => [...before, ...clients].some(({ does }) => does.some((deed) => deed.do === 'enable'));
+/** Adds up records of counts, key by key. */
+function sumOf<Counts extends object>(records: readonly Counts[]): Counts {
+  const sums: Record<string, number> = {};
+  for (const counts of records) for (const [key, count] of Object.entries(counts)) sums[key] = (sums[key] ?? 0) + count;
+  return sums as Counts;
+}

@@ -1,14 +1,13 @@
 /** Negative controls: cores that do something wrong, each of which a theorem must refute in a programme. A
  *  theorem that no wrong core refutes might hold for want of sight. @module */
 import type { Effect } from '../../../src/core/effect.ts';
-import type { Input } from '../../../src/core/input.ts';
-import type { CoreMaker } from './core-maker.ts';
-import { isSend, reading, tampered, without } from './tamper.ts';
-import type { WrongCore } from './tamper.ts';
+import { doubling, droppingByPresence, isOfClient, isSend, reading, tampered, without } from '../../world/tamper.ts';
+import type { CoreMaker } from '../../world/world.ts';
+import type { WrongCore } from './check.ts';
 import { wrongReturns } from './wrong-returns.ts';
 
 const goodbye = /^<presence[^>]*type="unavailable"/;
-const ownGoodbye = /^<presence to="([^"/]+)"(?=[^>]* from="\1\/)[^>]*type="unavailable"/;
+export const ownGoodbye = /^<presence to="([^"/]+)"(?=[^>]* from="\1\/)[^>]*type="unavailable"/;
 const othersGoodbye = /^<presence to="([^"/]+)"(?![^>]* from="\1\/)[^>]*type="unavailable"/;
 const othersPresence = /^<presence to="([^"/]+)"(?![^>]* from="\1\/)(?![^>]* type=)/;
 /** The effects, with those that match doubled. */
@@ -16,27 +15,15 @@ const twice = (effects: readonly Effect[], isMatch: (effect: Effect) => boolean)
 const isFlushed = (effect: Effect): boolean => isSend(effect, /^<message.*<delay/);
 const isLive = (effect: Effect): boolean => isSend(effect, /^<message/) && !isFlushed(effect);
 
-/** Follows which streams are those of available resources. */
-function availability(): { readonly streams: ReadonlySet<string>; follow(input: Input): void } {
-  const streams = new Set<string>();
-  return {
-    streams,
-    follow(input) {
-      if (input.type !== 'stream.element' || input.element.name !== 'presence' || input.element.attrs.to !== undefined) return;
-      if (input.element.attrs.type === undefined) streams.add(input.stream);
-      else streams.delete(input.stream);
-    },
-  };
-}
+/** Drops what matches on its way to a client that is not available. */
+export const onlyToAvailable = (pattern: RegExp): CoreMaker => droppingByPresence(
+  (effect, isAvailable) => isSend(effect, pattern) && isOfClient(effect.stream) && !isAvailable.get(effect.stream),
+);
 
-/** Drops what matches, unless it is for an available resource. */
-const onlyToAvailable = (pattern: RegExp): CoreMaker => tampered(() => {
-  const { streams, follow } = availability();
-  return (effects, input) => {
-    follow(input);
-    return effects.filter((effect) => !isSend(effect, pattern) || streams.has(effect.stream));
-  };
-});
+/** Closes a stream before it sends anything else of that step. */
+export const closesFirst = tampered(
+  () => (effects) => effects.toSorted((a, b) => Number(b.type === 'close') - Number(a.type === 'close')),
+);
 
 /** Delivers presence of others in the step in which it comes, or never. */
 const losesAwaited: CoreMaker = tampered(() => (effects, input) => (input.type === 'store.replied' ? effects.filter((effect) => !isSend(effect, othersPresence)) : effects));
@@ -51,13 +38,9 @@ const showsToAll: CoreMaker = tampered(() => {
 });
 
 /** Answers no request to a full JID while anybody is available. */
-const silentWhileAvailable: CoreMaker = tampered(() => {
-  const { streams, follow } = availability();
-  return (effects, input) => {
-    follow(input);
-    return effects.filter((effect) => streams.size === 0 || !isSend(effect, /^<iq[^>]*type="error"/));
-  };
-});
+const silentWhileAvailable = droppingByPresence(
+  (effect, isAvailable) => isSend(effect, /^<iq[^>]*type="error"/) && [...isAvailable.values()].includes(true),
+);
 
 /** Has the store forget what it is asked to set aside: whoever connects first takes it away from everybody else. */
 const forgetful: CoreMaker = tampered(() => (effects) => effects.map((effect) => {
@@ -77,9 +60,9 @@ export const wrongCores: readonly WrongCore[] = [
   { name: 'answers available resources only', refutes: ['T1.d'], programme: 'directed presence, and then the end', makeCore: onlyToAvailable(/^<iq(?![^>]* id="bind")/) },
   { name: 'loses presence that comes while its recipient is about to be available', refutes: ['T1.e'], programme: 'presence and a headline for who is about to be available', makeCore: losesAwaited },
   { name: 'keeps a resource\'s own goodbye to itself', refutes: ['T2'], programme: 'a message while its recipient connects', makeCore: without(ownGoodbye) },
-  { name: 'closes before it says goodbye', refutes: ['T2'], programme: 'a flush races live delivery', makeCore: tampered(() => (effects) => [...effects].sort((a, b) => Number(b.type === 'close') - Number(a.type === 'close'))) },
+  { name: 'closes before it says goodbye', refutes: ['T2'], programme: 'a flush races live delivery', makeCore: closesFirst },
   { name: 'tells subscribers nothing of the end', refutes: ['T6'], programme: 'a cancellation races a broadcast', makeCore: without(othersGoodbye) },
-  { name: 'says twice that a resource is gone', refutes: ['T6'], programme: 'one of two resources leaves', makeCore: tampered(() => (effects) => twice(effects, (effect) => isSend(effect, goodbye))) },
+  { name: 'says twice that a resource is gone', refutes: ['T6'], programme: 'one of two resources leaves', makeCore: doubling(goodbye) },
   { name: 'shows presence to strangers', refutes: ['T5.safety', 'T5.observation'], programme: 'a stranger asks', makeCore: showsToAll },
   { name: 'is silent towards a stranger while the user is available', refutes: ['T5.observation'], programme: 'a stranger asks', makeCore: silentWhileAvailable },
   { name: 'does not see that a transport dies', refutes: ['T8'], programme: 'directed presence, broadcast, and a dead transport', makeCore: reading((input) => (input.type === 'stream.lost' ? undefined : input)) },

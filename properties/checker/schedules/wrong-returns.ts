@@ -1,14 +1,12 @@
 /** Wrong cores that clients come back to, or don't: each is refuted by T9, or by what must hold of every session.
  *  Not here: wrong counts, which are machines (properties/mutants). @module */
 import { parse } from 'ltx';
-import { enableXml, isStanza } from '../../world/acknowledging.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input } from '../../../src/core/input.ts';
-import type { Core } from '../../../src/core/server.ts';
-import { realCore } from './core-maker.ts';
-import type { CoreMaker } from './core-maker.ts';
-import { isSend, reading, tampered } from './tamper.ts';
-import type { WrongCore } from './tamper.ts';
+import { enableXml, isStanza } from '../../world/acknowledging.ts';
+import { isSend, reading, stepping, tampered } from '../../world/tamper.ts';
+import type { CoreMaker } from '../../world/world.ts';
+import type { WrongCore } from './check.ts';
 
 const ns = 'urn:xmpp:sm:3';
 const nameOf = (xml: string): string => /^<([\w:]+)/.exec(xml)?.[1] ?? '';
@@ -76,18 +74,15 @@ const impatient: CoreMaker = tampered(() => {
 });
 
 /** A core that is told something more after each step. */
-const toldMore =
-  (more: () => (effects: readonly Effect[], input: Input) => Input | undefined): CoreMaker =>
-  (wanted) => {
-    const core = realCore(wanted);
+const toldMore = (more: () => (effects: readonly Effect[], input: Input) => Input | undefined): CoreMaker =>
+  stepping((core) => {
     const follow = more();
-    const step: Core['step'] = (input, at) => {
+    return (input, at) => {
       const effects = core.step(input, at);
       const next = follow(effects, input);
       return next === undefined ? effects : [...effects, ...core.step(next, at)];
     };
-    return { ...core, step };
-  };
+  });
 
 /** Acknowledges in the name of its clients whatever it writes to them. */
 const believesItself: CoreMaker = toldMore(() => {

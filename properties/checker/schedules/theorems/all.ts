@@ -1,0 +1,59 @@
+/** The theorems by which schedules are judged. @module */
+import { everyDevice } from './archive.ts';
+import { aboutPeople, unblocked, undisturbed } from './evidence.ts';
+import { boundedDrain, orderAtTheEnd, ownGeneration, roomBeforeClose, roomsAreHeard, toldAcross } from './farewells.ts';
+import { inOrder, keptForShown, oneFate, oneFateAcross, presenceDecidesNothing, reachesEligible } from './messages.ts';
+import {
+  goodbyeFirst,
+  mayAct,
+  noLeak,
+  nothingBroken,
+  nothingLeft,
+  noTrace,
+  oneGoodbye,
+  reachesWhoComes,
+} from './presence.ts';
+import { blockedIsSilent } from './privacy.ts';
+import { returnTheorems } from './returns.ts';
+import type { ScheduleTheorem } from './theorem.ts';
+
+/** What is judged of each schedule of one server. */
+export const localTheorems: readonly ScheduleTheorem[] = [
+  reachesEligible,
+  presenceDecidesNothing,
+  mayAct,
+  reachesWhoComes,
+  goodbyeFirst,
+  oneFate,
+  keptForShown,
+  inOrder,
+  noLeak,
+  noTrace,
+  oneGoodbye,
+  nothingLeft,
+  nothingBroken,
+  everyDevice,
+  ...returnTheorems,
+];
+
+/** What is judged of each schedule of two servers. */
+export const federatedTheorems: readonly ScheduleTheorem[] = [
+  undisturbed(unblocked(reachesEligible)),
+  undisturbed(presenceDecidesNothing),
+  undisturbed(unblocked(mayAct)),
+  goodbyeFirst,
+  roomBeforeClose,
+  roomsAreHeard,
+  orderAtTheEnd,
+  boundedDrain,
+  unblocked(ownGeneration),
+  oneFateAcross,
+  inOrder,
+  aboutPeople(noLeak),
+  undisturbed(noTrace),
+  undisturbed(aboutPeople(oneGoodbye)),
+  toldAcross,
+  blockedIsSilent,
+  nothingLeft,
+  nothingBroken,
+];
