@@ -106,7 +106,7 @@ export class Failures {
   }
 
   /** A store has refused a request. Refusals that follow each other closely count as one failure. */
-  noteRefusal(domain: string, request: object, now: number): void {
+  noteRefusal(domain: string, request: object, now: number): Failure {
     const concerns = new Set(
       JSON.stringify(request)
         .replace(/\\(u....|.)/g, ' ')
@@ -117,6 +117,7 @@ export class Failures {
       last?.kind === 'store' && last.at === domain && [...(last.concerns ?? [])].join() === [...concerns].join();
     if (isSame && now - last.until < bounds.restMs.value) last.until = now;
     else this.add({ kind: 'store', at: domain, from: now, until: now, concerns });
+    return this.all.at(-1) as Failure;
   }
 
   /** A server runs again. */

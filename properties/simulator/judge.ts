@@ -1,13 +1,11 @@
 /** What a judge of the simulation is shown: all that clients send and read, and each rest. @module */
+import type { Phase } from '../specification/log.ts';
 import type { Login } from './client/device.ts';
 import type { Notification } from './client/push-service.ts';
 import type { Message, Session, Submission } from './client/session.ts';
 import type { Heard } from './client/stream.ts';
 
-/** Where a history stands at a rest. `healed`: nothing fails any more, and all deadlines have passed. `last login`:
- *  every account has had a new, available client since. `archives`: these have read their archives. `empty`: everybody
- *  has left. */
-export type Phase = 'acts' | 'healed' | 'last login' | 'archives' | 'empty';
+export type { Phase };
 
 export interface Judge {
   sent?(message: Message): void;

@@ -5,6 +5,7 @@ import { excuses } from './excuses.ts';
 import type { Excuse, ExcuseName } from './excuses.ts';
 import type { FailureKind, Failures } from './failures.ts';
 import type { Phase } from './judge.ts';
+import type { Skip } from './skips.ts';
 
 /** What is wrong; false or undefined where nothing is. */
 export type Fault = string | false | undefined;
@@ -32,7 +33,7 @@ export interface Expectation {
 }
 
 /** How an obligation has ended. Only one that is met counts as `judged`. */
-export type Outcome = 'judged' | ExcuseName;
+export type Outcome = 'judged' | ExcuseName | Skip;
 
 export interface LedgerListener {
   settled(outcome: Outcome, excuse?: Excuse): void;
@@ -65,6 +66,11 @@ export class Obligations {
     if (typeof fault !== 'string') return this.#listener.settled('judged');
     const found = this.#excuse(fault, excuse?.());
     if (found !== undefined) this.#listener.settled(found.name, found);
+  }
+
+  /** Counts an obligation that gets no verdict. */
+  skip(reason: Skip): void {
+    this.#listener.settled(reason);
   }
 
   owe(obligation: Obligation): void {

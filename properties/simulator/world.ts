@@ -24,6 +24,7 @@ import { Disk } from './environment/disk.ts';
 import { EventLoop } from './environment/event-loop.ts';
 import { Line } from './environment/line.ts';
 import { Network } from './environment/network.ts';
+import { Recorder } from './environment/recorder.ts';
 import type { CoreWrapper, Peer } from './environment/server.ts';
 import { Site, configOf } from './environment/site.ts';
 import { Failures, siteOf } from './failures.ts';
@@ -75,6 +76,7 @@ export class World implements DeviceHost {
   readonly conditions: Conditions;
   readonly failures = new Failures();
   readonly blocks = new Blocks(this.loop);
+  readonly recorder = new Recorder(this.loop, this.failures);
   readonly settings: Settings;
   readonly network: Network;
   readonly sites: readonly Site[];
@@ -134,7 +136,10 @@ export class World implements DeviceHost {
       const own = { domain, components, pushText, 'ports.component': 5347, 'resumption.pushSeconds': pushSeconds };
       const entropy = random.fork();
       const disk = new Disk(loop, random.fork(), settings, wrapStore);
-      disk.onRefusal = (request) => this.failures.noteRefusal(domain, request, loop.now);
+      const { holdings } = this.recorder;
+      const isRestart = ({ kind, at }: Failure): boolean => at === domain && (kind === 'crash' || kind === 'stop');
+      disk.onRefusal = (request) => holdings.refused(request, this.failures.noteRefusal(domain, request, loop.now));
+      disk.onCommit = (request, reply) => holdings.committed(domain, request, reply);
       return new Site({
         loop,
         credentials,
@@ -145,6 +150,7 @@ export class World implements DeviceHost {
         disk,
         extensions,
         onRunning: () => this.failures.noteRunning(domain, loop.now),
+        onExit: () => holdings.exited(domain, this.failures.all.findLast(isRestart)),
         connect: this.network.connectorOf(domain),
         timerLatenessMs: settings.timerLatenessMs,
         observer: { ...(onTransition && { onTransition }) },
@@ -154,7 +160,10 @@ export class World implements DeviceHost {
             onFate: ({ fate, id = '' }) =>
               void (fate === 'bounced' && this.reportedBounces.set(id, { domain, at: loop.now })),
           });
-          return this.reports.watch(domain, wrapCore(core, ...rest), () => loop.now);
+          return this.recorder.watch(
+            domain,
+            this.reports.watch(domain, wrapCore(core, ...rest), () => loop.now),
+          );
         },
         onError: (source, sentence) => void this.errors[source].push(sentence),
       });
@@ -321,7 +330,13 @@ export class World implements DeviceHost {
     // Over BOSH this line is inside the client, which keeps whole answers.
     const options = peer.transport === 'bosh' ? { ...this.settings, bufferBytes: Infinity } : this.settings;
     const line = new Line(this.loop, this.#random, options, true);
-    const stream = new ClientStream(line, server, peer, (sentence) => this.errors.log.push(sentence));
+    const stream = new ClientStream(
+      line,
+      server,
+      peer,
+      (sentence) => this.errors.log.push(sentence),
+      this.recorder.clients,
+    );
     this.streams.push(stream);
     return stream;
   }
@@ -352,6 +367,10 @@ export class World implements DeviceHost {
     if (this.messages.has(message.id)) return;
     this.messages.set(message.id, message);
     for (const judge of this.judges) judge.sent?.(message);
+  }
+
+  accepted({ id }: Message): void {
+    this.recorder.accepted(id);
   }
 
   submitted(message: Submission): void {

@@ -2,6 +2,7 @@
  *  request has a simulated connection of its own, and may be late, lost or doubled, as may its answer. Spec: XEP-0124
  *  §8 to §14, XEP-0206. Not here: the other half (stream.ts), which is at the far end of a line inside the client.
  *  @module */
+import type { SessionEvents } from '../environment/http-port.ts';
 import { attach, close, Line } from '../environment/line.ts';
 import type { End } from '../environment/line.ts';
 import type { BoshManner, Server } from '../environment/server.ts';
@@ -23,7 +24,7 @@ export class BoshClient {
   readonly manner: BoshManner;
   readonly #end: End;
   readonly #server: Server;
-  readonly #onReleased: () => void;
+  readonly #events: SessionEvents;
   readonly #onFault: (fault: string) => void;
   #state: 'open' | 'terminated' | 'over' = 'open';
   #sid: string | undefined;
@@ -43,13 +44,13 @@ export class BoshClient {
     end: End,
     server: Server,
     manner: BoshManner | undefined,
-    onReleased: () => void,
+    events: SessionEvents,
     onFault: (fault: string) => void,
   ) {
     this.#end = end;
     this.#server = server;
     this.manner = manner ?? { usesAcks: false, mishaps: 0, retryMs: 1 };
-    this.#onReleased = onReleased;
+    this.#events = events;
     this.#onFault = onFault;
     attach(end, {
       data: (bytes) => this.#take(bytes),
@@ -65,7 +66,7 @@ export class BoshClient {
     // The answers behind `terminate` are to this client what its socket has accepted is to any other.
     const isRead = this.#state === 'terminated';
     this.#state = 'over';
-    if (this.#sent === 0) this.#onReleased();
+    if (this.#sent === 0) this.#events.released();
     for (const line of isRead ? [] : this.#lines) {
       line.silence();
       line.loop.after(how === 'silence' ? KEEPALIVE_MS : 0, () => line.reset());
@@ -137,17 +138,17 @@ export class BoshClient {
     if (mishap === 'late') return again(soonMs);
     if (mishap === 'lost') return again(this.manner.retryMs);
     const lose: typeof onAnswer = (answer) => (isRunning() ? again(this.manner.retryMs) : onAnswer(answer));
-    const line = this.#post(body, mishap === 'answer lost' ? lose : onAnswer, rid === 1 ? this.#onReleased : undefined);
+    const line = this.#post(body, mishap === 'answer lost' ? lose : onAnswer, rid === 1 ? this.#events : undefined);
     if (mishap === 'reset') loop.io(soonMs, () => isRunning() && line?.reset());
     const onCopy: typeof onAnswer = (answer) => void (answer !== undefined && !isRunning() && onAnswer(answer));
     if (mishap === 'doubled') loop.io(soonMs, () => this.#post(body, onCopy));
   }
 
   /** @param onAnswer told once; of undefined if the connection breaks */
-  #post(body: Buffer, onAnswer: (answer: string | undefined) => void, onReleased?: () => void): Line | undefined {
+  #post(body: Buffer, onAnswer: (answer: string | undefined) => void, events?: SessionEvents): Line | undefined {
     const { loop, random, options } = this.#end.line;
     if (this.#server.state === 'ended') {
-      onReleased?.();
+      events?.released();
       return void onAnswer(undefined);
     }
     const line = new Line(loop, random, { ...options, bufferBytes: HTTP_BUFFER_BYTES }, true);
@@ -161,7 +162,7 @@ export class BoshClient {
     };
     attach(line.initiator, { data: (bytes) => void chunks.push(bytes), end: finish, reset: finish });
     this.#lines.add(line);
-    this.#server.acceptHttp(line.acceptor, onReleased);
+    this.#server.acceptHttp(line.acceptor, events);
     const header = `POST /http-bind HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n`;
     line.initiator.output.write(Buffer.concat([Buffer.from(header), body]));
     return line;

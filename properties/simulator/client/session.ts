@@ -39,6 +39,7 @@ const ANSWERS = new Set([undefined, 'not-well-formed', 'unsupported-encoding', '
 /** Who hears what a session does. */
 export interface SessionListener {
   sent(message: Message): void;
+  accepted?(message: Message): void;
   heard(session: Session, heard: Heard): void;
   /** The server's count of stanzas can't be right. */
   miscounted(session: Session, fault: string): void;
@@ -214,7 +215,10 @@ export class Session {
   }
 
   #accept(isAccepted: (message: Message) => boolean): void {
-    for (const message of this.#unaccepted) if (isAccepted(message)) message.acceptedAt = this.stream.line.loop.now;
+    for (const message of this.#unaccepted.filter(isAccepted)) {
+      message.acceptedAt = this.stream.line.loop.now;
+      this.#listener.accepted?.(message);
+    }
     this.#unaccepted = this.#unaccepted.filter(({ acceptedAt }) => acceptedAt === undefined);
   }
 

@@ -17,6 +17,12 @@ const framings = { starttls: tcpFraming, tls: tcpFraming, websocket: webSocketFr
 /** The stream has ended before the element that was awaited. */
 export class StreamEnded extends Error {}
 
+/** Told when the server has accepted a connection, and of all that its client reads. */
+export interface StreamWatcher {
+  accepted(stream: ClientStream): void;
+  heard(stream: ClientStream, heard: Heard): void;
+}
+
 export class ClientStream {
   readonly openedAt: number;
   readonly line: Line;
@@ -44,6 +50,7 @@ export class ClientStream {
   /** A WebSocket has no half-close (RFC 6455 §7.1.1), nor has BOSH. */
   readonly #canHalfClose: boolean;
   readonly #onFault: (fault: string) => void;
+  readonly #watcher: StreamWatcher | undefined;
   readonly #inbox: Heard[] = [];
   #unread: readonly Element[] | undefined;
   /** What was read since the last complete element, from the beginning of that read. */
@@ -51,7 +58,7 @@ export class ClientStream {
   #listener: ((heard: Heard) => void) | undefined;
 
   /** @param onFault told when the server sends what is no stream */
-  constructor(line: Line, server: Server, peer: Peer, onFault: (fault: string) => void) {
+  constructor(line: Line, server: Server, peer: Peer, onFault: (fault: string) => void, watcher?: StreamWatcher) {
     this.line = line;
     this.openedAt = line.loop.now;
     this.server = server;
@@ -60,9 +67,16 @@ export class ClientStream {
     this.#canHalfClose = peer.transport === 'tls' || peer.transport === 'starttls';
     this.#onFault = onFault;
     attach(this.#end, { data: (bytes) => this.#read(bytes), end: () => this.hangUp(), reset: () => this.#over() });
-    const release = (): void => void (this.releasedAt ??= line.loop.now);
-    if (peer.transport === 'bosh') this.bosh = new BoshClient(line.acceptor, server, peer.bosh, release, onFault);
-    else server.accept(line.acceptor, peer).once('close', release);
+    this.#watcher = watcher;
+    const events = {
+      accepted: () => watcher?.accepted(this),
+      released: () => void (this.releasedAt ??= line.loop.now),
+    };
+    if (peer.transport === 'bosh') this.bosh = new BoshClient(line.acceptor, server, peer.bosh, events, onFault);
+    else {
+      server.accept(line.acceptor, peer).once('close', events.released);
+      events.accepted();
+    }
   }
 
   get bytesRead(): number {
@@ -203,6 +217,7 @@ export class ClientStream {
   }
 
   #tell(heard: Heard): void {
+    this.#watcher?.heard(this, heard);
     if (this.#listener === undefined) this.#inbox.push(heard);
     else this.#listener(heard);
   }

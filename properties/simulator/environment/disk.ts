@@ -36,6 +36,8 @@ export class Disk {
   readonly direct: FullStore;
   /** Told of each request that is refused because the disk fails. */
   onRefusal: ((request: AnyRequest) => void) | undefined;
+  /** Told of each request that is carried out, even if its process never gets the answer. */
+  onCommit: ((request: AnyRequest, reply: unknown) => void) | undefined;
   /** The accounts that a process has asked to remove. */
   readonly removed = new Set<string>();
   readonly #loop: EventLoop;
@@ -101,8 +103,11 @@ export class Disk {
         this.#loop.io(this.#delayOf(request), () => {
           if (!isRunning()) return;
           const failure = this.#failureOf([request]);
-          if (failure === undefined) (this.direct.perform as Perform)(request).then(resolve, reject);
-          else reject(failure);
+          if (failure !== undefined) return reject(failure);
+          (this.direct.perform as Perform)(request).then((reply) => {
+            this.onCommit?.(request, reply);
+            resolve(reply);
+          }, reject);
         });
       });
     return { ...this.direct, perform, close: async () => {} } as FullStore;
@@ -112,7 +117,12 @@ export class Disk {
     const store = batchedStore({
       loop: this.#loop,
       isRunning,
-      commit: (batch) => database.commit(batch, this.#failureOf(batch)),
+      commit: (batch) => {
+        const outcomes = database.commit(batch, this.#failureOf(batch));
+        for (const [index, outcome] of outcomes.entries())
+          if ('reply' in outcome) this.onCommit?.(batch[index] as AnyRequest, outcome.reply);
+        return outcomes;
+      },
       hasRemains: database.reopen(),
       delays: () => {
         const latencyMs = this.#random.below(this.#latencyMs + 1);

@@ -10,12 +10,19 @@ import type { Surroundings } from '../../../src/runtime/connection/surroundings.
 import { answerRequests } from '../../../src/runtime/listeners/declined-upgrade.ts';
 import { HttpDoor } from '../../../src/runtime/listeners/http-door.ts';
 
+/** What becomes of the request that creates a session. */
+export interface SessionEvents {
+  accepted(): void;
+  /** The server has let go of the session, or has not made one. */
+  released(): void;
+}
+
 export class HttpPort {
   readonly endpoint: BoshEndpoint;
   readonly #http: HttpServer;
-  /** By the socket of a request that may create a session: what is told when that session's connection is gone. */
-  readonly #offered = new Map<Socket, () => void>();
-  readonly #unreleased = new Set<() => void>();
+  /** By the socket of a request that may create a session. */
+  readonly #offered = new Map<Socket, SessionEvents>();
+  readonly #unreleased = new Set<SessionEvents>();
 
   constructor({ limits, domain }: Config, surroundings: Surroundings, parts: Omit<EndpointOptions, 'limits'>) {
     this.endpoint = new BoshEndpoint({ limits, ...parts });
@@ -30,30 +37,30 @@ export class HttpPort {
     this.#http = answerRequests(createServer(), (...given) => door.answer(...given));
   }
 
-  /** @param onReleased for the request that creates a session: told when the server has let go of that session, or has
-   *    not made one */
-  accept(socket: Socket, onReleased?: () => void): void {
-    if (onReleased !== undefined) {
-      this.#offered.set(socket, onReleased);
-      socket.once('close', () => this.#offered.delete(socket) && !this.#unreleased.has(onReleased) && onReleased());
+  /** @param events for the request that creates a session */
+  accept(socket: Socket, events?: SessionEvents): void {
+    if (events !== undefined) {
+      this.#offered.set(socket, events);
+      socket.once('close', () => this.#offered.delete(socket) && !this.#unreleased.has(events) && events.released());
     }
     this.#http.emit('connection', socket);
   }
 
   /** The process has ended. */
   kill(): void {
-    for (const onReleased of this.#unreleased) onReleased();
+    for (const events of this.#unreleased) events.released();
     this.#unreleased.clear();
   }
 
-  #watched(surroundings: Surroundings, onReleased = (): void => {}): Surroundings {
+  #watched(surroundings: Surroundings, events: SessionEvents | undefined): Surroundings {
     return {
       ...surroundings,
       onTransition: (transition) => {
         surroundings.onTransition?.(transition);
-        if (transition.machine !== 'bosh') return;
-        if (typeof transition.to !== 'string') this.#unreleased.add(onReleased);
-        else if (this.#unreleased.delete(onReleased)) onReleased();
+        if (transition.machine !== 'bosh' || events === undefined) return;
+        if (typeof transition.to === 'string') return void (this.#unreleased.delete(events) && events.released());
+        if (!this.#unreleased.has(events)) events.accepted();
+        this.#unreleased.add(events);
       },
     };
   }

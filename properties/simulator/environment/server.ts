@@ -38,6 +38,7 @@ import { DiskFailure } from './disk.ts';
 import type { Disk } from './disk.ts';
 import type { EventLoop, ProcessClock } from './event-loop.ts';
 import { HttpPort } from './http-port.ts';
+import type { SessionEvents } from './http-port.ts';
 import type { End } from './line.ts';
 import { operatedOf } from './operated.ts';
 import { SimulatedSocket } from './socket.ts';
@@ -197,14 +198,14 @@ export class Server {
   }
 
   /** Takes in the connection of one HTTP request.
-   *  @param onReleased as for {@link HttpPort.accept} */
-  acceptHttp(end: End, onReleased?: () => void): void {
+   *  @param events as for {@link HttpPort.accept} */
+  acceptHttp(end: End, events?: SessionEvents): void {
     this.#httpPort ??= new HttpPort(this.#config, this.#surroundings('client'), {
       clock: this.#clock,
       entropy: this.#entropy,
       enter: () => (this.state === 'running' ? () => {} : 'system-shutdown'),
     });
-    this.#httpPort.accept(this.#socketAt(end).asSocket, onReleased);
+    this.#httpPort.accept(this.#socketAt(end).asSocket, events);
   }
 
   #socketAt(end: End): SimulatedSocket {

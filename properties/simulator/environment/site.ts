@@ -38,6 +38,8 @@ export function configOf(keys: Readonly<Record<string, unknown>>): Config {
 interface SiteParts extends ServerParts {
   readonly loop: EventLoop;
   readonly disk: Disk;
+  /** Told when a restart has ended the process. */
+  readonly onExit: () => void;
 }
 
 export class Site {
@@ -87,7 +89,10 @@ export class Site {
     const { server } = this;
     if (signal === 'SIGTERM' ? server.state !== 'running' : server.state === 'ended') return;
     onSignal();
-    const start = (): void => this.#parts.loop.io(RESTART_MS, () => (this.server = new Server(this.#parts)));
+    const start = (): void => {
+      this.#parts.onExit();
+      this.#parts.loop.io(RESTART_MS, () => (this.server = new Server(this.#parts)));
+    };
     if (signal === 'SIGTERM') return void server.stop().then((hasStopped) => hasStopped && start());
     server.kill();
     start();

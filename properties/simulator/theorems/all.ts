@@ -18,10 +18,12 @@ import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts
 import { survival } from './restarts.ts';
 import { answers, continuity, liveness, resumption } from './sessions.ts';
 import { lasting, notHidden, wokenAtEnd } from './sleeping.ts';
+import { specified } from './specified.ts';
 import { occupants, roomMessages, rosters } from './views.ts';
 
 /** The two guarantees first, then by number. At a rest they are judged in this order. */
 export const theorems: readonly Theorem[] = [
+  ...specified,
   reach,
   choice,
   coming,

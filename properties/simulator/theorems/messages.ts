@@ -14,7 +14,12 @@ export const isArchived = ({ config }: World, message: Message): boolean =>
   isDurable(message) && contents[message.content].isArchived && config.archive?.accounts === true;
 
 /** The address and the type by which a message is routed: a receipt without a type goes the way of a chat message. */
-export const asRouted = ({ id, to, type, content }: Message): Pick<Message, 'id' | 'to' | 'type'> => ({
+export const asRouted = ({
+  id,
+  to,
+  type,
+  content,
+}: Pick<Message, 'id' | 'to' | 'type' | 'content'>): Pick<Message, 'id' | 'to' | 'type'> => ({
   id,
   to,
   type: type === 'normal' && content === 'receipt' ? 'chat' : type,

@@ -1,0 +1,88 @@
+/** Which stanzas each server has in its memory and in its store, and so which of them a restart or a refused request
+ *  destroys. Not here: whether that may lose them (../../specification/custody.ts). @module */
+import { parse } from 'ltx';
+import type { ArchiveOutcome } from '../../../src/core/store/archive-operations.ts';
+import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import { bareOf } from '../../specification/log.ts';
+import type { Connection, Event, Stanza } from '../../specification/log.ts';
+import type { Failure } from '../failures.ts';
+import { messageItemOf } from './items.ts';
+import type { Messages } from './items.ts';
+
+const keyOf = ({ message, isError }: Stanza): string => `${message.id} ${isError}`;
+
+/** The account for which a stanza waits. */
+const ownerOf = ({ message, isError }: Stanza): string => (isError ? message.from : bareOf(message.to));
+
+export class Holdings {
+  readonly #messages: Messages;
+  readonly #record: (event: Event) => void;
+  /** The stanzas that a server has consumed or written, by server and stanza. */
+  readonly #held = new Map<string, { readonly site: string; readonly stanza: Stanza }>();
+  /** By owner and number. */
+  readonly #archived = new Map<string, Stanza | undefined>();
+
+  constructor(messages: Messages, record: (event: Event) => void) {
+    this.#messages = messages;
+    this.#record = record;
+  }
+
+  take(event: Event): void {
+    if ((event.type === 'consumed' || event.type === 'written') && event.item.is === 'message')
+      this.#hold(event.connection, event.item);
+  }
+
+  /** A process has ended. */
+  exited(site: string, failure: Failure | undefined): void {
+    if (failure !== undefined) this.#record({ type: 'destroyed', failure, stanzas: this.#heldAt(site) });
+    this.#record({ type: 'exited', site });
+  }
+
+  /** A store has carried out a request. */
+  committed(site: string, request: AnyRequest, reply: unknown): void {
+    const commit = (stanza: Stanza | undefined, as: 'offline' | 'aside' | 'full' | undefined): void => {
+      if (stanza !== undefined) this.#hold({ site }, stanza);
+      if (stanza !== undefined && as !== undefined) this.#record({ type: 'committed', stanza, as });
+    };
+    const named = this.#namedIn(request);
+    if (request.op === 'offline.append' && reply === 'stored') commit(named[0], request.aside ? 'aside' : 'offline');
+    if (request.op === 'offline.append' && reply === 'full' && !request.aside) commit(named[0], 'full');
+    for (const [index, { owner }] of request.op === 'archive.append' ? request.entries.entries() : []) {
+      const outcome = (reply as ArchiveOutcome[])[index];
+      if (typeof outcome !== 'object') continue;
+      this.#archived.set(`${owner} ${outcome.id}`, named[index]);
+      commit(named[index], outcome.waits === true ? 'offline' : outcome.id === 0 ? 'full' : undefined);
+    }
+  }
+
+  /** A store has refused a request. One that names no stanza, such as a note of what waits for an account, or the
+   *  removal of a page, touches all that the server has for its accounts. */
+  refused(request: AnyRequest, failure: Failure): void {
+    const { at: site, concerns } = failure;
+    const named = this.#namedIn(request).filter((stanza) => stanza !== undefined);
+    const isConcerned = (stanza: Stanza): boolean => !concerns?.size || concerns.has(ownerOf(stanza));
+    const isAboutMessages = /^(note|offline|archive\.read|account|privacy\.read)/.test(request.op);
+    const stanzas = named.length > 0 || !isAboutMessages ? named : this.#heldAt(site).filter(isConcerned);
+    for (const stanza of named) this.#hold({ site }, stanza);
+    this.#record({ type: 'destroyed', failure, stanzas });
+  }
+
+  #namedIn(request: AnyRequest): (Stanza | undefined)[] {
+    if (this.#messages.size === 0) return [];
+    const stanzaOf = ({ xml }: { readonly xml: string }): Stanza | undefined =>
+      messageItemOf(parse(xml), this.#messages);
+    if (request.op === 'archive.append') return request.entries.map(stanzaOf);
+    if (request.op !== 'offline.append') return [];
+    return [
+      request.archived === undefined ? stanzaOf(request) : this.#archived.get(`${request.account} ${request.archived}`),
+    ];
+  }
+
+  #hold({ site }: Pick<Connection, 'site'>, stanza: Stanza): void {
+    this.#held.set(`${site} ${keyOf(stanza)}`, { site, stanza });
+  }
+
+  #heldAt(site: string): Stanza[] {
+    return [...this.#held.values()].filter((each) => each.site === site).map(({ stanza }) => stanza);
+  }
+}

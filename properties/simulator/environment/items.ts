@@ -1,0 +1,70 @@
+/** Turns XML into the items of the log. Not here: when they are recorded (recorder.ts). @module */
+import type { Element } from 'ltx';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { presenceOf } from '../../../src/judges/presence.ts';
+import { bareOf } from '../../specification/log.ts';
+import type { Item, Message, MessageItem } from '../../specification/log.ts';
+import { messageIn } from '../../world/copies.ts';
+import { isOfRoom } from '../client/view.ts';
+
+/** The messages of a history, by their `id`. */
+export type Messages = ReadonlyMap<string, Message>;
+
+const forms = { live: 'itself', received: 'carbon', archive: 'result' } as const;
+const OTHER: Item = { is: 'other' };
+
+/** @returns undefined for a message that nobody in the history has sent, and for its sender's own carbon */
+export function messageItemOf(element: Element, messages: Messages): MessageItem | undefined {
+  const { to = '' } = element.attrs;
+  const found = messageIn(element, bareOf(to));
+  const message = messages.get(found?.message.attrs.id ?? '');
+  if (found === undefined || message === undefined || found.how === 'sent') return undefined;
+  const isError = found.message.attrs.type === 'error' && message.type !== 'error';
+  const isDelayed = element.getChild('delay', NS.delay) !== undefined;
+  return { is: 'message', message, isError, to, form: forms[found.how], isDelayed, stanzaId: found.archiveId };
+}
+
+const priorityOf = (presence: Element): number | undefined =>
+  presence.attrs.type === undefined ? Number(presence.getChildText('priority')) : undefined;
+
+const isAvailability = ({ name, attrs: { type = 'unavailable' } }: Element): boolean =>
+  name === 'presence' && type === 'unavailable';
+
+/** What a client says. */
+export function requestIn(element: Element, messages: Messages): Item {
+  const { name } = element;
+  const { to, type, xmlns } = element.attrs;
+  if (name === 'message') return messageItemOf(element, messages) ?? OTHER;
+  if (xmlns === NS.clientState) return { is: 'client state', isActive: name === 'active' };
+  if (xmlns === NS.streams) return { is: 'closing tag' };
+  const [payload] = element.getChildElements();
+  if (payload?.attrs.xmlns === NS.invisible) return { is: 'visibility', isInvisible: payload.name === 'invisible' };
+  if (!isAvailability(element)) return OTHER;
+  if (to === undefined) return { is: 'presence', priority: priorityOf(element) };
+  const isVisit = isOfRoom(to) && (type !== undefined || element.getChild('x', NS.muc) !== undefined);
+  return isVisit ? { is: 'visit', room: bareOf(to), isInside: type === undefined } : OTHER;
+}
+
+/** What a server says to a client. One answer of SASL2 can bind a resource and enable stream management.
+ *  @param jid the full JID of the client, once it has one */
+export function itemsIn(element: Element, messages: Messages, jid: string | undefined): Item[] {
+  const { name, attrs } = element;
+  if (name === 'message') return [messageItemOf(element, messages) ?? OTHER];
+  if (name === 'enabled') return [{ is: 'enabled', token: attrs.id }];
+  if (name === 'resumed') return [{ is: 'resumed', token: attrs['previd'] }];
+  if (isAvailability(element)) return [availabilityIn(element, jid)];
+  const bound = element.getChild('bound');
+  const given = bound
+    ? element.getChildText('authorization-identifier')
+    : element.getChild('bind')?.getChildText('jid');
+  const inner = bound?.getChild('enabled') ?? element.getChild('resumed');
+  return [given == null ? OTHER : { is: 'bound', jid: given }, ...(inner ? itemsIn(inner, messages, jid) : [])];
+}
+
+function availabilityIn(presence: Element, jid: string | undefined): Item {
+  const { from, to, type, codes = [] } = presenceOf(presence);
+  if (from === jid && to !== jid) return { is: 'presence', priority: priorityOf(presence) };
+  // An occupant whose nickname changes stays in the room (XEP-0045 §7.6).
+  const isOwn = codes.includes('110') && !codes.includes('303');
+  return isOwn ? { is: 'visit', room: bareOf(from), isInside: type === undefined } : OTHER;
+}

@@ -1,0 +1,188 @@
+/** Records the log of a history at the edges of its servers: their input and output, their stores, and their clients.
+ *  Not here: what the log means (../../specification), what failures destroy (holdings.ts). @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import type { Effect } from '../../../src/core/effect.ts';
+import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
+import type { Core } from '../../../src/core/server.ts';
+import { tell } from '../../../src/core/traces/recording.ts';
+import type { Connection, Entry, Event, Item, Message, Phase, Stanza } from '../../specification/log.ts';
+import { isStanza } from '../../world/acknowledging.ts';
+import type { ClientStream, Heard, StreamWatcher } from '../client/stream.ts';
+import type { Failures } from '../failures.ts';
+import type { EventLoop } from './event-loop.ts';
+import { Holdings } from './holdings.ts';
+import { itemsIn, messageItemOf, requestIn } from './items.ts';
+
+interface Recorded extends Connection {
+  jid?: string | undefined;
+  /** The server has written its closing tag, or has hung up. */
+  isClosed?: boolean;
+  /** With stream management: how many stanzas were written, and which of them was the last message. */
+  counts?: { written: number; lastMessage: number };
+  /** The `h` with which the client asks to resume. */
+  handled?: number;
+}
+
+/** What is known of one process of a server. */
+interface Process {
+  readonly site: string;
+  readonly connections: Map<StreamId, Recorded>;
+  /** Its requests to the store that have no answer. */
+  readonly requests: Set<number>;
+}
+
+export class Recorder {
+  /** Nothing is recorded without it. */
+  onEntry: ((entry: Entry) => void) | undefined;
+  readonly holdings: Holdings;
+  readonly #loop: EventLoop;
+  readonly #failures: Failures;
+  readonly #messages = new Map<string, Message>();
+  /** The connections of which a client or a server still has its end. */
+  readonly #clients = new Map<ClientStream, Recorded>();
+  /** The full JIDs, by the tokens of their sessions. */
+  readonly #jids = new Map<string | undefined, string | undefined>();
+  /** The connection that a server has just accepted from a client. */
+  #accepted: Recorded | undefined;
+  #step = 0;
+
+  constructor(loop: EventLoop, failures: Failures) {
+    this.#loop = loop;
+    this.#failures = failures;
+    this.holdings = new Holdings(this.#messages, (event) => this.record(event));
+  }
+
+  record(event: Event): void {
+    if (this.onEntry === undefined) return;
+    if (event.type === 'sent') this.#messages.set(event.message.id, event.message);
+    this.holdings.take(event);
+    this.onEntry(Object.assign(event, { step: this.#step, at: this.#loop.now }));
+  }
+
+  /** The sender of a message has learned that the server has it. */
+  accepted(id: string): void {
+    const message = this.#messages.get(id);
+    if (message !== undefined) this.record({ type: 'accepted', message });
+  }
+
+  /** Records what the core of a new process consumes and writes. */
+  watch(site: string, core: Core): Core {
+    const process: Process = { site, connections: new Map(), requests: new Set() };
+    const step = (input: Input | AnyOrder, at: number): readonly Effect[] => {
+      if (this.onEntry === undefined) return tell(core, input, at);
+      this.#step += 1;
+      this.#input(process, input);
+      const effects = tell(core, input, at);
+      for (const effect of effects) this.#effect(process, effect);
+      if (process.requests.size === 0) this.record({ type: 'idle', site });
+      return effects;
+    };
+    return { ...core, step, order: step };
+  }
+
+  /** Records what clients read. */
+  readonly clients: StreamWatcher = {
+    accepted: (stream) => {
+      if (this.#accepted !== undefined) this.#clients.set(stream, this.#accepted);
+      this.#accepted = undefined;
+    },
+    heard: (stream, heard) => this.#heard(stream, heard),
+  };
+
+  rest(phase: Phase): void {
+    const stalled = new Set<Connection>();
+    for (const [stream, connection] of this.#clients) {
+      const { state, deafSince, releasedAt } = stream;
+      if (deafSince !== undefined || state !== 'open') stalled.add(connection);
+      if (state !== 'over' || releasedAt === undefined) continue;
+      this.#clients.delete(stream);
+      const failure = {
+        kind: 'connection',
+        at: connection.jid ?? '',
+        from: deafSince ?? releasedAt,
+        until: releasedAt,
+      } as const;
+      this.record({ type: 'destroyed', failure, stanzas: this.#stanzasIn(stream.unread()) });
+    }
+    this.#step += 1;
+    this.record({ type: 'rest', phase, stalled });
+  }
+
+  #stanzasIn(elements: readonly Element[]): Stanza[] {
+    return elements.flatMap((element) => messageItemOf(element, this.#messages) ?? []);
+  }
+
+  #heard(stream: ClientStream, heard: Heard): void {
+    const connection = this.#clients.get(stream);
+    if (connection === undefined) return;
+    if (heard === 'disconnected') {
+      const pace = stream.wasDeaf ? 'stopped' : stream.wasSlow ? 'slow' : 'prompt';
+      return this.record({ type: 'disconnected', connection, pace });
+    }
+    const items = heard === 'closing tag' ? [{ is: heard } as const] : itemsIn(heard, this.#messages, connection.jid);
+    for (const item of items) this.record({ type: 'read', connection, item });
+  }
+
+  #input({ site, connections, requests }: Process, input: Input | AnyOrder): void {
+    if ('request' in input) requests.delete(input.request);
+    else if (input.type === 'server.stopping') this.record({ type: 'stopping', site });
+    else if (input.type === 'stanza.submitted') this.#element({ site, peer: 'program' }, input.element);
+    else if (input.type === 'call.made' && input.call.type === 'message.send')
+      this.#element({ site, peer: 'program' }, parse(input.call.xml));
+    else if (input.type === 'stream.opened') {
+      connections.set(input.stream, { site, peer: input.peer ?? 'client' });
+      if (input.peer === undefined) this.#accepted = connections.get(input.stream);
+    }
+    const connection = 'stream' in input ? connections.get(input.stream) : undefined;
+    if (connection === undefined) return;
+    if (input.type === 'stream.element') this.#element(connection, input.element);
+    else if (input.type === 'stream.ended') this.record({ type: 'consumed', connection, item: { is: 'closing tag' } });
+    else if (input.type === 'stream.broken') {
+      if (input.condition === 'resource-constraint') this.record({ type: 'overrun', connection });
+      this.record({ type: 'consumed', connection, item: { is: 'stream error' } });
+    } else if (input.type === 'stream.lost') this.record({ type: 'released', connection });
+    else if (input.type === 'stream.unsent')
+      this.record({ type: 'returned', connection, stanzas: this.#stanzasIn(input.stanzas.map((xml) => parse(xml))) });
+  }
+
+  #element(connection: Recorded, element: Element): void {
+    const { peer, counts, isClosed = false } = connection;
+    const { now } = this.#loop;
+    // No acknowledgement can follow a closing tag, so to the other server this is a connection that has broken.
+    if (peer === 'server' && isClosed && isStanza(element.name))
+      this.#failures.add({ kind: 'link', at: '', from: now, until: now });
+    const resume = element.name === 'resume' ? element : element.getChild('resume');
+    if (resume !== undefined) connection.handled = Number(resume.attrs['h']);
+    if (element.name === 'a' && !isClosed && Number(element.attrs['h']) >= (counts?.lastMessage ?? Infinity))
+      this.record({ type: 'acknowledged', connection });
+    const item = peer === 'client' ? requestIn(element, this.#messages) : messageItemOf(element, this.#messages);
+    if (item !== undefined) this.record({ type: 'consumed', connection, item });
+  }
+
+  #effect({ connections, requests }: Process, effect: Effect): void {
+    if ('request' in effect) requests.add(effect.request);
+    const connection = 'stream' in effect ? connections.get(effect.stream ?? '') : undefined;
+    if (connection === undefined) return;
+    if (effect.type === 'send') this.#written(connection, parse(effect.xml));
+    else if (effect.type === 'close') this.record({ type: 'written', connection, item: { is: 'closing tag' } });
+    else if (effect.type === 'disconnect') this.record({ type: 'written', connection, item: { is: 'stream error' } });
+    connection.isClosed ||= effect.type === 'close' || effect.type === 'disconnect';
+  }
+
+  #written(connection: Recorded, element: Element): void {
+    const { counts, peer, jid } = connection;
+    if (counts !== undefined && isStanza(element.name)) counts.written += 1;
+    if (counts !== undefined && element.name === 'message') counts.lastMessage = counts.written;
+    const items: readonly Item[] =
+      peer === 'client' || element.name === 'message' ? itemsIn(element, this.#messages, jid) : [];
+    for (const item of items) {
+      if (item.is === 'bound') connection.jid = item.jid;
+      if (item.is === 'enabled') this.#jids.set(item.token, connection.jid);
+      if (item.is === 'resumed') connection.jid = this.#jids.get(item.token);
+      if ('token' in item)
+        connection.counts = { written: item.is === 'resumed' ? (connection.handled ?? 0) : 0, lastMessage: 0 };
+      this.record({ type: 'written', connection, item });
+    }
+  }
+}

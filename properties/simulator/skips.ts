@@ -1,0 +1,19 @@
+/** The only reasons for which a judge may leave an obligation without a verdict. Each run counts them. Not here: what a
+ *  failure excuses (excuses.ts). @module */
+
+export const skips = {
+  block: 'one of the two may block the other',
+  removal: 'an account is removed, or the operator or a new password ends its sessions',
+  'not-accepted': 'the sender has not learned that the server has the message',
+  'not-reading': 'a client has stopped reading, or has lost its connection',
+  'session-ended': 'the stanza is only for one session, which has ended or has left the room',
+  inactive: 'a client has said that nobody looks at it, so presence and chat states wait',
+  invisible: 'the client has been invisible',
+  'opt-out': 'the reader has had a negative priority',
+  limit: 'a limit is lowered, or a flood reaches it',
+  race: 'a session changes meanwhile, and the judge needs one outcome',
+  failure: 'a server, a store or a link fails meanwhile, and the judge needs one outcome',
+  unspecified: 'the protocol or the stored rosters allow either outcome',
+} as const;
+
+export type Skip = keyof typeof skips;

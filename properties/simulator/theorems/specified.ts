@@ -1,0 +1,87 @@
+/** The statements of the specification as theorems of the simulation. Those of one world share one specification, which
+ *  reads that world's log. @module */
+import { lingerOf } from '../../../src/runtime/limits.ts';
+import type { Context, Ledger } from '../../specification/context.ts';
+import type { Message, Premises } from '../../specification/log.ts';
+import { Specification } from '../../specification/specification.ts';
+import { statements } from '../../specification/statements.ts';
+import { bounds } from '../bounds.ts';
+import type { Submission } from '../client/session.ts';
+import { contents } from '../client/stanzas.ts';
+import { siteOf } from '../failures.ts';
+import type { Judge } from '../judge.ts';
+import type { Theorem } from '../theorem.ts';
+import type { World } from '../world.ts';
+import { asRouted, describe } from './messages.ts';
+
+type Key = keyof typeof statements;
+
+const keys = Object.keys(statements) as Key[];
+const unjudged: Ledger = { check() {}, expect() {}, skip() {} };
+const ledgersByWorld = new WeakMap<World, Record<Key, Ledger>>();
+
+function premisesOf(world: World): Premises {
+  const { accounts, blocks, conditions, config, failures } = world;
+  return {
+    accounts,
+    failures,
+    hasArchive: config.archive?.accounts === true,
+    savesSessions: config.resumption?.acrossRestarts === true,
+    drainTimeoutMs: config.drainTimeoutMs,
+    lingerMs: lingerOf(config.limits),
+    hasRoomFor: (account) =>
+      config.offline.limit >= 1_000 && config.offline.asideDays >= 30 && !conditions.flooded.has(account),
+    longestAbsenceMs: (account) => world.longestAbsenceMs(account) + bounds.livenessSlackMs.value,
+    mayBlock: (owner, contact, since) => blocks.mayBlock(owner, contact, since),
+    wasRemoved: (account, since) => conditions.happened(['removal'], account, since) !== undefined,
+  };
+}
+
+function messageOf(
+  sent: Submission,
+  { name, target, isFromProgram }: Pick<Message, 'name' | 'target' | 'isFromProgram'>,
+): Message {
+  const { id, from, to, content, sentAt } = sent;
+  const { type } = asRouted(sent);
+  const isDurable =
+    target === 'account' && contents[content].isStored && (type === 'chat' || (type === 'normal' && !isFromProgram));
+  const kind = {
+    isDurable,
+    isLasting: isDurable && contents[content].isArchived,
+    isChatState: content.endsWith('chat state'),
+  };
+  return { id, name, from, to, origin: siteOf(from), home: siteOf(to), target, type, isFromProgram, sentAt, ...kind };
+}
+
+/** Starts the log of a world, and has the specification read it. */
+function specify(world: World, ledgers: Context['ledgers']): Judge {
+  const { recorder } = world;
+  const specification = new Specification(premisesOf(world), ledgers);
+  recorder.onEntry = (entry) => specification.take(entry);
+  return {
+    sent(sent) {
+      const about = { name: describe(sent), target: sent.target, isFromProgram: false };
+      recorder.record({ type: 'sent', message: messageOf({ ...sent, from: sent.from.account }, about) });
+    },
+    submitted(sent) {
+      const name = `message ${sent.id} (${sent.content}) of a program to ${sent.to}`;
+      recorder.record({ type: 'sent', message: messageOf(sent, { name, target: 'account', isFromProgram: true }) });
+      recorder.accepted(sent.id);
+    },
+    rested: (phase) => recorder.rest(phase),
+  };
+}
+
+function theoremOf(key: Key): Theorem {
+  return {
+    ...statements[key],
+    judge(world, ledger) {
+      const known = ledgersByWorld.get(world);
+      const ledgers = known ?? (Object.fromEntries(keys.map((each) => [each, unjudged])) as Record<Key, Ledger>);
+      ledgersByWorld.set(world, Object.assign(ledgers, { [key]: ledger }));
+      return known === undefined ? specify(world, ledgers) : {};
+    },
+  };
+}
+
+export const specified: readonly Theorem[] = keys.map(theoremOf);

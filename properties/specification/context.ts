@@ -1,0 +1,16 @@
+/** What the rules of the specification share. @module */
+import type { Obligations } from '../simulator/obligations.ts';
+import type { Custodies } from './custody.ts';
+import type { Premises } from './log.ts';
+import type { Sessions } from './sessions.ts';
+import type { statements } from './statements.ts';
+
+/** Where the verdicts of one statement go. Each obligation is met, excused, skipped or violated. */
+export type Ledger = Pick<Obligations, 'check' | 'expect' | 'skip'>;
+
+export interface Context {
+  readonly premises: Premises;
+  readonly sessions: Sessions;
+  readonly custodies: Custodies;
+  readonly ledgers: Readonly<Record<keyof typeof statements, Ledger>>;
+}

@@ -1,0 +1,199 @@
+/** Where each message is, and the error that returns it: in the memory of a server, in a store, or on a connection. A
+ *  loss is permitted only when a failure destroys the last copy, and only as docs/explanation/failure-model.md says.
+ *  Not here: what is owed for a message (reach.ts, delivery.ts, order.ts). @module */
+import type { Excuse } from '../simulator/excuses.ts';
+import type { Failure } from '../simulator/failures.ts';
+import { bareOf } from './log.ts';
+import type { Connection, Entry, Message, MessageItem, Moment, Premises, Stanza } from './log.ts';
+import { isAvailable } from './sessions.ts';
+import type { Session, Sessions } from './sessions.ts';
+
+/** A stanza that was written to a client. */
+export interface Copy {
+  readonly item: MessageItem;
+  readonly session: Session;
+  readonly connection: Connection;
+  readonly written: Moment;
+  /** The server keeps it until the client acknowledges it. Any other copy counts as delivered once a socket has it. */
+  readonly isCounted: boolean;
+  read?: Moment;
+  /** When the server has known that the client has it. */
+  confirmed?: Moment;
+  isReturned?: boolean;
+}
+
+/** The way of one stanza: of a message to its recipient, or of its error back. */
+export class Custody {
+  /** The server that answers for it. */
+  holder: string | undefined;
+  /** When the last server on its way first had it, and when that chose the store or an error instead of a client. */
+  arrived: Moment | undefined;
+  diverted: Moment | undefined;
+  stored: 'offline' | 'aside' | 'full' | undefined;
+  readonly copies: Copy[] = [];
+  /** How often a server has consumed it, by that server and its address. */
+  readonly consumptions = new Map<string, number>();
+  /** The failures that have destroyed a copy of it. */
+  readonly failures: Failure[] = [];
+  /** The one of them that has taken the last copy, where that is permitted. */
+  loss: Excuse | undefined;
+
+  get readings(): Copy[] {
+    return this.copies.filter(({ read }) => read !== undefined);
+  }
+
+  get isStored(): boolean {
+    return this.stored === 'offline' || this.stored === 'aside';
+  }
+
+  failureOf(...kinds: Failure['kind'][]): Failure | undefined {
+    return this.failures.find(({ kind }) => kinds.includes(kind));
+  }
+}
+
+/** All that is known of a message. */
+export interface Tracked {
+  readonly message: Message;
+  /** The bare JID of the recipient. */
+  readonly account: string;
+  /** Its place among all that were sent. */
+  readonly number: number;
+  readonly itself: Custody;
+  readonly error: Custody;
+  sender?: Session | undefined;
+  isAccepted?: boolean;
+}
+
+export class Custodies {
+  readonly all = new Map<Message, Tracked>();
+  readonly #premises: Premises;
+  readonly #sessions: Sessions;
+  readonly #unconfirmed = new Set<Copy>();
+  /** The connections whose clients read nothing more. */
+  readonly #disconnected = new Set<Connection>();
+
+  constructor(premises: Premises, sessions: Sessions) {
+    this.#premises = premises;
+    this.#sessions = sessions;
+  }
+
+  of({ message, isError }: Stanza): Custody {
+    return (this.all.get(message) as Tracked)[isError ? 'error' : 'itself'];
+  }
+
+  /** Whether a client that has stopped reading will find a copy when it goes on. */
+  isInSocket({ connection, read, isReturned }: Copy): boolean {
+    return read === undefined && isReturned !== true && !this.#disconnected.has(connection);
+  }
+
+  /** @returns the copy that a client has read with this entry */
+  take(entry: Entry): Copy | undefined {
+    switch (entry.type) {
+      case 'sent': {
+        const { message } = entry;
+        const [account, number] = [bareOf(message.to), this.all.size];
+        return void this.all.set(message, { message, account, number, itself: new Custody(), error: new Custody() });
+      }
+      case 'accepted':
+        return void ((this.all.get(entry.message) as Tracked).isAccepted = true);
+      case 'consumed':
+        return void (entry.item.is === 'message' && this.#consumed(entry.connection, entry.item, entry));
+      case 'written':
+        return void (entry.item.is === 'message' && this.#written(entry.connection, entry.item, entry));
+      case 'read':
+        return entry.item.is === 'message' ? this.#read(entry.connection, entry.item, entry) : undefined;
+      case 'acknowledged':
+        return this.#confirm((copy) => copy.isCounted && copy.connection === entry.connection, entry);
+      case 'returned':
+        for (const copy of entry.stanzas.flatMap((stanza) => this.of(stanza).copies))
+          copy.isReturned ||= copy.connection === entry.connection;
+        return;
+      case 'disconnected':
+        return void this.#disconnected.add(entry.connection);
+      case 'committed':
+        Object.assign(this.of(entry.stanza), { stored: entry.as }, entry.as !== 'full' && { loss: undefined });
+        return void (entry.as !== 'aside' && this.#divert(entry.stanza, entry));
+      case 'destroyed':
+        return void entry.stanzas.forEach((stanza) => this.#destroyed(stanza, entry.failure));
+      case 'rest':
+        return this.#confirm(({ session }) => this.#sessions.isResponsive(session), entry);
+      default:
+        return undefined;
+    }
+  }
+
+  #consumed(connection: Connection, item: MessageItem, now: Moment): void {
+    const { message, isError, to } = item;
+    const { site } = connection;
+    const custody = this.of(item);
+    custody.consumptions.set(`${site} ${to}`, (custody.consumptions.get(`${site} ${to}`) ?? 0) + 1);
+    if (connection.peer === 'client' && !isError)
+      (this.all.get(message) as Tracked).sender = this.#sessions.on(connection);
+    if (custody.arrived !== undefined) return;
+    [custody.holder, custody.loss] = [site, undefined];
+    if (site === (isError ? message.origin : message.home)) custody.arrived = now;
+  }
+
+  #written(connection: Connection, item: MessageItem, written: Moment): void {
+    const { message, isError } = item;
+    const session = this.#sessions.on(connection);
+    if (isError) {
+      this.of(item).holder ??= connection.site;
+      this.#divert(item, written);
+    }
+    const reader = isError ? message.from : message.target === 'account' ? bareOf(message.to) : session?.account;
+    if (session === undefined || session.account !== reader) return;
+    const copy = { item, session, connection, written, isCounted: session.counting !== undefined };
+    this.of(item).copies.push(copy);
+  }
+
+  #read(connection: Connection, item: MessageItem, read: Moment): Copy | undefined {
+    const { copies } = this.of(item);
+    const written = copies.filter((each) => each.connection === connection && each.item.form === item.form);
+    if (written.length === 0) return undefined;
+    // A transport that repeats a stanza by itself gives the client one more copy.
+    if (written.every((each) => each.read !== undefined)) copies.push((written[0] = { ...(written[0] as Copy) }));
+    const copy = written.find((each) => each.read === undefined) ?? (written[0] as Copy);
+    this.#unconfirmed.add(Object.assign(copy, { read }));
+    return copy;
+  }
+
+  #confirm(isConfirmed: (copy: Copy) => boolean, now: Moment): undefined {
+    for (const copy of this.#unconfirmed) if (isConfirmed(copy) && this.#unconfirmed.delete(copy)) copy.confirmed = now;
+  }
+
+  #divert({ message }: Stanza, now: Moment): void {
+    this.of({ message, isError: false }).diverted ??= now;
+  }
+
+  #destroyed(stanza: Stanza, failure: Failure): void {
+    const custody = this.of(stanza);
+    // A server that has been at rest since the user had a stanza has forgotten it, and so has one that has stored it.
+    const isForgotten = ({ confirmed, session, written }: Copy): boolean =>
+      (confirmed?.step ?? Infinity) <= this.#sessions.rest.step && session.statesIn(written.step).every(isAvailable);
+    if (
+      custody.copies.some(isForgotten)
+      || (custody.isStored && custody.copies.length === 0 && failure.kind !== 'store')
+    )
+      return;
+    custody.failures.push(failure);
+    custody.loss ??= this.#permittedLoss(stanza, custody, failure);
+  }
+
+  /** The failure model. */
+  #permittedLoss({ message, isError }: Stanza, custody: Custody, failure: Failure): Excuse | undefined {
+    const { kind, at } = failure;
+    if (kind === 'connection') {
+      const isDelivered = custody.copies.some((copy) => !copy.isCounted && !copy.isReturned && !this.isInSocket(copy));
+      return isDelivered ? { name: 'dead-socket', failure } : undefined;
+    }
+    if (custody.isStored || custody.holder !== at || kind === 'store') return undefined;
+    const refusal = custody.failureOf('store');
+    if (refusal !== undefined) return { name: 'store-refused', failure: refusal };
+    const isForLink = at !== (isError ? message.origin : message.home);
+    if (isError && message.home !== message.origin) return { name: 'link-down', failure };
+    // A program gets no acknowledgement, and what waits for a link is kept without an archive too.
+    const isKept = message.isLasting && !message.isFromProgram && (isForLink || this.#premises.hasArchive);
+    return !isKept && (kind === 'crash' || isForLink) ? { name: 'in-memory', failure } : undefined;
+  }
+}

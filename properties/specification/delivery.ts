@@ -1,0 +1,164 @@
+/** Liveness of messages: an accepted one is read or returned, soon, and at the latest after healing. Spec: RFC 6121
+ *  §8.5, XEP-0160, XEP-0198 §4. Not here: which losses are permitted (custody.ts). @module */
+import { citing, lostIn } from '../simulator/excuses.ts';
+import type { Excuse } from '../simulator/excuses.ts';
+import type { Skip } from '../simulator/skips.ts';
+import type { Context, Ledger } from './context.ts';
+import type { Copy, Tracked } from './custody.ts';
+import { mayFindNobody } from './reach.ts';
+import { isAvailable, isEligible } from './sessions.ts';
+import type { Session } from './sessions.ts';
+
+const isSettled = ({ itself, error }: Tracked): boolean => itself.readings.length + error.readings.length > 0;
+
+const outageOf = ({ premises }: Context, { message: { from, to, origin, home, sentAt } }: Tracked) =>
+  origin === home ? undefined : premises.failures.find(['link', 'limits', 'crash', 'stop'], [from, to], sentAt);
+
+/** Whether a server has returned a message, or has had a reason to. An error for a sender who has left is on no
+ *  connection, and may be in no store, so the log doesn't show each one. */
+function mayBeReturned(context: Context, tracked: Tracked): boolean {
+  const { message, account, itself, error } = tracked;
+  if (error.holder !== undefined || error.stored !== undefined || error.failures.length > 0) return true;
+  if (itself.isStored) return false;
+  return (
+    !context.premises.accounts.includes(account)
+    || context.premises.mayBlock(message.from, account, message.sentAt)
+    || itself.stored === 'full'
+    || itself.failureOf('store') !== undefined
+    || (itself.arrived === undefined && outageOf(context, tracked) !== undefined)
+    || (message.type !== 'chat' && message.to !== account && mayFindNobody(context, tracked))
+  );
+}
+
+/** Why nothing is owed for a message after all. */
+function skipOf(context: Context, tracked: Tracked): Skip | undefined {
+  const { mayBlock, wasRemoved } = context.premises;
+  const { message, account, isAccepted } = tracked;
+  const { from, sentAt } = message;
+  const isForSender = mayBeReturned(context, tracked);
+  if (isAccepted !== true) return 'not-accepted';
+  if (mayBlock(account, from, sentAt) || (isForSender && mayBlock(from, account, sentAt))) return 'block';
+  if (wasRemoved(account, sentAt) || ((isForSender || message.isFromProgram) && wasRemoved(from, sentAt)))
+    return 'removal';
+  return message.isFromProgram && tracked.itself.stored === 'full' ? 'limit' : undefined;
+}
+
+function excuseOfLoss(context: Context, tracked: Tracked): Excuse | undefined {
+  const { premises, sessions } = context;
+  const { message, itself, error, sender } = tracked;
+  const { from, to, sentAt } = message;
+  // A crash leaves only the entry in the archive.
+  const crash = itself.failureOf('crash');
+  const expiry = citing('expired', crash && premises.failures.find(['clock'], [to], sentAt, crash.until));
+  const loss = itself.loss ?? error.loss ?? expiry;
+  if (loss !== undefined || error.isStored || !mayBeReturned(context, tracked)) return loss;
+  const outage = itself.arrived !== undefined && error.arrived === undefined ? outageOf(context, tracked) : undefined;
+  if (outage !== undefined) return citing('link-down', outage);
+  if (sender === undefined) return lostIn(itself.failureOf('store'));
+  if (sessions.isResponsive(sender)) return undefined;
+  if (message.isLasting && premises.hasArchive && premises.hasRoomFor(from)) return lostIn(error.failureOf('store'));
+  return citing('error-not-kept', { kind: 'connection', at: sender.name, from: sentAt, until: sessions.rest.at });
+}
+
+function judge(context: Context, ledger: Ledger, tracked: Tracked, fault: string): void {
+  const skip = isSettled(tracked) ? undefined : skipOf(context, tracked);
+  if (skip !== undefined) ledger.skip(skip);
+  else ledger.check(!isSettled(tracked) && `${tracked.message.name} ${fault}`, () => excuseOfLoss(context, tracked));
+}
+
+/** Whether a session whose client doesn't read may keep a message from one whose client does. */
+function mayKeep(context: Context, tracked: Tracked, keeper: Session, reader: Session): boolean {
+  const { message, account, itself, number, sender } = tracked;
+  const isStalled = context.sessions.isStalled(keeper);
+  if (!isStalled && keeper.latest.route !== 'detached') return false;
+  // Only a client that comes later takes a message over, and only one that would not be bounced (decision 0036).
+  const isArchived = message.isLasting && context.premises.hasArchive && itself.failureOf('store') === undefined;
+  const isForAny = message.to === account || message.type === 'chat' || isArchived;
+  if (!isForAny || reader.begun.step <= (itself.arrived?.step ?? Infinity)) return true;
+  if (!isStalled) return false;
+  if (itself.copies.some((copy) => copy.session === keeper && !copy.isCounted)) return true;
+  const priorities = keeper.statesIn(itself.arrived?.step ?? 0, Infinity).map(({ priority = -1 }) => priority);
+  const isInTheWay = (other: Tracked): boolean =>
+    other.number <= number
+      ? other.sender?.jid === sender?.jid && other.message.to === keeper.jid && !isSettled(other)
+      : other.itself.readings.some(({ session }) => session === reader);
+  return (
+    Math.max(...priorities) > (reader.latest.priority ?? -1) || [...context.custodies.all.values()].some(isInTheWay)
+  );
+}
+
+/** Judges at a rest that a message doesn't wait while a client is there for it.
+ *  @returns false while it may wait */
+export function judgePromptness(context: Context, tracked: Tracked, isLast: boolean): boolean {
+  const { premises, sessions, custodies, ledgers } = context;
+  const { message, account, itself, sender } = tracked;
+  const isDue = (): boolean => {
+    if (tracked.isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at))
+      return false;
+    if (itself.copies.some((copy) => !copy.isCounted && custodies.isInSocket(copy))) return false;
+    const own = sessions.of(account);
+    const isKeptFrom = (reader: Session): boolean => own.some((keeper) => mayKeep(context, tracked, keeper, reader));
+    if (mayBeReturned(context, tracked)) {
+      const isSettling = (each: Session): boolean => sessions.isStalled(each) || each.latest.route === 'detached';
+      return (
+        sender !== undefined
+        && sessions.isResponsive(sender)
+        && ![...own, ...sessions.of(message.from)].some(isSettling)
+      );
+    }
+    const isThere = (session: Session): boolean =>
+      session.statesIn(Infinity).every(isAvailable)
+      || session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isEligible);
+    return own.some((session) => sessions.isResponsive(session) && isThere(session) && !isKeptFrom(session));
+  };
+  if (!isSettled(tracked) && !isLast && !isDue()) return false;
+  judge(context, ledgers.promptness, tracked, 'waits, though a client is there for it');
+  return true;
+}
+
+/** Judges a message once all failures have healed, and each account has had an available client. */
+export function judgeOutcome(context: Context, tracked: Tracked): void {
+  const { premises, ledgers } = context;
+  const { message, itself, error } = tracked;
+  if (message.isFromProgram) return judge(context, ledgers.programs, tracked, 'is not read');
+  judge(context, ledgers.conservation, tracked, 'is neither read nor bounced');
+  judgeAside(context, tracked);
+  const restart = premises.failures.find(['crash', 'stop'], [message.from, message.to], message.sentAt);
+  if (!message.isLasting || !premises.hasArchive || (restart === undefined && error.holder === undefined)) return;
+  const ids = new Set(itself.readings.map(({ item }) => item.stanzaId));
+  if (ids.size < 2) return judge(context, ledgers.survival, tracked, 'is neither read nor returned');
+  ledgers.survival.check(`${message.name} is read under ${ids.size} stanza ids`, () => {
+    // A stored message outlasts its entry in the archive, and has no id then.
+    const jump = ids.has(undefined) ? premises.failures.find(['clock'], [message.to], message.sentAt) : undefined;
+    return (
+      citing('repeated', resendingOf(context, tracked)) ?? lostIn(itself.failureOf('store')) ?? citing('expired', jump)
+    );
+  });
+}
+
+/** The failure for which a message or its error was sent to a server once more, if that has happened. */
+export function resendingOf({ premises }: Context, { message, itself, error }: Tracked) {
+  const isResent = [...itself.consumptions.values(), ...error.consumptions.values()].some((count) => count > 1);
+  const kinds = ['link', 'limits', 'crash', 'stop'] as const;
+  return isResent ? premises.failures.find(kinds, premises.accounts, message.sentAt) : undefined;
+}
+
+/** What only clients without presence have read waits for one with it (decision 0022). */
+function judgeAside(context: Context, tracked: Tracked): void {
+  const { premises, sessions, ledgers } = context;
+  const { message, account, itself } = tracked;
+  const hadPresence = ({ spans }: Session): boolean => spans.some(({ state }) => state.priority !== undefined);
+  const [first] = itself.readings;
+  if (message.to !== account || message.from === account || first === undefined || hadPresence(first.session)) return;
+  const isForUser = ({ session }: Copy): boolean =>
+    sessions.of(account).some((each) => each.jid === session.jid && hadPresence(each));
+  if (itself.readings.some(isForUser)) return ledgers.aside.check(false);
+  const skip = premises.hasRoomFor(account) ? skipOf(context, tracked) : 'limit';
+  if (skip !== undefined) return ledgers.aside.skip(skip);
+  ledgers.aside.check(`${message.name} is read only by ${first.session.name}, which has sent no presence`, () => {
+    const jump = premises.failures.find(['clock'], [account], message.sentAt);
+    return (
+      itself.loss ?? citing('expired', jump) ?? lostIn(itself.isStored ? undefined : itself.failureOf('crash', 'store'))
+    );
+  });
+}

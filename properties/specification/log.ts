@@ -1,0 +1,122 @@
+/** The log of one history, which is all that the specification sees. It has no XML, names no transport, and has nothing
+ *  that a server says about itself. Not here: who records it (../simulator/environment/recorder.ts). @module */
+import type { Failure, Failures } from '../simulator/failures.ts';
+
+/** One connection of a server. */
+export interface Connection {
+  /** The domain of the server. */
+  readonly site: string;
+  readonly peer: 'client' | 'server' | 'component' | 'program';
+}
+
+/** A message as its sender has meant it. */
+export interface Message {
+  readonly id: string;
+  /** For the sentence of a fault. */
+  readonly name: string;
+  /** The bare JID of the sender. */
+  readonly from: string;
+  readonly to: string;
+  /** The servers of the sender and of the recipient. */
+  readonly origin: string;
+  readonly home: string;
+  readonly target: 'account' | 'room' | 'occupant';
+  /** The type by which it is routed: a receipt goes the way of `chat`. */
+  readonly type: string;
+  readonly isChatState: boolean;
+  /** It waits for an absent user, or is answered with an error (RFC 6121 §8.5, XEP-0160). */
+  readonly isDurable: boolean;
+  /** It is of a kind that is archived (XEP-0313 §6.1.1). */
+  readonly isLasting: boolean;
+  readonly isFromProgram: boolean;
+  readonly sentAt: number;
+}
+
+/** A message, or the error that returns it. */
+export interface Stanza {
+  readonly message: Message;
+  readonly isError: boolean;
+}
+
+/** One of these on a connection: itself, as a carbon for its recipient, or as a result of the archive. */
+export interface MessageItem extends Stanza {
+  readonly is: 'message';
+  readonly form: 'itself' | 'carbon' | 'result';
+  readonly to: string;
+  readonly isDelayed: boolean;
+  readonly stanzaId: string | undefined;
+}
+
+/** What passes over a connection, as far as the specification cares. */
+export type Item =
+  | MessageItem
+  /** A client's own broadcast presence, or its echo; no priority for unavailable presence. */
+  | { readonly is: 'presence'; readonly priority: number | undefined }
+  /** A client asks to enter or to leave a room, or is told that it has. */
+  | { readonly is: 'visit'; readonly room: string; readonly isInside: boolean }
+  | { readonly is: 'visibility'; readonly isInvisible: boolean }
+  | { readonly is: 'client state'; readonly isActive: boolean }
+  | { readonly is: 'bound'; readonly jid: string }
+  /** Stream management (XEP-0198). A session without a token can't be resumed. */
+  | { readonly is: 'enabled' | 'resumed'; readonly token: string | undefined }
+  | { readonly is: 'closing tag' | 'stream error' | 'other' };
+
+/** How a client has read a connection, at its worst. */
+export type Pace = 'prompt' | 'slow' | 'stopped';
+
+/** Where a history stands at a rest. `healed`: nothing fails any more, and all deadlines have passed. `last login`:
+ *  every account has had a new, available client since. `archives`: these have read their archives. `empty`: everybody
+ *  has left. */
+export type Phase = 'acts' | 'healed' | 'last login' | 'archives' | 'empty';
+
+export type Event =
+  /** A client or a program has sent a message; it has learned that the server has it. */
+  | { readonly type: 'sent' | 'accepted'; readonly message: Message }
+  /** A server has taken an item in, or has put one out; a client has read one. */
+  | { readonly type: 'consumed' | 'written' | 'read'; readonly connection: Connection; readonly item: Item }
+  /** A server has consumed a client's acknowledgement of all messages that were written to it. */
+  | { readonly type: 'acknowledged'; readonly connection: Connection }
+  /** A socket has not taken these whole. Its client may have read those of the last write all the same. */
+  | { readonly type: 'returned'; readonly connection: Connection; readonly stanzas: readonly Stanza[] }
+  /** A server has no more use for a connection, or more than `limits.maxQueuedBytes` wait for its client. */
+  | { readonly type: 'released' | 'overrun'; readonly connection: Connection }
+  | { readonly type: 'disconnected'; readonly connection: Connection; readonly pace: Pace }
+  /** A store keeps a stanza for an absent user or for one with presence, or has said that it has no room for it. */
+  | { readonly type: 'committed'; readonly stanza: Stanza; readonly as: 'offline' | 'aside' | 'full' }
+  /** A failure has destroyed the copies of these stanzas in one place: a write to the store, the memory of a server,
+   *  or a connection. */
+  | { readonly type: 'destroyed'; readonly failure: Failure; readonly stanzas: readonly Stanza[] }
+  /** A server waits for no answer of its store, so all that it has consumed has taken effect. It begins to stop. Its
+   *  process has ended. */
+  | { readonly type: 'idle' | 'stopping' | 'exited'; readonly site: string }
+  /** Nothing is under way, but to the clients that don't read. */
+  | { readonly type: 'rest'; readonly phase: Phase; readonly stalled: ReadonlySet<Connection> };
+
+/** A place in the log. */
+export interface Moment {
+  /** Counts the steps of the servers, so it orders what happens within a millisecond. */
+  readonly step: number;
+  /** Milliseconds since the history began. */
+  readonly at: number;
+}
+
+export type Entry = Event & Moment;
+
+/** What the operator, the users and the environment have decided. */
+export interface Premises {
+  readonly accounts: readonly string[];
+  readonly hasArchive: boolean;
+  readonly savesSessions: boolean;
+  readonly drainTimeoutMs: number;
+  readonly lingerMs: number;
+  /** The injected failures, with the time that the servers have to recover from each. */
+  readonly failures: Pick<Failures, 'find' | 'isHealed'>;
+  /** Whether the store keeps as many messages for an account as by default, and as long. */
+  hasRoomFor(account: string): boolean;
+  /** How long a session of an account lasts at most without a connection. */
+  longestAbsenceMs(account: string): number;
+  mayBlock(owner: string, contact: string, since: number): boolean;
+  wasRemoved(account: string, since: number): boolean;
+}
+
+export const bareOf = (jid: string): string => jid.split('/', 1)[0] as string;

@@ -1,0 +1,60 @@
+/** The specification of sessions, visits to rooms and the custody of messages. It reads a log entry by entry. Safety:
+ *  it allows each entry. Liveness: after healing nothing is owed. It imports nothing of the server. Read log.ts,
+ *  sessions.ts and custody.ts for its state, and reach.ts, visits.ts, delivery.ts and order.ts for its rules.
+ *  @module */
+import type { Context } from './context.ts';
+import { Custodies } from './custody.ts';
+import type { Copy, Tracked } from './custody.ts';
+import { judgeOutcome, judgePromptness } from './delivery.ts';
+import type { Entry, Premises } from './log.ts';
+import { Order, judgeOnce } from './order.ts';
+import { judgeReach, misdeliveryOf } from './reach.ts';
+import { Sessions } from './sessions.ts';
+import { Visits } from './visits.ts';
+
+export class Specification {
+  readonly #context: Context;
+  readonly #visits: Visits;
+  readonly #order = new Order();
+  /** What clients have read since the last rest. Only a rest shows which sessions the server was ending meanwhile. */
+  readonly #readings: Copy[] = [];
+  /** The messages that await a verdict. */
+  readonly #unreached = new Set<Tracked>();
+  readonly #waiting = new Set<Tracked>();
+
+  constructor(premises: Premises, ledgers: Context['ledgers']) {
+    const sessions = new Sessions(premises);
+    this.#context = { premises, ledgers, sessions, custodies: new Custodies(premises, sessions) };
+    this.#visits = new Visits(this.#context);
+  }
+
+  take(entry: Entry): void {
+    const { sessions, custodies } = this.#context;
+    sessions.take(entry);
+    const reading = custodies.take(entry);
+    if (reading?.item.form === 'itself') this.#readings.push(reading);
+    if (entry.type === 'sent' && entry.message.target === 'account') {
+      const tracked = custodies.all.get(entry.message) as Tracked;
+      this.#unreached.add(tracked);
+      if (entry.message.isDurable && !entry.message.isFromProgram) this.#waiting.add(tracked);
+    }
+    if (entry.type === 'rest') this.#rest(entry.phase === 'last login');
+    this.#visits.take(entry);
+  }
+
+  #rest(isLast: boolean): void {
+    const context = this.#context;
+    for (const tracked of this.#unreached) if (judgeReach(context, tracked, isLast)) this.#unreached.delete(tracked);
+    for (const tracked of this.#waiting) if (judgePromptness(context, tracked, isLast)) this.#waiting.delete(tracked);
+    for (const tracked of isLast ? context.custodies.all.values() : [])
+      if (tracked.message.isDurable) judgeOutcome(context, tracked);
+    for (const copy of this.#readings.splice(0)) {
+      const tracked = context.custodies.all.get(copy.item.message) as Tracked;
+      judgeOnce(context, tracked, copy);
+      if (copy.item.isError) continue;
+      this.#order.judge(context, tracked, copy);
+      const fault = tracked.message.target === 'account' && misdeliveryOf(context, tracked, copy);
+      if (fault !== false) context.ledgers.reach.check(fault);
+    }
+  }
+}

@@ -1,0 +1,139 @@
+/** What the specification says, in words. @module */
+import type { Statement } from '../simulator/theorem.ts';
+
+const LOSSES = ['dead-socket', 'in-memory', 'store-refused', 'link-down'] as const;
+const GIVEN_UP = 'whoever should read it blocks the other, or is removed';
+
+export const statements = {
+  reach: {
+    number: 'T1.a',
+    name: 'presence never decides whether a message is delivered',
+    statement:
+      'A message to a user with a connected resource that has not opted out is read by a client of that user; one to '
+      + 'a connected full JID by that client. It is stored, bounced or dropped only if it can have found no such '
+      + 'resource, at some step between its arrival and that decision.',
+    unless:
+      'one of the two blocks the other, or is removed; it is a chat state for an inactive client; it is not of a kind '
+      + 'that is stored, and its session ends',
+    excuses: LOSSES,
+    spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.3.1', 'DESIGN D3'],
+  },
+  firstPresence: {
+    number: 'T1',
+    name: 'a first presence counts from when it is read',
+    statement:
+      'A message to a bare JID is read by a client whose first available presence the server has consumed before, '
+      + 'while that presence still waits for the store.',
+    unless:
+      'another resource has a higher priority; the session changes again; the message is not of a kind that is stored',
+    excuses: [],
+    spec: ['RFC 6121 §4.2.2', 'RFC 6121 §8.5.2.1.1'],
+  },
+  goodbye: {
+    number: 'T2',
+    name: 'nobody’s route closes before they have been told that they left',
+    statement:
+      'However its stream ends in order, a client that keeps reading reads its own unavailable presence, the goodbye '
+      + 'of each of its rooms, local or remote, and then the closing tag. At a stop, a client that may resume reads '
+      + 'the goodbyes but no closing tag, at which it would forget its session.',
+    unless: 'the client has stopped reading; its session goes on without its stream',
+    excuses: ['slow-reader', 'in-memory', 'link-down'],
+    spec: ['RFC 6121 §4.5.2', 'XEP-0045 §7.14', 'RFC 6120 §4.4', 'DESIGN D5'],
+  },
+  echo: {
+    number: 'T2.b',
+    name: 'unavailable presence is echoed, and rooms say goodbye',
+    statement:
+      'A client whose stream stays open reads each change of its own availability, and the goodbye of each room that '
+      + 'it has left by directed or broadcast presence.',
+    unless: 'the client has been invisible, and gets no echo',
+    excuses: ['store-refused', 'link-down'],
+    spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'XEP-0045 §7.14'],
+  },
+  drain: {
+    number: 'T2.e',
+    name: 'a route drains for a bounded time',
+    statement:
+      'A server that has consumed a closing tag writes its own within `drainTimeoutMs` of the next rest, whatever the '
+      + 'rooms do.',
+    excuses: [],
+    spec: ['RFC 6120 §4.4', 'DESIGN D5'],
+  },
+  conservation: {
+    number: 'T3',
+    name: 'every accepted message is read or bounced',
+    statement:
+      'After healing and a last available login, a client of the recipient has read each accepted chat or normal '
+      + 'message, without asking the archive, or a client of its sender has read an error. A message is accepted when '
+      + 'the server has acknowledged it, has answered a later request, or has read it and then closed the stream '
+      + 'in order.',
+    unless: GIVEN_UP,
+    excuses: [...LOSSES, 'error-not-kept', 'expired'],
+    spec: ['RFC 6121 §8.5', 'RFC 6120 §4.4', 'DESIGN D7', 'DESIGN D15'],
+  },
+  promptness: {
+    number: 'T3',
+    name: 'no message waits while a client is there',
+    statement:
+      'An accepted chat or normal message is read or bounced by the first rest at which the failures on its way have '
+      + 'healed, and its recipient has a client that is available, or that was connected when it arrived and has not '
+      + 'opted out. That holds for stored messages too. A client that does not read may hold it until its session '
+      + 'ends; from a client that logs in later, only while the server has its connection, and then only if it would '
+      + 'be chosen for this message or an earlier one of the sender, or if the later client has newer messages.',
+    unless: GIVEN_UP,
+    excuses: [...LOSSES, 'error-not-kept', 'expired'],
+    spec: ['RFC 6121 §8.5', 'XEP-0160 §2', 'DESIGN D3'],
+  },
+  once: {
+    number: 'T3',
+    name: 'no message is read twice, or read and bounced',
+    statement:
+      'No session reads a message or its error twice, also across a resumption. A message that an available client '
+      + 'has confirmed does not come to a later session. A message that is bounced is not read.',
+    excuses: ['repeated'],
+    spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
+  },
+  aside: {
+    number: 'T3',
+    name: 'a client without presence takes nothing away',
+    statement:
+      'A message to a bare JID that only clients without available presence have read waits for one with it, or for '
+      + 'one of them under the same name.',
+    unless: 'the store keeps less than by default, or is flooded; the recipient blocks the sender, or is removed',
+    excuses: [...LOSSES, 'expired'],
+    spec: ['DESIGN D10'],
+  },
+  programs: {
+    number: 'T3',
+    name: 'what a program sends arrives',
+    statement:
+      'A chat message that the embedding program sends to a user, in the name of the server or of another user, is '
+      + 'read by the last login if it is of a kind that is stored, itself, as a carbon or from the archive. No session '
+      + 'reads one twice.',
+    unless: 'the store is full; one of the two blocks the other, or is removed',
+    excuses: [...LOSSES, 'expired', 'repeated'],
+    spec: ['RFC 6121 §8.5', 'DESIGN D7'],
+  },
+  order: {
+    number: 'T4',
+    name: 'what one sends to another arrives in order',
+    statement:
+      'A session first reads the messages of another session in the order in which they were sent, stored or not, and '
+      + 'whatever links fail. One that is late says so (XEP-0203), and those that are late come in at most four groups '
+      + 'that keep their order.',
+    unless: 'the reader has opted out, and reads stored messages when it opts in',
+    excuses: ['late', 'repeated'],
+    spec: ['RFC 6120 §10.1', 'DESIGN D8'],
+  },
+  survival: {
+    number: 'T15',
+    name: 'an acknowledged message survives a restart',
+    statement:
+      'After any stops, crashes and starts, a client of the recipient has read each accepted message of a kind that '
+      + 'is archived, without asking the archive, or a client of its sender has read an error, also if the sender had '
+      + 'left. Every copy has the same stanza id.',
+    unless: `the archive is off; ${GIVEN_UP}`,
+    excuses: ['dead-socket', 'store-refused', 'link-down', 'error-not-kept', 'repeated', 'expired'],
+    spec: ['XEP-0198 §4', 'XEP-0359 §3', 'RFC 6120 §10.4.3'],
+  },
+} as const satisfies Record<string, Statement>;

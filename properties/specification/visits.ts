@@ -1,0 +1,147 @@
+/** The second guarantee. A client believes what it has read: that it is available, and that it is in some rooms. It is
+ *  told when either ends, and before its stream does. Spec: RFC 6121 §4.5.2, XEP-0045 §7.14, RFC 6120 §4.4. @module */
+import { citing } from '../simulator/excuses.ts';
+import type { Excuse } from '../simulator/excuses.ts';
+import type { Context } from './context.ts';
+import type { Connection, Entry, Item, Moment, Pace } from './log.ts';
+import type { Session } from './sessions.ts';
+
+/** What a session has asked for, and what its client believes. */
+class Visitor {
+  /** By room: whether it wants to be inside, and since when it has had to do with the room. */
+  readonly wishes = new Map<string, { readonly isInside: boolean; readonly since: number }>();
+  readonly rooms = new Set<string>();
+  isAvailable = false;
+  wasInvisible = false;
+  /** When the server consumed its closing tag, and the first rest after that. */
+  closed: Moment | undefined;
+  drainingSince: number | undefined;
+  isDrained = false;
+  hasClosingTag = false;
+}
+
+export class Visits {
+  readonly #context: Context;
+  readonly #visitors = new Map<Session, Visitor>();
+  readonly #overrun = new Set<Connection>();
+  /** The connections that a server had when it began to stop. */
+  readonly #stopped = new Set<Connection>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  take(entry: Entry): void {
+    const { sessions } = this.#context;
+    if (entry.type === 'rest') for (const [session, visitor] of this.#visitors) this.#rest(session, visitor, entry);
+    for (const { connection, released } of entry.type === 'stopping' ? sessions.all : [])
+      if ('site' in entry && connection.site === entry.site && released === undefined) this.#stopped.add(connection);
+    const session = 'connection' in entry ? sessions.on(entry.connection) : undefined;
+    if (session === undefined) return;
+    const visitor = this.#visitors.get(session) ?? new Visitor();
+    this.#visitors.set(session, visitor);
+    if (entry.type === 'consumed') this.#consumed(visitor, entry.item, entry);
+    else if (entry.type === 'read') this.#read(session, visitor, entry.item);
+    else if (entry.type === 'overrun') this.#overrun.add(entry.connection);
+    else if (entry.type === 'disconnected' && entry.connection === session.connection)
+      this.#disconnected(session, visitor, entry.pace, entry);
+    else if (entry.type === 'released' || (entry.type === 'written' && entry.item.is === 'closing tag'))
+      this.#judgeDrain(session, visitor, entry, true);
+  }
+
+  #consumed(visitor: Visitor, item: Item, now: Moment): void {
+    const { wishes, rooms } = visitor;
+    const wish = (room: string, isInside: boolean): void => {
+      const former = rooms.has(room) || wishes.get(room)?.isInside === true ? wishes.get(room) : undefined;
+      wishes.set(room, { isInside, since: former?.since ?? now.at });
+    };
+    if (item.is === 'closing tag') visitor.closed ??= now;
+    else if (item.is === 'visit' && (item.isInside || wishes.has(item.room))) wish(item.room, item.isInside);
+    else if (item.is === 'presence' && item.priority === undefined) for (const room of wishes.keys()) wish(room, false);
+    else if (item.is === 'visibility' && item.isInvisible && !visitor.wasInvisible) {
+      visitor.wasInvisible = true;
+      for (const room of wishes.keys()) wish(room, false);
+    }
+  }
+
+  #read(session: Session, visitor: Visitor, item: Item): void {
+    if (visitor.hasClosingTag)
+      this.#context.ledgers.goodbye.check(`${session.name} reads something after the closing tag`);
+    else if (item.is === 'presence') visitor.isAvailable = item.priority !== undefined;
+    else if (item.is === 'visit') visitor.rooms[item.isInside ? 'add' : 'delete'](item.room);
+    else if (item.is === 'closing tag') {
+      visitor.hasClosingTag = true;
+      this.#judgeGoodbyes(session, visitor);
+    }
+  }
+
+  #judgeGoodbyes({ name, jid }: Session, { isAvailable, rooms, wishes }: Visitor, excuse?: Excuse): void {
+    const { premises, ledgers } = this.#context;
+    const [room] = rooms;
+    const missing = isAvailable ? 'its own goodbye' : room && `the goodbye of ${room}`;
+    ledgers.goodbye.check(missing && `${name} is closed without having heard ${missing}`, () => {
+      // A room that has missed the end of a visit may show the full JID in again, unasked.
+      const isGhost = !isAvailable && [...rooms].every((each) => wishes.get(each)?.isInside !== true);
+      return (
+        excuse ?? citing('link-down', isGhost ? premises.failures.find(['limits'], [jid, ...rooms], 0) : undefined)
+      );
+    });
+  }
+
+  /** The connection has ended without the closing tag. */
+  #disconnected(session: Session, visitor: Visitor, pace: Pace, now: Moment): void {
+    const { premises, sessions, ledgers } = this.#context;
+    const { connection, counting, name, jid } = session;
+    const { at: releasedAt } = session.released ?? now;
+    const isResumable = counting?.token !== undefined;
+    const isSuspended = isResumable && this.#stopped.has(connection);
+    const goesOn = isSuspended ? premises.savesSessions : isResumable && visitor.closed === undefined;
+    if (visitor.hasClosingTag || goesOn) return;
+    if (pace === 'stopped') return ledgers.goodbye.skip('not-reading');
+    // A rest waits for a slow reader, so the server began to end this stream after the last one.
+    const isTooSlow =
+      this.#overrun.has(connection) || (pace === 'slow' && now.at - sessions.rest.at >= premises.lingerMs);
+    const excuse = isTooSlow
+      ? citing('slow-reader', { kind: 'connection', at: name, from: sessions.rest.at, until: releasedAt })
+      : citing('in-memory', premises.failures.find(['crash'], [jid], releasedAt, now.at + 1));
+    // At a stop a client that may resume gets no closing tag, at which it would forget its session.
+    if (isSuspended) this.#judgeGoodbyes(session, visitor, excuse);
+    else ledgers.goodbye.check(`${name} keeps reading, and its connection ends without the closing tag`, () => excuse);
+  }
+
+  #judgeDrain(session: Session, visitor: Visitor, now: Moment, isOver: boolean): void {
+    const { premises, ledgers } = this.#context;
+    const waitedMs = now.at - (visitor.drainingSince ?? now.at);
+    const isLate = waitedMs > premises.drainTimeoutMs;
+    if (visitor.closed === undefined || visitor.isDrained || !(isOver || isLate)) return;
+    visitor.isDrained = true;
+    ledgers.drain.check(isLate && `${session.name} has waited more than ${waitedMs} ms for the closing tag`);
+  }
+
+  #rest(session: Session, visitor: Visitor, now: Moment): void {
+    const { premises, sessions, ledgers } = this.#context;
+    const { name, jid, latest, presence, isPresenceInDoubt } = session;
+    if (visitor.closed !== undefined) visitor.drainingSince ??= now.at;
+    this.#judgeDrain(session, visitor, now, session.released !== undefined);
+    if (!sessions.isResponsive(session)) return;
+    const state = latest.priority === undefined ? 'unavailable' : 'available';
+    if (presence !== undefined && visitor.wasInvisible) ledgers.echo.skip('invisible');
+    else if (presence !== undefined) {
+      const refusal = isPresenceInDoubt ? premises.failures.find(['store'], [jid], presence.at) : undefined;
+      const fault = visitor.isAvailable !== (state === 'available') && `${name} is not told that it is ${state}`;
+      ledgers.echo.expect({ key: name, parties: [jid], fault, excuse: () => citing('store-refused', refusal) });
+    }
+    for (const [room, { isInside, since }] of visitor.wishes) {
+      if (isInside) continue;
+      const parties = [jid, room];
+      ledgers.echo.expect({
+        key: `${name} ${room}`,
+        parties,
+        fault: visitor.rooms.has(room) && `${name} is not told that it has left ${room}`,
+        excuse: () =>
+          citing('link-down', premises.failures.find(['limits'], parties, since))
+          ?? citing('store-refused', premises.failures.find(['store'], parties, since)),
+      });
+    }
+  }
+}
