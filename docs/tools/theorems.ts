@@ -4,6 +4,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { wrongSites } from '../../properties/checker/schedules/wrong-sites.ts';
+import { skips } from '../../properties/simulator/skips.ts';
+import { bounds } from '../../properties/simulator/bounds.ts';
+import { models } from '../../properties/models/all.ts';
+import type { Model } from '../../properties/models/model.ts';
+import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
 import { controls } from '../../properties/cluster/controls.ts';
 import { listOf } from '../../properties/cluster/plan.ts';
 import { disturbances, programmes } from '../../properties/cluster/programmes.ts';
@@ -58,6 +63,8 @@ export function theoremsPage(data: TheoremsSheet): string {
     ...groupsOf(ways.simulated).map(({ theorems }) => table(['Theorem', 'In words', 'Exempt', 'Sections'], theorems.map(({ name, statement, exempt, spec }) => [name, statement, exempt ?? '', spec.join(', ')]))), '',
     'Excuses are the rows of [what can still be lost](../explanation/failure-model.md#what-can-still-be-lost). The theorems state these bounds:', '',
     table(['Bound', 'Value', 'Meaning'], Object.entries(bounds).map(([name, { value, about }]) => [`\`${name}\``, String(value), about])), '',
+    'An obligation that gets no verdict is counted as skipped, under one of these names:', '',
+    table(['Skip', 'Meaning'], Object.entries(skips).map(([name, about]) => [`\`${name}\``, about])), '',
     '## Models of single subjects', '',
     '`npm run properties`: short histories in which a model predicts what each client and peer reads.', '',
     table(['Theorem', 'In words', 'Exempt', 'Histories', 'Sections'], models.map(modelCells)), '',

@@ -4,27 +4,36 @@ import type { Model } from '../models/model.ts';
 import type { Counts } from '../simulator/coverage/counts.ts';
 import { excuses } from '../simulator/excuses.ts';
 import type { ExcuseName } from '../simulator/excuses.ts';
+import type { Outcome } from '../simulator/obligations.ts';
+import { skips } from '../simulator/skips.ts';
+import type { Skip } from '../simulator/skips.ts';
 import type { Statement } from '../simulator/theorem.ts';
 
 const excuseNames = Object.keys(excuses) as ExcuseName[];
+const skipNames = Object.keys(skips) as Skip[];
 
 const columns = (cells: readonly (number | string)[]): string => cells.map((each) => String(each).padStart(9)).join('');
 
-/** For each theorem: the obligations that were met, and those that were excused. */
-export function obligationsOf(counts: Counts, theorems: readonly Statement[]): string {
-  const sum = (some: readonly Statement[], names: readonly ExcuseName[]): number =>
-    some.flatMap((theorem) => names.map((name) => counts.outcomesOf(theorem, name))).reduce((a, b) => a + b, 0);
-  const rows = theorems.map((theorem) => {
-    const cells = [counts.outcomesOf(theorem, 'judged'), sum([theorem], excuseNames)];
-    return `  ${theorem.number.padEnd(5)}${columns(cells)}  ${theorem.name}`;
+/** For each theorem: what was owed, and how much of that was met, excused and skipped, each with its reasons. */
+export function obligationsOf(counts: Counts, theorems: readonly Pick<Statement, 'number' | 'name'>[]): string {
+  const rows = theorems.flatMap((theorem) => {
+    const countOf = (name: Outcome): number => counts.outcomesOf(theorem, name);
+    const sum = (names: readonly Outcome[]): number => names.reduce((total, name) => total + countOf(name), 0);
+    const [met, excused, skipped] = [countOf('judged'), sum(excuseNames), sum(skipNames)];
+    const listOf = (title: string, names: readonly Outcome[]): string[] => {
+      const reasons = names.flatMap((name) => (countOf(name) > 0 ? `${countOf(name)} ${name}` : []));
+      return reasons.length > 0 ? [`${' '.repeat(47)}${title}: ${reasons.join(', ')}`] : [];
+    };
+    return [
+      `  ${theorem.number.padEnd(5)}${columns([met + excused + skipped, met, excused, skipped])}  ${theorem.name}`,
+      ...listOf('excused', excuseNames),
+      ...listOf('skipped', skipNames),
+    ];
   });
-  const list = (names: readonly ExcuseName[]): string[] =>
-    names.map((name) => `       ${columns([sum(theorems, [name])])}  ${name}`);
   return [
-    `       ${columns(['judged', 'excused'])}`,
+    '            owed  =  met + excused + skipped',
     ...rows,
-    '\n  Excused (docs/explanation/failure-model.md, "What can still be lost")',
-    ...list(excuseNames),
+    '\n  docs/explanation/failure-model.md explains the excuses, and docs/reference/theorems.md the skips.',
   ].join('\n');
 }
 

@@ -19,10 +19,6 @@ export const bounds = {
     value: linkTimeout + returnTimeout + 5_000,
     about: 'What is owed across two servers is due so long after their connection works again, or both run again.',
   },
-  drainSlackMs: {
-    value: 3_000,
-    about: 'A closing tag may come so long after `drainTimeoutMs`: for the store, the network and late timers.',
-  },
   livenessSlackMs: {
     value: 20_000,
     about: 'A silent client may be given up so long after its limits: the server looks at connections at intervals.',
@@ -42,10 +38,5 @@ export const bounds = {
   pushSpacingMs: {
     value: 5_000,
     about: 'After a burst, a device’s notification may wait so long, and then stands for all messages since the last.',
-  },
-  reversedMessages: {
-    value: 4,
-    about:
-      'At most so many messages of one sender come in reverse: each session that gives some back keeps their order.',
   },
 } as const;

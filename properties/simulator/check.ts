@@ -9,11 +9,12 @@ import { compare, independence, noteOutcomes, withOtherPresence } from './indepe
 import type { Outcomes } from './independence.ts';
 import { play } from './play.ts';
 import type { PlayOptions, Violation } from './play.ts';
+import type { Skip } from './skips.ts';
 import type { Statement } from './theorem.ts';
 import { theorems } from './theorems/all.ts';
 
 /** Every statement that is checked, the two guarantees first. */
-export const statements: readonly Statement[] = theorems.toSpliced(1, 0, independence as never);
+export const statements: readonly Statement[] = theorems.toSpliced(1, 0, independence);
 
 export interface CheckOptions extends Omit<PlayOptions, 'theorems' | 'watch'> {
   /** Only these are judged; all unless given. */
@@ -30,15 +31,20 @@ export interface Counterexample extends Violation {
 export async function check(history: History, options: CheckOptions = {}): Promise<Counterexample | undefined> {
   const { only = statements } = options;
   const judged = theorems.filter((theorem) => only.includes(theorem));
+  const onSkip = (skip: Skip): void => void (only.includes(independence) && options.onOutcome?.(independence, skip));
   const both: Outcomes[] = [];
   for (const each of only.includes(independence) ? [history, withOtherPresence(history)] : [history]) {
     const outcomes: Outcomes = new Map();
-    const failure = await play(each, { ...options, theorems: judged, watch: (world) => noteOutcomes(world, outcomes) });
+    const failure = await play(each, {
+      ...options,
+      theorems: judged,
+      watch: (world) => noteOutcomes(world, outcomes, each === history ? onSkip : undefined),
+    });
     if (failure !== undefined) return { ...failure, history: each };
     both.push(outcomes);
   }
   const [one, other] = both;
-  for (const fault of one && other ? compare(one, other) : []) {
+  for (const fault of one && other ? compare(one, other, onSkip) : []) {
     if (fault !== undefined) return { theorem: independence, fault, history };
     options.onOutcome?.(independence, 'judged');
   }

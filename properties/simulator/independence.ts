@@ -4,8 +4,10 @@ import type { Message } from './client/session.ts';
 import type { Act } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
 import type { Judge } from './judge.ts';
+import { firstOf } from './skips.ts';
+import type { Skip } from './skips.ts';
 import type { Statement } from './theorem.ts';
-import { describe, isSteady, readersOf, readingsOf } from './theorems/messages.ts';
+import { describe, readersOf, readingsOf, unsteadinessOf } from './theorems/messages.ts';
 import type { World } from './world.ts';
 
 export const independence: Statement = {
@@ -15,7 +17,7 @@ export const independence: Statement = {
     'With its broadcast presence removed or changed, and all else the same, each account reads the same messages: '
     + 'the same at once, and the same in the end.',
   unless:
-    'the priority is negative, and stays as it is; the message races with a change or a failure, and T3 judges it',
+    'the priority is negative, and stays as it is; the message races with a change or a failure, and T1.a judges it',
   excuses: [],
   spec: ['RFC 6121 §1.3', 'DESIGN D3'],
 };
@@ -46,8 +48,9 @@ export const isCompared = ({ settings }: History): boolean => settings.seed % 3 
 /** What became of each steady message, by the act that sent it. */
 export type Outcomes = Map<string, { readonly message: Message; readonly outcome: string }>;
 
-/** Notes the outcomes of one run. */
-export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
+/** Notes the outcomes of one run.
+ *  @param onSkip told of each that can't be compared */
+export function noteOutcomes(world: World, outcomes: Outcomes, onSkip?: (skip: Skip) => void): Judge {
   const sent: Message[] = [];
   const steady: Message[] = [];
   // Presence is traffic, and traffic decides when a dead line is noticed: so who is connected can differ, too.
@@ -63,34 +66,42 @@ export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
     outcomes.set(`${keys.get(message)} ${when}`, { message, outcome: `${isRead ? 'read' : 'not read'} ${when}` });
   };
   return {
-    sent: (message) => void sent.push(message),
+    sent: (message) => void (world.accounts.includes(bareOf(message.to)) && sent.push(message)),
     rested(phase) {
-      const now = sent
-        .splice(0)
-        .filter((message) => isSteady(world, message) && !message.content.endsWith('chat state'));
-      for (const message of now) note('at once', message, readersOf(world, message).length > 0);
-      steady.push(...now);
+      for (const message of sent.splice(0)) {
+        const skip = unsteadinessOf(world, message) ?? firstOf({ inactive: message.content.endsWith('chat state') });
+        if (skip !== undefined) onSkip?.(skip);
+        else {
+          steady.push(message);
+          note('at once', message, readersOf(world, message).length > 0);
+        }
+      }
       if (phase !== 'last login') return;
       for (const message of steady) {
         const { to, from, sentAt } = message;
         const { blocks, conditions, failures } = world;
-        const isUndisturbed =
-          conditions.isResponsive(bareOf(to), sentAt)
-          && !blocks.mayBlock(bareOf(to), from.account, sentAt)
-          && !conditions.happened(['removal'], to, sentAt)
-          && !failures.find(['crash', 'clock'], [to], sentAt)
-          && world.conditions.isWithinLimits;
-        if (isUndisturbed) note('in the end', message, readingsOf(world, message).length > 0);
+        const skip = firstOf({
+          'not-reading': !conditions.isResponsive(bareOf(to), sentAt),
+          block: blocks.mayBlock(bareOf(to), from.account, sentAt),
+          removal: conditions.happened(['removal'], to, sentAt),
+          failure: failures.find(['crash', 'clock'], [to], sentAt),
+          limit: !conditions.isWithinLimits,
+        });
+        if (skip !== undefined) onSkip?.(skip);
+        else note('in the end', message, readingsOf(world, message).length > 0);
       }
     },
   };
 }
 
 /** One item for each outcome that both runs have: the fault, or undefined. */
-export function compare(one: Outcomes, other: Outcomes): (string | undefined)[] {
+export function compare(one: Outcomes, other: Outcomes, onSkip: (skip: Skip) => void): (string | undefined)[] {
   return [...one].flatMap(([key, { message, outcome }]) => {
     const twin = other.get(key);
-    if (twin === undefined) return [];
+    if (twin === undefined) {
+      onSkip('race');
+      return [];
+    }
     return twin.outcome === outcome
       ? [undefined]
       : `${describe(message)} is ${outcome}; with other presence it is ${twin.outcome}`;

@@ -5,7 +5,8 @@ import { excuses } from './excuses.ts';
 import type { Excuse, ExcuseName } from './excuses.ts';
 import type { FailureKind, Failures } from './failures.ts';
 import type { Phase } from './judge.ts';
-import type { Skip } from './skips.ts';
+import { firstOf } from './skips.ts';
+import type { Skip, SkipReasons } from './skips.ts';
 
 /** What is wrong; false or undefined where nothing is. */
 export type Fault = string | false | undefined;
@@ -15,10 +16,8 @@ export interface Obligation {
   /** The addresses between which it is owed. Its deadline is the first rest at which their failures have healed. */
   readonly parties: readonly string[];
   fault(): Fault;
-  /** Puts the deadline off while it is false, at most until the last login. */
-  isDue?(): boolean;
-  /** Whether those concerned have given it up, by a block or a removal, or it has never come to be owed. */
-  isWaived?(): boolean;
+  /** Why it gets no verdict, if it is unmet. */
+  skip?(): Skip | undefined;
   excuse?(): Excuse | undefined;
 }
 
@@ -52,8 +51,6 @@ export class Obligations {
   readonly #listener: LedgerListener;
   readonly #open = new Set<Obligation>();
   readonly #metAt = new Map<string, number>();
-  /** The expectations that have been excused since they were last met, so that each lapse counts once. */
-  readonly #excused = new Set<string>();
 
   constructor(theorem: Terms, failures: Failures, listener: LedgerListener) {
     this.#theorem = theorem;
@@ -73,6 +70,14 @@ export class Obligations {
     this.#listener.settled(reason);
   }
 
+  /** Skips an obligation for the first of these reasons that holds.
+   *  @returns whether one does */
+  skipIf(reasons: SkipReasons): boolean {
+    const reason = firstOf(reasons);
+    if (reason !== undefined) this.skip(reason);
+    return reason !== undefined;
+  }
+
   owe(obligation: Obligation): void {
     this.#open.add(obligation);
   }
@@ -82,13 +87,11 @@ export class Obligations {
     const now = this.#failures.rests.at(-1) ?? 0;
     if (typeof fault !== 'string') {
       this.#metAt.set(key, now);
-      this.#excused.delete(key);
       return this.#listener.settled('judged');
     }
-    if (!this.#failures.isHealed(parties, now)) return;
+    if (!this.#failures.isHealed(parties, now)) return this.skip('healing');
     const found = this.#excuse(fault, excuse(this.#metAt.get(key) ?? -Infinity));
-    if (found !== undefined && !this.#excused.has(key)) this.#listener.settled(found.name, found);
-    this.#excused.add(key);
+    if (found !== undefined) this.#listener.settled(found.name, found);
   }
 
   /** Settles the open obligations that are met, and those whose deadline has come. */
@@ -96,10 +99,11 @@ export class Obligations {
     for (const obligation of this.#open) {
       const fault = obligation.fault();
       const isUnmet = typeof fault === 'string';
-      const isDue = (): boolean => obligation.isDue?.() !== false && this.#failures.isHealed(obligation.parties, now);
-      if (isUnmet && phase !== 'last login' && !isDue()) continue;
+      if (isUnmet && phase !== 'last login' && !this.#failures.isHealed(obligation.parties, now)) continue;
       this.#open.delete(obligation);
-      if (!isUnmet || obligation.isWaived?.() !== true) this.check(fault, () => obligation.excuse?.());
+      const skip = isUnmet ? obligation.skip?.() : undefined;
+      if (skip === undefined) this.check(fault, () => obligation.excuse?.());
+      else this.skip(skip);
     }
   }
 

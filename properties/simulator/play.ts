@@ -19,6 +19,7 @@ import { close, enter, messageOf, speeds } from './perform/clients.ts';
 import { awaitCue } from './perform/cues.ts';
 import type { Statement, Theorem } from './theorem.ts';
 import { comesToRest } from './theorems/resources.ts';
+import { specify } from './theorems/specified.ts';
 import { World } from './world.ts';
 import type { Wrappers } from './world.ts';
 
@@ -38,7 +39,7 @@ export interface Violation {
 
 export interface PlayOptions extends Wrappers {
   readonly theorems: readonly Theorem[];
-  /** Told of each obligation that is met or excused. */
+  /** Told of each obligation that is met, excused or skipped. */
   readonly onOutcome?: (theorem: Statement, outcome: Outcome, excuse?: Excuse) => void;
   /** Sees all that the judges see, and each act. */
   readonly watch?: (world: World) => Judge & { act?(act: Act): void };
@@ -70,17 +71,23 @@ class Run {
 
   constructor(history: History, options: PlayOptions) {
     const world = new World(history.settings, options);
-    const judges = options.theorems.map((theorem): Judge => {
-      const ledger = new Obligations(theorem, world.failures, {
+    const ledgerOf = (theorem: Theorem): Obligations =>
+      new Obligations(theorem, world.failures, {
         settled: (outcome, excuse) => options.onOutcome?.(theorem, outcome, excuse),
         violated: (fault) => {
           const after = world.failures.all.findLast(({ kind }) => kind !== 'connection')?.kind;
           this.violation ??= { theorem, fault, after };
         },
       });
-      const judge = theorem.judge(world, ledger);
-      return { ...judge, rested: (phase) => (judge.rested?.(phase), ledger.rested(phase, world.loop.now)) };
+    const ledgers = new Map(options.theorems.map((theorem) => [theorem, ledgerOf(theorem)]));
+    const specification = specify(world, ledgers);
+    const others = [...ledgers].flatMap(([{ judge: judgeOf }, ledger]): Judge[] => {
+      const judge = judgeOf?.(world, ledger, specification.custodyOf);
+      return judge
+        ? [{ ...judge, rested: (phase) => (judge.rested?.(phase), ledger.rested(phase, world.loop.now)) }]
+        : [];
     });
+    const judges = [specification, ...others];
     this.world = world;
     this.#history = history;
     this.#watcher = options.watch?.(world);
@@ -127,10 +134,7 @@ class Run {
     for (const stream of world.streams) stream.readAt(speeds.full);
     world.connectPushServices();
     await this.#rest('acts');
-    // A BOSH session outlives its connections, so a client that resets them has only fallen silent.
-    const isWaiting = world.streams.some(({ line, bosh, state, releasedAt }) => {
-      return (line.state === 'silent' || (bosh !== undefined && state === 'over')) && releasedAt === undefined;
-    });
+    const isWaiting = world.streams.some(({ isUnnoticed }) => isUnnoticed);
     const recoveryMs = Math.max(world.conditions.healsAt - world.loop.now, bounds.linkRecoveryMs.value);
     await this.#wait(Math.max(isWaiting ? DEADLINES_MS : 0, recoveryMs), 'acts');
     // TCP's keepalive finds the dead lines to which nothing was written.

@@ -13,7 +13,14 @@ export const skips = {
   limit: 'a limit is lowered, or a flood reaches it',
   race: 'a session changes meanwhile, and the judge needs one outcome',
   failure: 'a server, a store or a link fails meanwhile, and the judge needs one outcome',
+  healing: 'it is judged again at the next rest, since a failure has yet to heal',
   unspecified: 'the protocol or the stored rosters allow either outcome',
 } as const;
 
 export type Skip = keyof typeof skips;
+
+/** A reason holds if its value is truthy. */
+export type SkipReasons = Readonly<Partial<Record<Skip, unknown>>>;
+
+export const firstOf = (reasons: SkipReasons): Skip | undefined =>
+  (Object.keys(reasons) as Skip[]).find((reason) => reasons[reason]);

@@ -63,12 +63,6 @@ export interface Wrappers {
 export interface Reading extends HeardMessage {
   readonly session: Session;
   readonly at: number;
-  /** How many bytes of its stream the client had read by then. */
-  readonly offset: number;
-  /** The client had sent available presence with a priority that is not negative, and it was not refused. */
-  readonly wasAvailable: boolean;
-  /** It had also read its own available presence. */
-  readonly wasEchoed: boolean;
 }
 
 export class World implements DeviceHost {
@@ -89,9 +83,7 @@ export class World implements DeviceHost {
   /** By `id`: each message, each time that somebody has read it, and each error for it that a client has read. */
   readonly messages = new Map<string, Message>();
   readonly readings = new Map<string, Reading[]>();
-  readonly bounces = new Map<string, (Pick<Reading, 'session' | 'at' | 'offset'> & { readonly error: Element })[]>();
-  /** The `id` of each message whose error a client of the sender has read as a carbon. */
-  readonly copiedBounces = new Set<string>();
+  readonly bounces = new Map<string, (Pick<Reading, 'session' | 'at'> & { readonly error: Element })[]>();
   /** By `id`, what the embedding program has sent. */
   readonly submissions = new Map<string, Submission>();
   /** By `id`, the server that says it has bounced a message: the error may have found no sender to read it. */
@@ -378,13 +370,6 @@ export class World implements DeviceHost {
     for (const judge of this.judges) judge.submitted?.(message);
   }
 
-  /** The message of the embedding program that a client has read as its recipient, itself and not as a copy. */
-  submittedIn({ account }: Session, heard: Heard): Submission | undefined {
-    const isMessage = typeof heard !== 'string' && heard.name === 'message' && heard.attrs.type !== 'error';
-    const message = isMessage ? this.submissions.get(heard.attrs.id ?? '') : undefined;
-    return message?.to.startsWith(account) === true ? message : undefined;
-  }
-
   heard(session: Session, heard: Heard): void {
     if (typeof heard === 'string') this.conditions.change(session.account);
     else this.#record(session, heard);
@@ -399,25 +384,10 @@ export class World implements DeviceHost {
     const heard = messageIn(element, session.account);
     const sent = this.messages.get(heard?.message.attrs.id ?? '');
     if (heard === undefined || sent === undefined) return;
-    if (heard.message.attrs.type !== 'error' || sent.type === 'error') {
-      const isRefused = (session.echoedPriority ?? -1) < 0 && this.refusalOf(session) !== undefined;
-      const wasAvailable = session.priority !== undefined && !session.hasOptedOut && !isRefused;
-      append(this.readings, sent.id, {
-        ...heard,
-        session,
-        at: this.loop.now,
-        offset: session.stream.bytesRead,
-        wasAvailable,
-        wasEchoed: session.echoedPriority !== undefined,
-      });
-    } else if (heard.how === 'live')
-      append(this.bounces, sent.id, {
-        error: heard.message,
-        session,
-        at: this.loop.now,
-        offset: session.stream.bytesRead,
-      });
-    else if (heard.how === 'received' && session.account === sent.from.account) this.copiedBounces.add(sent.id);
+    const at = this.loop.now;
+    if (heard.message.attrs.type !== 'error' || sent.type === 'error')
+      append(this.readings, sent.id, { ...heard, session, at });
+    else if (heard.how === 'live') append(this.bounces, sent.id, { error: heard.message, session, at });
   }
 }
 

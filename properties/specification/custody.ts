@@ -19,7 +19,9 @@ export interface Copy {
   read?: Moment;
   /** When the server has known that the client has it. */
   confirmed?: Moment;
+  /** Its socket has given it back, or had taken it when the connection died. */
   isReturned?: boolean;
+  isDestroyed?: boolean;
 }
 
 /** The way of one stanza: of a message to its recipient, or of its error back. */
@@ -65,7 +67,7 @@ export interface Tracked {
 }
 
 export class Custodies {
-  readonly all = new Map<Message, Tracked>();
+  readonly all = new Map<string, Tracked>();
   readonly #premises: Premises;
   readonly #sessions: Sessions;
   readonly #unconfirmed = new Set<Copy>();
@@ -77,8 +79,12 @@ export class Custodies {
     this.#sessions = sessions;
   }
 
+  get(id: string): Tracked {
+    return this.all.get(id) as Tracked;
+  }
+
   of({ message, isError }: Stanza): Custody {
-    return (this.all.get(message) as Tracked)[isError ? 'error' : 'itself'];
+    return this.get(message.id)[isError ? 'error' : 'itself'];
   }
 
   /** Whether a client that has stopped reading will find a copy when it goes on. */
@@ -92,10 +98,10 @@ export class Custodies {
       case 'sent': {
         const { message } = entry;
         const [account, number] = [bareOf(message.to), this.all.size];
-        return void this.all.set(message, { message, account, number, itself: new Custody(), error: new Custody() });
+        return void this.all.set(message.id, { message, account, number, itself: new Custody(), error: new Custody() });
       }
       case 'accepted':
-        return void ((this.all.get(entry.message) as Tracked).isAccepted = true);
+        return void (this.get(entry.message.id).isAccepted = true);
       case 'consumed':
         return void (entry.item.is === 'message' && this.#consumed(entry.connection, entry.item, entry));
       case 'written':
@@ -114,6 +120,8 @@ export class Custodies {
         Object.assign(this.of(entry.stanza), { stored: entry.as }, entry.as !== 'full' && { loss: undefined });
         return void (entry.as !== 'aside' && this.#divert(entry.stanza, entry));
       case 'destroyed':
+        for (const copy of entry.stanzas.flatMap((stanza) => this.of(stanza).copies))
+          copy.isDestroyed ||= copy.connection === entry.socket;
         return void entry.stanzas.forEach((stanza) => this.#destroyed(stanza, entry.failure));
       case 'rest':
         return this.#confirm(({ session }) => this.#sessions.isResponsive(session), entry);
@@ -127,8 +135,7 @@ export class Custodies {
     const { site } = connection;
     const custody = this.of(item);
     custody.consumptions.set(`${site} ${to}`, (custody.consumptions.get(`${site} ${to}`) ?? 0) + 1);
-    if (connection.peer === 'client' && !isError)
-      (this.all.get(message) as Tracked).sender = this.#sessions.on(connection);
+    if (connection.peer === 'client' && !isError) this.get(message.id).sender = this.#sessions.on(connection);
     if (custody.arrived !== undefined) return;
     [custody.holder, custody.loss] = [site, undefined];
     if (site === (isError ? message.origin : message.home)) custody.arrived = now;
@@ -184,7 +191,7 @@ export class Custodies {
   #permittedLoss({ message, isError }: Stanza, custody: Custody, failure: Failure): Excuse | undefined {
     const { kind, at } = failure;
     if (kind === 'connection') {
-      const isDelivered = custody.copies.some((copy) => !copy.isCounted && !copy.isReturned && !this.isInSocket(copy));
+      const isDelivered = custody.copies.some((copy) => copy.isDestroyed && !copy.isCounted && !copy.isReturned);
       return isDelivered ? { name: 'dead-socket', failure } : undefined;
     }
     if (custody.isStored || custody.holder !== at || kind === 'store') return undefined;

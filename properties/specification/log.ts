@@ -84,8 +84,13 @@ export type Event =
   /** A store keeps a stanza for an absent user or for one with presence, or has said that it has no room for it. */
   | { readonly type: 'committed'; readonly stanza: Stanza; readonly as: 'offline' | 'aside' | 'full' }
   /** A failure has destroyed the copies of these stanzas in one place: a write to the store, the memory of a server,
-   *  or a connection. */
-  | { readonly type: 'destroyed'; readonly failure: Failure; readonly stanzas: readonly Stanza[] }
+   *  or a socket. */
+  | {
+      readonly type: 'destroyed';
+      readonly failure: Failure;
+      readonly stanzas: readonly Stanza[];
+      readonly socket?: Connection;
+    }
   /** A server waits for no answer of its store, so all that it has consumed has taken effect. It begins to stop. Its
    *  process has ended. */
   | { readonly type: 'idle' | 'stopping' | 'exited'; readonly site: string }

@@ -4,7 +4,7 @@
  *  @module */
 import type { Context } from './context.ts';
 import { Custodies } from './custody.ts';
-import type { Copy, Tracked } from './custody.ts';
+import type { Copy, Custody, Tracked } from './custody.ts';
 import { judgeOutcome, judgePromptness } from './delivery.ts';
 import type { Entry, Premises } from './log.ts';
 import { Order, judgeOnce } from './order.ts';
@@ -28,13 +28,17 @@ export class Specification {
     this.#visits = new Visits(this.#context);
   }
 
+  custodyOf(id: string): Custody {
+    return this.#context.custodies.get(id).itself;
+  }
+
   take(entry: Entry): void {
     const { sessions, custodies } = this.#context;
     sessions.take(entry);
     const reading = custodies.take(entry);
     if (reading?.item.form === 'itself') this.#readings.push(reading);
     if (entry.type === 'sent' && entry.message.target === 'account') {
-      const tracked = custodies.all.get(entry.message) as Tracked;
+      const tracked = custodies.get(entry.message.id);
       this.#unreached.add(tracked);
       if (entry.message.isDurable && !entry.message.isFromProgram) this.#waiting.add(tracked);
     }
@@ -49,7 +53,7 @@ export class Specification {
     for (const tracked of isLast ? context.custodies.all.values() : [])
       if (tracked.message.isDurable) judgeOutcome(context, tracked);
     for (const copy of this.#readings.splice(0)) {
-      const tracked = context.custodies.all.get(copy.item.message) as Tracked;
+      const tracked = context.custodies.get(copy.item.message.id);
       judgeOnce(context, tracked, copy);
       if (copy.item.isError) continue;
       this.#order.judge(context, tracked, copy);

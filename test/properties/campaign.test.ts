@@ -91,7 +91,7 @@ test('a run that misses transitions fails only where coverage is required', asyn
     ['', ' --require-coverage'].map((more) => run('run.ts', `--seed 1 --runs 1 --jobs 1${more}`)),
   );
   expect([usual!.code, strict!.code]).toEqual([0, 1]);
-  expect(usual!.stdout).toMatch(/judged +excused\n[^]*machine transitions \(.*\d+ missed/);
+  expect(usual!.stdout).toMatch(/owed += +met \+ excused \+ skipped\n[^]*machine transitions \(.*\d+ missed/);
   expect(strict!.stdout).toContain('NOT COVERED');
 }, 180_000);
 

@@ -5,7 +5,7 @@ import { check } from '../../properties/simulator/check.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import type { History } from '../../properties/simulator/generator/history.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
-import { survival } from '../../properties/simulator/theorems/restarts.ts';
+import { statements as specified } from '../../properties/specification/statements.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 
 const [JULIET, ROMEO, NURSE] = [0, 2, 4];
@@ -89,6 +89,6 @@ const refuted: Record<string, readonly [readonly Act[], (store: FullStore) => Fu
 
 test.each(Object.entries(refuted))('restarts: T15 refutes a server where %s', async (_, [acts, wrapStore]) => {
   expect((await check(historyOf(acts)))?.fault).toBeUndefined();
-  const found = await check(historyOf(acts), { only: [survival], wrapStore });
+  const found = await check(historyOf(acts), { only: [specified.survival], wrapStore });
   expect(found?.fault).toMatch(/is neither read nor returned/);
 });

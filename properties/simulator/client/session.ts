@@ -62,9 +62,6 @@ export class Session {
   acknowledgedAt = -Infinity;
   /** The priority of the last broadcast presence; undefined while it is not available. */
   priority: number | undefined;
-  /** The same of the last that has come back from the server. */
-  echoedPriority: number | undefined;
-  wasEverEchoed = false;
   /** What the last broadcast presence said, as `statusOf` reads it, and when presence or visibility last changed. */
   status = '';
   presenceAt: number | undefined;
@@ -72,10 +69,7 @@ export class Session {
   priorityAt: number | undefined;
   /** When it last became available; undefined while it is not. */
   availableSince: number | undefined;
-  wasEverAvailable = false;
   hasOptedOutEver = false;
-  /** It has sent unavailable presence before it had read the echo of its available presence. */
-  hasWithdrawnAtOnce = false;
   isInvisible = false;
   wasInvisible = false;
   isActive = true;
@@ -190,12 +184,9 @@ export class Session {
   /** @param priority undefined for unavailable presence */
   broadcast(priority: number | undefined, content: PresenceContent = 'plain'): void {
     const children = presences[content](content === 'plain' ? 0 : this.#listener.nextNumber());
-    const isUnechoed = this.priority !== undefined && this.echoedPriority === undefined;
-    this.hasWithdrawnAtOnce ||= isUnechoed && priority === undefined;
     this.priority = priority;
     this.presenceAt = this.priorityAt = this.stream.line.loop.now;
     this.availableSince = priority === undefined ? undefined : (this.availableSince ?? this.presenceAt);
-    this.wasEverAvailable ||= priority !== undefined;
     this.hasOptedOutEver ||= this.hasOptedOut;
     if (priority === undefined) this.endDirected();
     const available = `<presence>${children}<priority>${priority}</priority></presence>`;
@@ -248,10 +239,6 @@ export class Session {
       case 'iq':
         return this.#hearIq(heard);
       case 'presence': {
-        const { from, to, type } = heard.attrs;
-        if (from === this.jid && to !== from && type !== 'error')
-          this.echoedPriority = type === undefined ? Number(heard.getChildText('priority')) : undefined;
-        this.wasEverEchoed ||= this.echoedPriority !== undefined;
         const created = this.view.receivePresence(heard);
         const form = firstConfigurations[this.#listener.nextNumber() % firstConfigurations.length] as string;
         return created === undefined ? undefined : this.request(['set', form, created]);

@@ -53,8 +53,6 @@ export class ClientStream {
   readonly #watcher: StreamWatcher | undefined;
   readonly #inbox: Heard[] = [];
   #unread: readonly Element[] | undefined;
-  /** What was read since the last complete element, from the beginning of that read. */
-  #tail: readonly Buffer[] = [];
   #listener: ((heard: Heard) => void) | undefined;
 
   /** @param onFault told when the server sends what is no stream */
@@ -77,10 +75,6 @@ export class ClientStream {
       server.accept(line.acceptor, peer).once('close', events.released);
       events.accepted();
     }
-  }
-
-  get bytesRead(): number {
-    return this.#end.input.taken;
   }
 
   /** How many of the bytes that the client has written the server is known to have read. */
@@ -156,12 +150,11 @@ export class ClientStream {
     return (this.#unread ??= decode().flatMap((event) => (event.type === 'element' ? event.element : [])));
   }
 
-  /** Whether a text is among the bytes that the client has yet to make an element of.
-   *  @param limit only the bytes before this text count */
-  isPending(text: string, limit?: string): boolean {
-    const bytes = Buffer.concat([...this.#tail, this.#end.input.unread]);
-    const end = limit === undefined ? -1 : bytes.indexOf(limit);
-    return (end === -1 ? bytes : bytes.subarray(0, end)).includes(text);
+  /** Whether the client is gone, and only a deadline can tell the server. A BOSH session outlives its connections, so a
+   *  client that resets them has only fallen silent. */
+  get isUnnoticed(): boolean {
+    const isSilent = this.line.state === 'silent' || (this.bosh !== undefined && this.state === 'over');
+    return isSilent && this.releasedAt === undefined;
   }
 
   /** The next element.
@@ -191,9 +184,7 @@ export class ClientStream {
   }
 
   #read(bytes: Buffer): void {
-    const events = this.#framing.decode(bytes);
-    this.#tail = events.length > 0 ? [bytes] : [...this.#tail, bytes];
-    for (const event of events) {
+    for (const event of this.#framing.decode(bytes)) {
       if (event.type === 'error') this.#onFault(`the server sends what is no stream: ${event.condition}`);
       else if (event.type === 'header') this.id = event.header.id ?? '';
       else if (event.type === 'reply') {

@@ -22,6 +22,8 @@ interface Recorded extends Connection {
   counts?: { written: number; lastMessage: number };
   /** The `h` with which the client asks to resume. */
   handled?: number;
+  /** What it asks for along with Bind 2. */
+  inline?: readonly Element[] | undefined;
 }
 
 /** What is known of one process of a server. */
@@ -103,7 +105,7 @@ export class Recorder {
         from: deafSince ?? releasedAt,
         until: releasedAt,
       } as const;
-      this.record({ type: 'destroyed', failure, stanzas: this.#stanzasIn(stream.unread()) });
+      this.record({ type: 'destroyed', failure, socket: connection, stanzas: this.#stanzasIn(stream.unread()) });
     }
     this.#step += 1;
     this.record({ type: 'rest', phase, stalled });
@@ -152,6 +154,7 @@ export class Recorder {
     // No acknowledgement can follow a closing tag, so to the other server this is a connection that has broken.
     if (peer === 'server' && isClosed && isStanza(element.name))
       this.#failures.add({ kind: 'link', at: '', from: now, until: now });
+    if (element.name === 'authenticate') connection.inline = element.getChild('bind')?.getChildElements();
     const resume = element.name === 'resume' ? element : element.getChild('resume');
     if (resume !== undefined) connection.handled = Number(resume.attrs['h']);
     if (element.name === 'a' && !isClosed && Number(element.attrs['h']) >= (counts?.lastMessage ?? Infinity))
@@ -183,6 +186,7 @@ export class Recorder {
       if ('token' in item)
         connection.counts = { written: item.is === 'resumed' ? (connection.handled ?? 0) : 0, lastMessage: 0 };
       this.record({ type: 'written', connection, item });
+      for (const request of item.is === 'bound' ? (connection.inline ?? []) : []) this.#element(connection, request);
     }
   }
 }

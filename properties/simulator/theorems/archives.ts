@@ -1,4 +1,4 @@
-/** T13 for every message: what the last clients find in their archives. Not here: carbons (reach.ts). @module */
+/** T13 for every message: what the last clients find in their archives. Not here: carbons (choice.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Message } from '../client/session.ts';
@@ -9,8 +9,7 @@ import { DISTURBING, siteOf } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
-import { describe, isArchived, partiesOf, readingsOf } from './messages.ts';
-import { resendingOf } from './repetitions.ts';
+import { describe, isArchived, partiesOf, readingsOf, resendingOf } from './messages.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -35,7 +34,7 @@ function judgeEntries(world: World, ledger: Obligations, message: Message): void
     return ledger.check(fault, () => (isBounced ? (refused() ?? repeated()) : undefined));
   }
   for (const [account, whose] of [[bareOf(to), 'recipient'] as const, [from.account, 'sender'] as const]) {
-    if (read.length === 0 || conditions.happened(['removal'], account, sentAt)) continue;
+    if (read.length === 0 || ledger.skipIf({ removal: conditions.happened(['removal'], account, sentAt) })) continue;
     const { length } = entriesOf(account);
     ledger.check(length !== 1 && `${describe(message)} is ${length} times in the archive of its ${whose}`, () =>
       length > 1 ? repeated() : (refused() ?? citing('expired', failures.find(['clock'], [account], sentAt))),
@@ -78,15 +77,22 @@ export const privateCopies: Theorem = {
   judge: (world, ledger) => ({
     rested(phase) {
       const { conditions, failures } = world;
-      for (const message of phase === 'archives' && conditions.isWithinLimits ? world.messages.values() : []) {
+      for (const message of phase === 'archives' ? world.messages.values() : []) {
         const { id, target, from, to, sentAt } = message;
-        if (target !== 'occupant' || conditions.diskStalledUntil >= sentAt) continue;
+        if (target !== 'occupant') continue;
         const [one, other] = (world.readings.get(id) ?? []).filter(({ how, session, message: read }) => {
           const isSettled = failures.rests.some((rest) => rest > session.begunAt && rest <= sentAt);
           return how === 'live' && isSettled && read.attrs.to === session.jid && !read.getChild('delay', NS.delay);
         });
         if (one === undefined || other?.session.account !== one.session.account) continue;
-        if (failures.during(DISTURBING, [from.jid, to, one.session.jid], sentAt)) continue;
+        const failure = failures.during(DISTURBING, [from.jid, to, one.session.jid], sentAt);
+        if (
+          ledger.skipIf({
+            limit: !conditions.isWithinLimits,
+            failure: failure ?? conditions.diskStalledUntil >= sentAt,
+          })
+        )
+          continue;
         ledger.check(one.archiveId !== other.archiveId && `${describe(message)} is archived for each of two clients`);
       }
     },
@@ -111,9 +117,11 @@ export const retention: Theorem = {
       if (ageMs <= (days + 1) * DAY_MS) return ledger.check(false);
       // The server must have had an occasion to look since its clock last jumped, with the message in its store.
       const jumpedAt = failures.all.findLast(({ kind, at }) => kind === 'clock' && at === siteOf(account))?.from;
-      if (jumpedAt === undefined || begunAt <= jumpedAt || !failures.rests.some((rest) => rest > begunAt)) return;
+      if (jumpedAt === undefined || begunAt <= jumpedAt || !failures.rests.some((rest) => rest > begunAt))
+        return ledger.skip('race');
       const acceptedAt = world.messages.get(forwarded?.getChild('message')?.attrs.id ?? '')?.acceptedAt;
-      if (acceptedAt === undefined || failures.settledAfter(world.accounts, acceptedAt) > jumpedAt) return;
+      if (acceptedAt === undefined || failures.settledAfter(world.accounts, acceptedAt) > jumpedAt)
+        return ledger.skip('race');
       ledger.check(`${name} finds a message of ${Math.floor(ageMs / DAY_MS)} days in its archive`, () =>
         citing('store-refused', failures.find(['store'], [account], jumpedAt)),
       );

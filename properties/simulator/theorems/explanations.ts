@@ -4,6 +4,7 @@ import type { FateReason } from '../../../src/core/kernel/reason.ts';
 import { conditionOf } from '../../../src/core/stanzas/error.ts';
 import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Custody } from '../../specification/custody.ts';
 import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { citing, lostIn } from '../excuses.ts';
@@ -11,9 +12,7 @@ import { RESTARTS, siteOf } from '../failures.ts';
 import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
-import { deadSocketOf } from './losses.ts';
-import { asRouted, describe, partiesOf, readingsOf } from './messages.ts';
-import { brokenWriteOf, resendingOf } from './repetitions.ts';
+import { asRouted, describe, partiesOf, readingsOf, resendingOf } from './messages.ts';
 
 const AT_LINK = new Set(['link', 'server-acknowledgement']);
 
@@ -133,7 +132,7 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
 }
 
 /** What clients have read that contradicts a fate. */
-function contradictionOf(world: World, message: Message, fate: Fate): string | undefined {
+function contradictionOf(world: World, message: Message, fate: Fate, custody: Custody): string | undefined {
   const conditions = (world.bounces.get(message.id) ?? []).map(({ error }) => conditionOf(error.getChild('error')));
   const live = readingsOf(world, message).filter(({ how }) => how === 'live');
   // An occupant's client may refuse what a room has accepted.
@@ -165,12 +164,17 @@ function contradictionOf(world: World, message: Message, fate: Fate): string | u
       && world.sessions.some(({ jid, stream }) => fate.routes?.includes(jid) && stream.wasDeaf);
     const mayBeUnread = (): boolean =>
       fate.reason?.code === 'written'
-      && (deadSocketOf(world, message.id) !== undefined || isGivenUp() || isUncounted());
+      && (custody.copies.some(({ isCounted, isDestroyed }) => isDestroyed && !isCounted)
+        || isGivenUp()
+        || isUncounted());
     return isRead || mayBeUnread() ? undefined : `${fate.routes?.join(', ')} has not read it`;
   }
   // A client that acknowledges may read a message and go before it has said so.
-  const certain = live
-    .filter((each) => each.session.counts === undefined && !brokenWriteOf(world, each))
+  const certain = custody.readings
+    .filter(
+      ({ item, session, isReturned }) =>
+        item.form === 'itself' && !session.counting && !isReturned && message.target === 'account',
+    )
     .map(({ session }) => session.jid);
   const fromStore = sessionsOf('sent-from-store');
   const reader = certain.find((jid) => fate.fate !== 'stored' || !fromStore.includes(jid));
@@ -186,7 +190,7 @@ export const explanations: Theorem = {
   unless: 'it was written to a client that has not read it, and whose socket died or whose account was removed',
   excuses: ['in-memory', 'link-down', 'store-refused', 'repeated'],
   spec: ['DESIGN D7', 'RFC 6121 §8.5'],
-  judge: (world, ledger) => {
+  judge: (world, ledger, custodyOf) => {
     const open = new Set<Message>();
     /** The last rest at which each message was listed as waiting, and so was in the memory of a server. */
     const waitedAt = new Map<Message, number>();
@@ -209,7 +213,8 @@ export const explanations: Theorem = {
           const hasEnded = endsOf(world, message).length > 0;
           // The sender's server learns only over a link that works that the other one has the message.
           const isAtLink = isWaiting && waits.every(({ wait: { code } }) => AT_LINK.has(code));
-          if (hasEnded && isAtLink && !world.failures.isHealed(partiesOf(message), world.loop.now)) continue;
+          const healing = hasEnded && isAtLink && !world.failures.isHealed(partiesOf(message), world.loop.now);
+          if (ledger.skipIf({ healing })) continue;
           const isOwed = message.acceptedAt !== undefined;
           if (hasEnded || (isOwed && !isWaiting)) open.delete(message);
           const fault = isWaiting === hasEnded && (hasEnded ? 'has a fate and waits' : 'is nowhere');
@@ -224,7 +229,7 @@ export const explanations: Theorem = {
           ledger.check(
             ends.some(({ reason }) => !reason || !hasCause(world, message, reason)) && `${said} without cause`,
           );
-          const contradiction = contradictionOf(world, message, fate);
+          const contradiction = contradictionOf(world, message, fate, custodyOf(message.id));
           const fault = ends.length > 1 ? said : contradiction && `${said}, but ${contradiction}`;
           const isUnread = ends.length === 1 && readingsOf(world, message).length === 0;
           const crash = isUnread ? crashAtWriting(world, message, fate) : undefined;

@@ -22,10 +22,8 @@ export const refusals: Theorem = {
       if (typeof heard === 'string' || heard.name !== 'iq') return;
       const { id = '', type } = heard.attrs;
       const { to, sentAt = 0 } = session.requests.get(id) ?? {};
-      if (to === undefined || (type !== 'result' && type !== 'error') || !world.conditions.isWithinLimits) return;
+      if (to === undefined || (type !== 'result' && type !== 'error')) return;
       const account = bareOf(to);
-      if (world.failures.during(DISTURBING, [session.jid, to], sentAt)) return;
-      if (world.blocks.mayPart(session.account, account, sentAt)) return;
       const isUnknown = (): boolean =>
         to !== account
         && world.accounts.includes(account)
@@ -36,6 +34,9 @@ export const refusals: Theorem = {
       if (reason?.code === 'no-shared-presence' && world.config.strangersMayAsk !== false)
         ledger.check(`${session.name} may not ask ${to}, who shares no presence with it`);
       if (reported === undefined && to !== 'nowhere.test' && !isUnknown()) return;
+      const failure = world.failures.during(DISTURBING, [session.jid, to], sentAt);
+      const block = world.blocks.mayPart(session.account, account, sentAt);
+      if (ledger.skipIf({ limit: !world.conditions.isWithinLimits, failure, block })) return;
       const answer = type === 'error' ? conditionOf(heard.getChild('error')) : type;
       ledger.check(
         answer !== reported && `${session.name} reads ${answer} from ${to}, and ${reported ?? 'nothing'} is reported`,

@@ -30,13 +30,16 @@ export const foreignServers: Theorem = {
   judge: (world, ledger) => {
     const answers = new Map<string, string[]>();
     const judged = new Set<ForeignServer>();
-    const isUndisturbed = (session: Session): boolean => {
+    const isSkipped = (session: Session): boolean => {
       const { conditions, failures, connected } = world;
       const { jid, stream } = session;
-      if (!conditions.areLinksSound || !conditions.isWithinLimits || !connected.includes(session)) return false;
-      if (stream.wasDeaf || stream.openedAt >= conditions.restedAt || hasCause(world, jid, conditions.restedAt))
-        return false;
-      return failures.find([...RESTARTS, 'store'], [jid], conditions.restedAt) === undefined;
+      return ledger.skipIf({
+        limit: !conditions.areLinksSound || !conditions.isWithinLimits,
+        'not-reading': !connected.includes(session) || stream.wasDeaf,
+        race: stream.openedAt >= conditions.restedAt,
+        removal: hasCause(world, jid, conditions.restedAt),
+        failure: failures.find([...RESTARTS, 'store'], [jid], conditions.restedAt),
+      });
     };
     return {
       heard(_, heard) {
@@ -49,7 +52,7 @@ export const foreignServers: Theorem = {
           for (const fault of server.faults.splice(0)) ledger.check(`${server.domain} is sent ${fault}`);
           if (judged.has(server)) continue;
           judged.add(server);
-          if (isUndisturbed(asker)) ledger.check(faultOf(server, answers.get(server.domain) ?? []));
+          if (!isSkipped(asker)) ledger.check(faultOf(server, answers.get(server.domain) ?? []));
         }
       },
     };

@@ -1,4 +1,4 @@
-/** What a message says when it is read, whichever way it has come. Not here: who reads it (reach.ts, conservation.ts).
+/** What a message says when it is read, whichever way it has come. Not here: who reads it (../../specification).
  *  @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';

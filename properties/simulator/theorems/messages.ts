@@ -2,7 +2,10 @@
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
-import { DISTURBING } from '../failures.ts';
+import { DISTURBING, RESTARTS, siteOf } from '../failures.ts';
+import type { Failure } from '../failures.ts';
+import { firstOf } from '../skips.ts';
+import type { Skip } from '../skips.ts';
 import type { Reading, World } from '../world.ts';
 
 /** A message of a kind that waits for an absent user, or is answered with an error (RFC 6121 §8.5, XEP-0160). */
@@ -38,16 +41,34 @@ export const readingsOf = ({ readings }: World, { id, to }: Message): Reading[] 
 export const readersOf = ({ readings }: World, { id }: Message): Session[] =>
   (readings.get(id) ?? []).flatMap(({ how, session }) => (how === 'live' ? session : []));
 
-/** Whether nothing but the server's own rules has decided about a message that was sent since the last rest: the
- *  recipient's sessions have stayed as they were and have read everything, and nothing on its way has failed. */
-export function isSteady(world: World, message: Message): boolean {
+/** Why more than the server's own rules may have decided about a message that was sent since the last rest; undefined
+ *  where the recipient's sessions have stayed as they were and have read everything, and nothing has failed. */
+export function unsteadinessOf(world: World, message: Message): Skip | undefined {
   const { conditions, failures, blocks } = world;
-  const { to, from, sentAt, acceptedAt, target } = message;
+  const { to, from, acceptedAt } = message;
   const { restedAt } = conditions;
   const account = bareOf(to);
-  if (acceptedAt === undefined || target !== 'account' || sentAt < restedAt) return false;
-  if (!world.accounts.includes(account) || !conditions.isSteady(account)) return false;
-  if (failures.find(DISTURBING, partiesOf(message), restedAt) || blocks.mayPart(account, from.account, restedAt))
-    return false;
-  return world.connected.every((session) => session.account !== account || !world.refusalOf(session));
+  return firstOf({
+    'not-accepted': acceptedAt === undefined,
+    'not-reading': !conditions.isResponsive(account, restedAt),
+    race: !conditions.isUnchanged(account),
+    failure:
+      failures.find(DISTURBING, partiesOf(message), restedAt)
+      ?? world.connected.some((session) => session.account === account && world.refusalOf(session)),
+    block: blocks.mayPart(account, from.account, restedAt),
+  });
+}
+
+/** The failure for which one server may have sent a stanza to the other once more. A server that stops or crashes sends
+ *  again what its store has not been able to forget.
+ *  @param at when the stanza was known to have arrived */
+export function resendingOf(world: World, parties: readonly string[], since: number, at: number): Failure | undefined {
+  const { failures } = world;
+  if (new Set(parties.map(siteOf)).size === 1) return undefined;
+  const until = failures.settledAfter(parties.map(siteOf), at);
+  const refusal = failures.find(['store'], parties, since, until);
+  return (
+    failures.find(['link', 'limits', ...RESTARTS], parties, since, until)
+    ?? (refusal && failures.find(RESTARTS, [refusal.at], refusal.from) && refusal)
+  );
 }

@@ -117,7 +117,8 @@ export const beliefs: Theorem = {
         const { jid, account, name, status, presenceAt } = subject;
         const must = mustBelieve(world, watcher, subject, disagreedAt.get(`${watcher.account} ${account}`) ?? -1);
         const isOld = statuses.get(`${watcher.name} ${jid}`) !== status;
-        if (unended.has(`${watcher.name} ${jid}`) && must === false) continue;
+        if (ledger.skipIf({ unspecified: must === undefined, block: unended.has(`${watcher.name} ${jid}`) && !must }))
+          continue;
         if (must === false) expect(jid, believed.includes(jid) && `believes wrongly that ${name} is available`);
         else if (must && !believed.includes(jid)) expect(jid, `does not know that ${name} is available`, presenceAt);
         else if (must) expect(jid, isOld && `has an old status of ${name}`, presenceAt);
@@ -130,7 +131,8 @@ export const beliefs: Theorem = {
           siteOf(jid) !== siteOf(watcher.jid)
           && isSubscribed(world, watcher.account, bareOf(jid)) === undefined
           && world.failures.find(['crash'], [jid], shownAfter.get(key) ?? Infinity) !== undefined;
-        if (!isThere && !unended.has(key) && !isUnprobed()) expect(jid, `believes in ${jid}, which has gone`);
+        if (!isThere && !ledger.skipIf({ block: unended.has(key), unspecified: isUnprobed() }))
+          expect(jid, `believes in ${jid}, which has gone`);
       }
     };
     return {
@@ -162,7 +164,7 @@ export const beliefs: Theorem = {
           else if (disagreedAt.get(key) === Infinity) disagreedAt.set(key, loop.now);
         }
         world.sessions.forEach(noteBlocks);
-        for (const watcher of connected) if (watcher.isActive) judge(watcher, connected);
+        for (const watcher of connected) if (!ledger.skipIf({ inactive: !watcher.isActive })) judge(watcher, connected);
       },
     };
   },
@@ -194,9 +196,13 @@ export const toldOnce: Theorem = {
         if (type !== 'unavailable') return;
         const since = toldAfter.get(`${session.name} ${from}`) ?? session.begunAt;
         toldAfter.set(`${session.name} ${from}`, activeAt.get(session) ?? session.begunAt);
-        if (id === 'directed' || session.wasInvisible || world.blocks.mayPart(session.account, bareOf(from), since))
-          return;
-        if (isOfRoom(from) && session.enteredAt.size > world.config.accounts.directedLimit) return;
+        const reasons = {
+          unspecified: id === 'directed',
+          invisible: session.wasInvisible,
+          block: world.blocks.mayPart(session.account, bareOf(from), since),
+          limit: isOfRoom(from) && session.enteredAt.size > world.config.accounts.directedLimit,
+        };
+        if (fault !== undefined && ledger.skipIf(reasons)) return;
         ledger.check(fault?.replace(session.jid, session.name), () => {
           const failure = world.failures.find(LOSSY, [from, session.jid], since);
           return failure?.kind === 'store' ? lostIn(failure) : citing('repeated', failure);
@@ -225,7 +231,8 @@ export const strangers: Theorem = {
       heard(session, heard) {
         const { from = '', type } = typeof heard === 'string' ? {} : heard.attrs;
         const isOfResource = from !== bareOf(from) && world.accounts.includes(bareOf(from));
-        if (typeof heard === 'string' || !isOfResource || world.conditions.hasGroups) return;
+        if (typeof heard === 'string' || !isOfResource || heard.name === 'message') return;
+        if (world.conditions.hasGroups) return ledger.skip('unspecified');
         if (heard.name === 'presence' && (type === undefined || type === 'unavailable')) {
           // A user's own server says of whom the user blocks that they have gone.
           const isOwnWord = type === 'unavailable' && world.blocks.mayBlock(session.account, bareOf(from), 0);
@@ -274,6 +281,7 @@ export const blocking: Theorem = {
             blocks.hasBlocked(from.account, bareOf(to), sentAt) || blocks.hasBlocked(bareOf(to), from.account, sentAt);
           const reader = world.readings.get(id)?.find(({ session }) => session.account === bareOf(to))?.session;
           if (isStill) ledger.check(reader && `${reader.jid} reads ${describe(message)}, which is blocked`);
+          else if (blocked.delete(id)) ledger.skip('race');
         }
       },
     };

@@ -25,7 +25,7 @@ function isAwake(world: World, device: Device, message: Message): boolean {
   const cameAt = Math.max(login.begunAt, session.hasOptedOutEver ? (session.presenceAt ?? 0) : 0);
   const isSettled = world.failures.rests.some((at) => at > cameAt && at <= message.sentAt);
   const isPrompt = !wasDeaf && !wasSlow && world.conditions.diskStalledUntil < message.sentAt;
-  return isSettled && isPrompt && isUnrestricted(world, device, message);
+  return isSettled && isPrompt;
 }
 
 /** The connection without acknowledgements that a device has just lost before it has read a message. Its socket gives
@@ -69,10 +69,7 @@ export const notWoken: Theorem = {
       });
       if (candidates.length === 0) return [`for ${named ? describe(named) : `something from ${notification.sender}`}`];
       const cause = candidates.find((message) => !used.has(message));
-      if (cause === undefined) {
-        const isSure = candidates.every((message) => isUnrestricted(world, device, message));
-        return [isSure && `twice for ${describe(candidates[0] as Message)}`, ...candidates];
-      }
+      if (cause === undefined) return [`twice for ${describe(candidates[0] as Message)}`, ...candidates];
       used.add(cause);
       return [
         named !== undefined && isAwake(world, device, named) && `for ${describe(named)}, though it is awake`,
@@ -84,6 +81,7 @@ export const notWoken: Theorem = {
         const device = world.devices.find(({ registration }) => registration.node === notification.node);
         if (device === undefined) return ledger.check(`${notification.node} is woken, though there is no such device`);
         const [fault, ...messages] = faultOf(device, notification);
+        if (fault && messages.some((message) => !isUnrestricted(world, device, message))) return ledger.skip('limit');
         const failureOf = (message: Message): Failure | undefined =>
           disturbanceOf(world, device, message) ?? lostSocketOf(world, device, message);
         ledger.check(fault && `${notification.node} is woken ${fault}`, () =>

@@ -9,6 +9,7 @@ import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { LOSSES, citing, lostIn } from '../excuses.ts';
 import type { Failure } from '../failures.ts';
+import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
@@ -46,22 +47,27 @@ interface Due {
 }
 
 /** What is due to a device for a message that was sent since the last rest. */
-function dueTo(world: World, device: Device, message: Message): Due | undefined {
+function dueTo(world: World, ledger: Obligations, device: Device, message: Message): Due | undefined {
   const { conditions, loop } = world;
   const { registration, account } = device;
   const { restedAt } = conditions;
   const logins = loginsOf(world, device);
   const session = device.sessions.at(-1);
-  if (registration.state !== 'on' || registration.changedAt > restedAt || session === undefined) return undefined;
-  // A removal or a new password ends a registration, also one that has raced with it.
-  if (conditions.happened(['removal', 'password'], account, registration.requestedAt)) return undefined;
+  if (registration.state !== 'on' || session === undefined) return undefined;
   const isAbsent = logins.every(({ stream }) => (stream.releasedAt ?? Infinity) <= restedAt);
   const isFrozen =
     session.counts?.isEnabled === true
     && logins.at(-1)?.stream === session.stream
     && (session.stream.deafSince ?? Infinity) <= message.sentAt;
-  const isFiltered = world.blocks.mayPart(account, message.from.account, message.sentAt);
-  if (!(isAbsent || isFrozen) || isFiltered || !isFor(world, device, message, isAbsent)) return undefined;
+  if (!(isAbsent || isFrozen) || !isFor(world, device, message, isAbsent)) return undefined;
+  const isSkipped = ledger.skipIf({
+    'not-accepted': message.acceptedAt === undefined,
+    race: registration.changedAt > restedAt,
+    // A removal or a new password ends a registration, also one that has raced with it.
+    removal: conditions.happened(['removal', 'password'], account, registration.requestedAt),
+    block: world.blocks.mayPart(account, message.from.account, message.sentAt),
+  });
+  if (isSkipped) return undefined;
   const waitMs = isAbsent || message.content === 'call' ? 0 : defaultDelays.pushDelay + SLACK_MS;
   return { device, session, message, until: loop.now + waitMs, isAbsent };
 }
@@ -118,15 +124,16 @@ export const woken: Theorem = {
       const hasRead = world.readings
         .get(id)
         ?.some(({ session, at }) => device.sessions.includes(session) && at <= until);
-      const isExempt =
-        (hasRead === true && message.content !== 'call')
-        || world.bounces.has(id)
-        || world.reportedBounces.has(id)
-        || registration.changedAt >= sentAt
-        || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until)
-        || (world.pushServiceOf(account)?.readySince ?? Infinity) > sentAt
-        || !isUnrestricted(world, device, message);
-      if (isExempt) return;
+      if ((hasRead === true && message.content !== 'call') || world.bounces.has(id) || world.reportedBounces.has(id))
+        return;
+      const isSkipped = ledger.skipIf({
+        race:
+          registration.changedAt >= sentAt
+          || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until),
+        failure: (world.pushServiceOf(account)?.readySince ?? Infinity) > sentAt,
+        limit: !isUnrestricted(world, device, message),
+      });
+      if (isSkipped) return;
       const isWoken = notifications.some((each) => {
         const isInTime = each.at >= sentAt && each.at <= until;
         return (
@@ -148,8 +155,8 @@ export const woken: Theorem = {
       sent: (message) => void (isWorthwhile(message) && sent.push(message)),
       notified: (notification) => void notifications.push(notification),
       rested() {
-        for (const message of sent.splice(0).filter(({ acceptedAt }) => acceptedAt !== undefined)) {
-          dues.push(...world.devices.flatMap((device) => dueTo(world, device, message) ?? []));
+        for (const message of sent.splice(0)) {
+          dues.push(...world.devices.flatMap((device) => dueTo(world, ledger, device, message) ?? []));
         }
         dues = dues.map(postpone);
         dues.filter((due) => deadlineOf(due) <= world.loop.now).forEach(judge);

@@ -22,11 +22,13 @@ export const nothingStranded: Theorem = {
     rested() {
       for (const { domain, server } of world.sites) {
         const own = world.accounts.filter((account) => account.endsWith(domain));
-        if (own.some((account) => !world.conditions.isResponsive(account, world.loop.now))) continue;
-        if (!world.failures.isHealed([domain], world.loop.now)) continue;
         const streams = world.streams.filter((stream) => stream.server === server && stream.releasedAt === undefined);
-        if (streams.some(({ deafSince }) => deafSince !== undefined)) continue;
+        const isUnread =
+          own.some((account) => !world.conditions.isResponsive(account, world.loop.now))
+          || streams.some(({ deafSince }) => deafSince !== undefined);
+        const healing = !world.failures.isHealed([domain], world.loop.now);
         const { held = 0, requests } = server.core.census();
+        if (held + requests > 0 && ledger.skipIf({ 'not-reading': isUnread, healing })) continue;
         ledger.check(
           held + requests > 0
             && `${domain} holds ${held} stanzas back and awaits ${requests} answers, and nothing is pending`,

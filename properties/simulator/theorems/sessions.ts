@@ -9,6 +9,7 @@ import { ENDINGS } from '../conditions.ts';
 import { citing, lostIn } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
 import { RESTARTS } from '../failures.ts';
+import type { SkipReasons } from '../skips.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 
@@ -43,16 +44,14 @@ export const resumption: Theorem = {
   judge: (world, ledger) => ({
     loggedIn({ resuming }, session) {
       if (resuming === undefined || session === undefined) return;
-      if (
-        world.conditions.isInDoubt(resuming.account)
-        || world.conditions.mayReachLimit('resumption', resuming.account)
-      )
-        return;
+      const limit = world.conditions.mayReachLimit('resumption', resuming.account);
+      if (session !== resuming && ledger.skipIf({ race: world.conditions.isInDoubt(resuming.account), limit })) return;
       const { jid, name, stream } = resuming;
       const leftAt = Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
       const awayMs = world.loop.now - leftAt;
       const isInTime = awayMs < world.resumptionMs - bounds.timerSlackMs.value;
-      if (!isInTime || hasCause(world, jid, stream.openedAt) || stream.hasClosingTag) return;
+      if (!isInTime || stream.hasClosingTag || ledger.skipIf({ removal: hasCause(world, jid, stream.openedAt) }))
+        return;
       ledger.check(session !== resuming && `${name} can't resume its session after ${awayMs} ms`, () => {
         // The time of day decides when a saved session ends.
         const { failures } = world;
@@ -85,8 +84,8 @@ export const continuity: Theorem = {
   spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'DESIGN D1'],
   judge: (world, ledger) => ({
     loggedIn({ account, begunAt, stream }, session) {
-      if (stream.wasDeaf || world.conditions.mayReachLimit('login', account) || hasCause(world, account, begunAt))
-        return;
+      const [limit, removal] = [world.conditions.mayReachLimit('login', account), hasCause(world, account, begunAt)];
+      if (session === undefined && ledger.skipIf({ 'not-reading': stream.wasDeaf, limit, removal })) return;
       ledger.check(session === undefined && `${account} can't log in`, () =>
         lostIn(world.failures.find([...RESTARTS, 'store'], [account], begunAt)),
       );
@@ -94,10 +93,11 @@ export const continuity: Theorem = {
     heard(session, heard) {
       const { account, jid, name, streams, stream } = session;
       if (heard !== 'closing tag' || stream.closedAt !== undefined) return;
-      if (LIMIT_ERRORS.has(stream.error) && world.conditions.mayReachLimit('anything', account)) return;
+      if (LIMIT_ERRORS.has(stream.error) && world.conditions.mayReachLimit('anything', account))
+        return ledger.skip('limit');
       const isStopped = world.failures.find(['stop'], [jid], stream.openedAt) !== undefined;
       const isCaused = isStopped || hasCause(world, jid, stream.openedAt) || stream.error === 'conflict';
-      if (streams.some(({ wasDeaf }) => wasDeaf)) return;
+      if (streams.some(({ wasDeaf }) => wasDeaf)) return ledger.skip('not-reading');
       ledger.check(!isCaused && `the server ends the stream of ${name} without a cause: ${stream.error ?? 'no error'}`);
     },
     rested() {
@@ -165,16 +165,10 @@ export const liveness: Theorem = {
   },
 };
 
-/** Whether all that could answer a request is there, and reads. */
-function isAnswerable(
-  { blocks, conditions }: World,
-  session: Session,
-  to: string | undefined,
-  sentAt: number,
-): boolean {
-  if (to === undefined) return true;
-  const isOfClient = to !== bareOf(to) && !(conditions.isSteady(bareOf(to)) && sentAt >= conditions.restedAt);
-  return !isOfClient && !blocks.mayPart(session.account, bareOf(to), sentAt);
+/** Why what could answer a request may not be there, or may not read. */
+function obstaclesOf({ blocks, conditions }: World, session: Session, to: string, sentAt: number): SkipReasons {
+  const race = to !== bareOf(to) && !(conditions.isSteady(bareOf(to)) && sentAt >= conditions.restedAt);
+  return { race, block: blocks.mayPart(session.account, bareOf(to), sentAt) };
 }
 
 /** Whether an address is of a service that is switched off: its server takes that domain for another server's. */
@@ -197,7 +191,7 @@ export const answers: Theorem = {
           const parties = [session.jid, isUnserved(world, to) ? 'nowhere.test' : (to ?? session.jid)] as const;
           if (count === 0 && !failures.isHealed(parties, loop.now)) continue;
           session.requests.delete(id);
-          if (count === 0 && !isAnswerable(world, session, to, sentAt)) continue;
+          if (count === 0 && to !== undefined && ledger.skipIf(obstaclesOf(world, session, to, sentAt))) continue;
           ledger.check(
             count !== 1 && `${session.name} has ${count} answers to its request ${id} to ${to ?? 'its server'}`,
             () => {

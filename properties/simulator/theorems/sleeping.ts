@@ -53,9 +53,9 @@ export const lasting: Theorem = {
         const isWaiting = [...world.messages.values()].some((each) => mayWaitFor(world, resuming, each, since));
         const isQuiet = !isWaiting && (writtenAt.get(account) ?? -1) < since && registration.changedAt <= deafSince;
         const isEnded = resuming.stream.hasClosingTag || hasCause(world, account, resuming.stream.openedAt);
-        if (!isQuiet || !conditions.isWithinLimits || isEnded || conditions.hasChatter || conditions.isInDoubt(account))
-          return;
-        if (awayMs < world.resumptionMs || awayMs > world.pushResumptionMs - SLACK_MS) return;
+        if (isEnded || awayMs < world.resumptionMs || awayMs > world.pushResumptionMs - SLACK_MS) return;
+        const limit = !conditions.isWithinLimits || conditions.hasChatter;
+        if (ledger.skipIf({ race: !isQuiet || conditions.isInDoubt(account), limit })) return;
         ledger.check(
           session !== resuming && `${resuming.name} has push, and can't resume its session after ${awayMs} ms`,
           () => excuseOfEnd(world, resuming),
@@ -85,12 +85,9 @@ export const wokenAtEnd: Theorem = {
           const awakeAt = session?.stream.deafSince;
           if (session?.counts?.id === undefined || awakeAt === undefined || !world.hasEnded(session)) continue;
           const { stream } = session;
-          const isChanged =
-            registration.state !== 'on'
-            || registration.changedAt > awakeAt
-            || world.conditions.happened(ENDINGS, account, 0)
-            || loginsOf(world, device).at(-1)?.stream !== stream;
-          if (isChanged || stream.closedAt !== undefined || stream.hasClosingTag) continue;
+          if (registration.state !== 'on' || stream.closedAt !== undefined || stream.hasClosingTag) continue;
+          const race = registration.changedAt > awakeAt || loginsOf(world, device).at(-1)?.stream !== stream;
+          if (ledger.skipIf({ race, removal: world.conditions.happened(ENDINGS, account, 0) })) continue;
           // A crash or a limit can end the session before the device goes. After a limit, the stream still drains.
           const restedAt = world.failures.rests.findLast((rest) => rest <= awakeAt && !stream.wasDeafAt(rest)) ?? 0;
           const mayEndEarly = world.conditions.mayReachLimit('anything', account);
@@ -146,17 +143,18 @@ export const notHidden: Theorem = {
     return {
       sent: (message) => void (isDurable(message) && isWorthwhile(message) && open.add(message)),
       rested() {
-        for (const message of conditions.isWithinLimits ? open : []) {
+        for (const message of open) {
           const { id, from, to, sentAt, acceptedAt = Infinity } = message;
           const until = reports.endedAt.get(id) ?? loop.now;
-          const isDisturbed = failures.find([...DISTURBING, 'clock'], [from.jid, to], sentAt, until) !== undefined;
-          if (reports.endedAt.has(id) || isDisturbed) open.delete(message);
+          const failure = failures.find([...DISTURBING, 'clock'], [from.jid, to], sentAt, until);
+          if (reports.endedAt.has(id) || failure !== undefined) open.delete(message);
           const arrivedAt = failures.rests.find((rest) => rest > acceptedAt) ?? Infinity;
-          const since = isDisturbed || until <= arrivedAt ? undefined : absenceOf(world, bareOf(to), until);
-          if (since === undefined || since > until || blocks.mayPart(bareOf(to), from.account, sentAt)) continue;
+          const since = until <= arrivedAt ? undefined : absenceOf(world, bareOf(to), until);
+          if (since === undefined || since > until) continue;
           const waitedMs = until - Math.max(since, arrivedAt);
           const isLate = waitedMs > world.resumptionMs + bounds.livenessSlackMs.value;
-          if (isLate || !open.has(message))
+          const block = blocks.mayPart(bareOf(to), from.account, sentAt);
+          if ((isLate || !open.has(message)) && !ledger.skipIf({ failure, block, limit: !conditions.isWithinLimits }))
             ledger.check(isLate && `${describe(message)} waits ${waitedMs} ms for a session without a connection`);
         }
       },

@@ -1,5 +1,4 @@
-/** The statements of the specification as theorems of the simulation. Those of one world share one specification, which
- *  reads that world's log. @module */
+/** Joins a world to the specification: its premises, its messages, and its statements as theorems. @module */
 import { lingerOf } from '../../../src/runtime/limits.ts';
 import type { Context, Ledger } from '../../specification/context.ts';
 import type { Message, Premises } from '../../specification/log.ts';
@@ -10,15 +9,14 @@ import type { Submission } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { siteOf } from '../failures.ts';
 import type { Judge } from '../judge.ts';
-import type { Theorem } from '../theorem.ts';
+import type { CustodyOf, Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { asRouted, describe } from './messages.ts';
 
-type Key = keyof typeof statements;
-
-const keys = Object.keys(statements) as Key[];
 const unjudged: Ledger = { check() {}, expect() {}, skip() {} };
-const ledgersByWorld = new WeakMap<World, Record<Key, Ledger>>();
+
+/** They need no judges of their own. */
+export const specified: readonly Theorem[] = Object.values(statements);
 
 function premisesOf(world: World): Premises {
   const { accounts, blocks, conditions, config, failures } = world;
@@ -53,12 +51,15 @@ function messageOf(
   return { id, name, from, to, origin: siteOf(from), home: siteOf(to), target, type, isFromProgram, sentAt, ...kind };
 }
 
-/** Starts the log of a world, and has the specification read it. */
-function specify(world: World, ledgers: Context['ledgers']): Judge {
+/** Starts the log of a world, and has the specification read it.
+ *  @param judged the ledgers of the statements that are judged */
+export function specify(world: World, judged: ReadonlyMap<Theorem, Ledger>): Judge & { readonly custodyOf: CustodyOf } {
   const { recorder } = world;
-  const specification = new Specification(premisesOf(world), ledgers);
+  const ledgers = Object.entries(statements).map(([key, statement]) => [key, judged.get(statement) ?? unjudged]);
+  const specification = new Specification(premisesOf(world), Object.fromEntries(ledgers) as Context['ledgers']);
   recorder.onEntry = (entry) => specification.take(entry);
   return {
+    custodyOf: (id) => specification.custodyOf(id),
     sent(sent) {
       const about = { name: describe(sent), target: sent.target, isFromProgram: false };
       recorder.record({ type: 'sent', message: messageOf({ ...sent, from: sent.from.account }, about) });
@@ -71,17 +72,3 @@ function specify(world: World, ledgers: Context['ledgers']): Judge {
     rested: (phase) => recorder.rest(phase),
   };
 }
-
-function theoremOf(key: Key): Theorem {
-  return {
-    ...statements[key],
-    judge(world, ledger) {
-      const known = ledgersByWorld.get(world);
-      const ledgers = known ?? (Object.fromEntries(keys.map((each) => [each, unjudged])) as Record<Key, Ledger>);
-      ledgersByWorld.set(world, Object.assign(ledgers, { [key]: ledger }));
-      return known === undefined ? specify(world, ledgers) : {};
-    },
-  };
-}
-
-export const specified: readonly Theorem[] = keys.map(theoremOf);

@@ -37,8 +37,8 @@ export const rosters: Theorem = {
   spec: ['RFC 6121 §2.1.6', 'RFC 6121 §2.6.3'],
   judge: (world, ledger) => ({
     rested() {
-      for (const { jid, account, view } of world.conditions.hasGroups ? [] : world.connected) {
-        if (!view.isInterested) continue;
+      for (const { jid, account, view } of world.connected) {
+        if (!view.isInterested || ledger.skipIf({ unspecified: world.conditions.hasGroups })) continue;
         const records = [...(world.rosters.get(account)?.values() ?? [])].filter(({ listed }) => listed);
         const [stored, seen] = [records.map(textOf).sort().join('; '), [...view.roster.values()].sort().join('; ')];
         ledger.check(stored !== seen && `the roster of ${jid} is [${seen}], and [${stored}] is stored`);
@@ -76,11 +76,11 @@ export const occupants: Theorem = {
           sessions.some(
             ({ nicks, account }) => nicks.has(`${room}/${nick}`) && !conditions.isResponsive(account, loop.now),
           );
-        for (const watcher of there.filter(({ isActive }) => isActive)) {
+        for (const watcher of there) {
           const seen = watcher.view.rooms.get(room)?.occupants ?? new Set<string>();
           for (const nick of new Set([...truth, ...seen])) {
             const fault = !truth.has(nick) ? `sees the ghost ${nick}` : !seen.has(nick) && `does not see ${nick}`;
-            if (fault && isInDoubt(nick)) continue;
+            if (fault && ledger.skipIf({ inactive: !watcher.isActive, 'not-reading': isInDoubt(nick) })) continue;
             ledger.expect({
               key: `${watcher.name} ${room}/${nick}`,
               parties: [room, ...world.accounts],
@@ -116,7 +116,7 @@ export const roomMessages: Theorem = {
         parties: [session.jid, to],
         fault: () =>
           !readersOf(world, message).includes(session) && `${session.name} does not read ${describe(message)}`,
-        isWaived: () => !occupantsOf(world, to).includes(session),
+        skip: () => (occupantsOf(world, to).includes(session) ? undefined : 'session-ended'),
         excuse: () => lostIn(failures.during(LOSSY, [session.jid, to], sentAt)) ?? excuseOfVisit(world, session, to),
       });
     };
@@ -140,7 +140,11 @@ export const roomMessages: Theorem = {
         for (const message of said.splice(0)) {
           if (readersOf(world, message).length === 0 || message.sentAt < conditions.restedAt) continue;
           for (const session of occupantsOf(world, message.to))
-            if (conditions.isSteady(session.account)) judgeReach(message, session);
+            if (
+              readersOf(world, message).includes(session)
+              || !ledger.skipIf({ race: !conditions.isSteady(session.account) })
+            )
+              judgeReach(message, session);
         }
       },
     };
