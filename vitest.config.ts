@@ -103,6 +103,12 @@ export default defineConfig(({ mode }) => {
           },
         },
         { test: { ...common, name: 'isolated', maxWorkers, include: isolated, exclude: [alone, ...leftOut] } },
+        {
+          test: {
+            ...common, ...native, name: 'guarantees', maxWorkers, testTimeout: 0,
+            include: ['properties/guarantees.property.ts'], setupFiles: ['properties/guarantees/setup.ts'],
+          },
+        },
         ...(isFull ? [{ test: { ...common, name: 'alone', include: [alone], maxWorkers: 1, sequence: { groupOrder: 1 } } }] : []),
       ],
     },

@@ -116,6 +116,11 @@ await campaign.play(
   (function* untilFailure() {
     for (const job of jobs) if (campaign.failed === 0) yield job;
   })(),
+  undefined,
+  ({ kind }) => {
+    if (kind !== 'guarantees') return;
+    console.log(`    Both hold in ${historiesOf(kind)} histories each, with no exemption (properties/guarantees.property.ts).`);
+  },
 );
 await campaign.report({ traces, ...reporting }, console.log, 1);
 const gaps = campaign.failed === 0 ? await printRun() : [];

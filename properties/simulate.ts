@@ -85,7 +85,7 @@ function* jobsOf(runs: number): Generator<Exclude<Job, ReportJob>> {
 }
 
 /** How many histories of each kind have been given to the threads. */
-const played = { server: 0, model: 0, core: 0, cluster: 0 };
+const played = { guarantees: 0, server: 0, model: 0, core: 0, cluster: 0 };
 
 function* jobsInTime(runs: number | undefined): Generator<Exclude<Job, ReportJob>> {
   const deadline = runs === undefined ? performance.now() + values.minutes * 60_000 : Infinity;
@@ -102,6 +102,7 @@ function printMix({ findings }: Campaign): void {
   const failing = new Set(seeds.map((seed) => Math.floor((seed - first) / SERVER_HISTORIES)));
   const worth = Number((server / SERVER_HISTORIES).toFixed(2));
   console.log(`\nHistories: ${server} of the server, ${model} of models, ${core} of the core, ${cluster} of a cluster`);
+  console.log(`Each of the two guarantees has had ${played.guarantees} more.`);
   console.log(`That is ${worth} times \`npm run properties\`; ${failing.size} of these runs would fail.`);
 }
 

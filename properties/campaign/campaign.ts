@@ -28,15 +28,21 @@ export class Campaign {
     return [...this.findings.values()].flat().length;
   }
 
-  /** @param onFinding told of each failure, as soon as it is found */
-  async play(jobs: Iterable<Exclude<Job, ReportJob>>, onFinding?: (finding: Finding) => void): Promise<void> {
-    await this.#pool.run(jobs, ({ findings, tallies }, { runs }) => {
+  /** @param onFinding told of each failure, as soon as it is found
+   *  @param onHolding told of each job without one */
+  async play(
+    jobs: Iterable<Exclude<Job, ReportJob>>,
+    onFinding?: (finding: Finding) => void,
+    onHolding?: (job: Job) => void,
+  ): Promise<void> {
+    await this.#pool.run(jobs, ({ findings, tallies }, job) => {
+      showProgress('');
+      if (findings.length === 0) onHolding?.(job);
       this.counts.add(tallies);
-      this.histories += runs;
+      this.histories += job.runs;
       for (const finding of findings) {
         const known = this.findings.get(finding.cause) ?? [];
         this.findings.set(finding.cause, [...known, finding]);
-        showProgress('');
         onFinding?.(finding);
       }
       showProgress(`  ${this.histories} histories${this.failed > 0 ? `, ${this.failed} failed` : ''}`);

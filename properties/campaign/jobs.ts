@@ -8,6 +8,7 @@ import type { History as CoreHistory } from '../arbitrary/history.ts';
 import { simulateCluster } from '../cluster/commands.ts';
 import { play as playNodes } from '../cluster/play.ts';
 import { randomPlan } from '../cluster/random-plan.ts';
+import { runGuarantees } from '../guarantees/vitest.ts';
 import { models } from '../models/all.ts';
 import { checkModel, reportOfModel } from '../models/check.ts';
 import type { ModelFailure } from '../models/check.ts';
@@ -63,6 +64,11 @@ export interface ClusterJob extends Seeds {
   readonly isUnreduced?: boolean;
 }
 
+/** Histories of each of the two properties in ../guarantees.property.ts, from one seed. */
+export interface GuaranteesJob extends Seeds {
+  readonly kind: 'guarantees';
+}
+
 /** Histories of one model. */
 export interface ModelJob extends Seeds {
   readonly kind: 'model';
@@ -75,7 +81,7 @@ export interface ReportJob extends ReportOptions {
   readonly finding: Finding;
 }
 
-export type Job = ServerJob | CoreJob | ClusterJob | ModelJob | ReportJob;
+export type Job = GuaranteesJob | ServerJob | CoreJob | ClusterJob | ModelJob | ReportJob;
 
 /** A history that fails. */
 export interface Finding {
@@ -108,6 +114,12 @@ export function findingOf(found: Counterexample, name: string): Finding {
 function thrownBy(subject: string, seed: number, { message, stack }: Error): Finding {
   const text = `FAILED  ${subject} throws, in history ${seed}\n\n${stack}`;
   return { name: `${seed}`, cause: `${subject} throws: ${message}`, text, isThrown: true };
+}
+
+function playGuarantees({ seed, runs }: GuaranteesJob): Finding[] {
+  const { isHolding, output } = runGuarantees(seed, runs);
+  const text = `FAILED  the two guarantees\n\n${output}\n\n  again: npm run guarantees -- --seed ${seed} --runs ${runs}`;
+  return isHolding ? [] : [{ name: `${seed}`, cause: 'the two guarantees', text }];
 }
 
 async function playServer(job: ServerJob, counts: Counts): Promise<Finding[]> {
@@ -226,6 +238,8 @@ async function report(job: ReportJob): Promise<Finding[]> {
 
 function findingsOf(job: Job, counts: Counts): Finding[] | Promise<Finding[]> {
   switch (job.kind) {
+    case 'guarantees':
+      return playGuarantees(job);
     case 'server':
       return playServer(job, counts);
     case 'core':

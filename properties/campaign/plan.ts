@@ -1,5 +1,6 @@
 /** What `npm run properties` plays, and a campaign of such runs. The numbers are chosen so that one run takes at most
  *  two minutes on two cores. @module */
+import { GUARANTEE_HISTORIES } from '../guarantees/vitest.ts';
 import { models } from '../models/all.ts';
 import type { Model } from '../models/model.ts';
 import { exactPresence } from '../presence-model.property.ts';
@@ -68,12 +69,13 @@ export function coreJobsOf(
   }));
 }
 
-/** A whole run. The long jobs of the core come first, so that no thread is left alone with one at the end. */
+/** A whole run. The long jobs come first, so that no thread is left alone with one at the end. */
 export function jobsOf(options: PlanOptions): Exclude<Job, ReportJob>[] {
   const { seed, scale, runs } = options;
   const cluster = runs === undefined ? scaled(CLUSTER_HISTORIES, scale) : Math.ceil(runs / 10);
   const others = allTheorems.filter((theorem) => theorem !== exactPresence);
   return [
+    { kind: 'guarantees', seed, runs: runs ?? scaled(GUARANTEE_HISTORIES, scale) },
     ...coreJobsOf(allTheorems, options),
     ...coreJobsOf(theorems, { ...options, runs: Math.ceil(cluster / 3) }, 'intercepted'),
     ...coreJobsOf(others, { ...options, runs: Math.ceil(cluster / 4) }, 'cluster'),

@@ -30,7 +30,11 @@ function unitsIn(job: Unit['job']): Unit[] {
 /** The units of a run. Those of each kind of history are spread evenly, so that the first few are a fair sample. */
 export function unitsOf(judge: Judge, seed: number, runs?: number): Unit[] {
   const plan = { seed, runs, scale: 1, traces: '' };
-  const jobs = judge === 'monitors' ? serverJobsOf(plan, [monitors.name]) : jobsOf(plan);
+  // The two guarantees run in a process of their own, which has no mutants.
+  const jobs =
+    judge === 'monitors'
+      ? serverJobsOf(plan, [monitors.name])
+      : jobsOf(plan).filter(({ kind }) => kind !== 'guarantees');
   const kinds = Map.groupBy(jobs, (job) => (job.kind === 'core' ? job : job.kind === 'model' ? job.model : job.kind));
   return [...kinds.values()]
     .flatMap((kind) => kind.flatMap(unitsIn).map((unit, index, all) => ({ unit, place: (index + 0.5) / all.length })))

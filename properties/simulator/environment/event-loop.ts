@@ -1,6 +1,7 @@
 /** The simulated event loop: one thread, on which time passes only between tasks. Promises and `process.nextTick` are
  *  Node's own, and run to their end after each task. @module */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Scheduler } from 'fast-check';
 import type { Clock, Timeout } from '../../../src/runtime/clock.ts';
 import { Agenda } from '../../world/agenda.ts';
 
@@ -24,6 +25,8 @@ export interface ProcessClock extends Clock {
 }
 
 export class EventLoop {
+  /** Takes the place of the delays: it chooses the next I/O task, and time passes only while there is none. */
+  scheduler: Scheduler | undefined;
   readonly #agenda = new Agenda();
   /** I/O tasks that are scheduled, and those that have run. */
   #pending = 0;
@@ -40,11 +43,13 @@ export class EventLoop {
   /** Schedules I/O. The world is not at rest before it has run. */
   io(delayMs: number, task: () => void): void {
     this.#pending += 1;
-    this.after(delayMs, () => {
+    const run = (): void => {
       this.#pending -= 1;
       this.#done += 1;
       task();
-    });
+    };
+    if (this.scheduler === undefined) this.after(delayMs, run);
+    else void this.scheduler.schedule(Promise.resolve()).then(run);
   }
 
   /** Schedules a task that nobody waits for. */
@@ -113,6 +118,10 @@ export class EventLoop {
     this.#hasRun = true;
     do {
       if (this.#hasRun) await this.#drain();
+      while (this.scheduler !== undefined && this.#pending > 0) {
+        await this.scheduler.waitNext(1);
+        await this.#drain();
+      }
       if (this.#agenda.ticks > this.#maxTasks) throw new Livelock();
     } while (!isOver() && this.#agenda.tick());
   }

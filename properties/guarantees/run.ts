@@ -1,0 +1,20 @@
+/** `npm run guarantees`: the two properties of ../guarantees.property.ts. @module */
+import { randomInt } from 'node:crypto';
+import { readCommandLine } from '../command-line.ts';
+import { GUARANTEE_HISTORIES, runGuarantees } from './vitest.ts';
+
+const { values } = readCommandLine({
+  name: 'guarantees',
+  about: 'Checks the two guarantees over random interleavings, on two real servers.',
+  options: {
+    openfire: { type: 'boolean', about: 'ties routes to presence, as Openfire did, so that both fail' },
+    seed: { type: 'integer', min: 0, about: 'repeats a run; one is drawn and printed unless it is given' },
+    runs: { type: 'integer', min: 1, default: GUARANTEE_HISTORIES, about: 'how many histories for each' },
+  },
+});
+
+const { seed = randomInt(2 ** 31), runs, openfire } = values;
+console.log(`seed ${seed}, ${runs} histories for each property\n`);
+const { isHolding, output } = runGuarantees(seed, runs, openfire);
+console.log(output);
+process.exitCode = isHolding ? 0 : 1;

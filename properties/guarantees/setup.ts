@@ -1,0 +1,24 @@
+/** Gives fast-check the seed and the number of histories that a command has chosen (vitest.ts), and prints a
+ *  counterexample with one round in each line. `npm test` has a fixed seed. @module */
+import fc from 'fast-check';
+
+const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '20' } = process.env;
+
+fc.configureGlobal({
+  seed: Number(WAYSTATE_SEED),
+  numRuns: Number(WAYSTATE_RUNS),
+  // The default report would list each task of the scheduler.
+  reporter(details) {
+    const { failed, counterexample, errorInstance, numRuns, numShrinks, seed } = details;
+    if (!failed) return;
+    const [rounds] = (counterexample ?? []) as [object[][]?];
+    const isRounds = Array.isArray(rounds) && rounds.every((round) => Array.isArray(round));
+    if (!isRounds) throw new Error(fc.defaultReportMessage(details), { cause: errorInstance });
+    const lines = rounds.map(
+      (steps, number) => `  round ${number}: ${steps.map((step) => Object.values(step).join(' ')).join('; ')}`,
+    );
+    const title = `History ${numRuns} of seed ${seed} fails. Shrunk ${numShrinks} times:`;
+    const error = errorInstance as Error;
+    throw Object.assign(error, { message: [title, ...lines, `  ${error.message}`].join('\n') });
+  },
+});

@@ -1,0 +1,17 @@
+/** Runs ../guarantees.property.ts under vitest, for the commands that draw a seed. @module */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+
+/** How many histories each of the two properties plays by default. */
+export const GUARANTEE_HISTORIES = 75;
+
+const root = join(import.meta.dirname, '..', '..');
+
+/** @returns whether both hold, and what vitest has printed */
+export function runGuarantees(seed: number, runs: number, isOpenfire = false): { isHolding: boolean; output: string } {
+  const command = ['node_modules/vitest/vitest.mjs', 'run', '--project=guarantees', '--reporter=tree'];
+  const chosen = { WAYSTATE_SEED: `${seed}`, WAYSTATE_RUNS: `${runs}`, WAYSTATE_OPENFIRE: isOpenfire ? '1' : '' };
+  const env = { ...process.env, NO_COLOR: '1', ...chosen };
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: root, env, encoding: 'utf8' });
+  return { isHolding: status === 0, output: `${stdout}${stderr}`.trim() };
+}
