@@ -33,7 +33,7 @@ const step = fc.oneof(
 type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
 /** The steps of one round race with each other. Between two rounds everything comes to rest. */
-const rounds = fc.array(fc.array(step, { minLength: 1, maxLength: 10 }), { maxLength: 8 });
+const rounds = fc.array(fc.array(step, { maxLength: 10 }), { maxLength: 8 });
 
 function perform(client: Client, step: Step, id: string): void {
   const occupant = occupantOf(client.jid);
