@@ -22,13 +22,13 @@ const ROOM = 'hall@rooms.mantua.test';
 const userOf = (jid: string): string => jid.replace(/\/.*/, '');
 const occupantOf = (jid: string): string => `${ROOM}/${CLIENTS.indexOf(jid)}`;
 
-/** What a client can do. After `close`, its next step begins with a new login. */
-const by = fc.constantFrom(...CLIENTS);
+/** What a client can do; after `close`, its next step begins with a login. The first client does most. */
+const by = fc.oneof(fc.constant('juliet@verona.test/phone'), fc.constantFrom(...CLIENTS));
 const step = fc.oneof(
   fc.record({ by, does: fc.constant('message'), to: fc.constantFrom(...USERS, ...CLIENTS) }),
   fc.record({ by, does: fc.constant('available'), priority: fc.constantFrom(0, 1, -1) }),
-  fc.record({ by, does: fc.constantFrom('join', 'leave') }),
-  fc.record({ by, does: fc.constantFrom('unavailable', 'close') }),
+  fc.record({ by, does: fc.constantFrom('join', 'join', 'leave') }),
+  fc.record({ by, does: fc.constantFrom('unavailable', 'unavailable', 'close') }),
 );
 type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
@@ -82,7 +82,7 @@ test('Presence may choose which of your resources gets a message; it never decid
           expect(readersOf(id).map(userOf), `the readers of message ${id}`).toContain(userOf(to));
       }
     }
-    // Any other message has raced with a login, a logout or an opt-out, or has found nobody. It comes now at the latest.
+    // Any other message has found nobody, or has raced with a login, a logout or an opt-out. It comes now.
     for (const client of servers.clients) client.send('<presence/>');
     await servers.settle();
     for (const { id, to } of sent)

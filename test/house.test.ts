@@ -1,7 +1,7 @@
 /** What keeps the house standing: the direction of imports, no cycles, nothing impure below the
  *  runtime, and for each machine a citation for every state and transition. @module */
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
 import { baseOfCore, folders, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/tools/layers.ts';
@@ -66,6 +66,15 @@ describe('imports', () => {
     });
     follow('machines/whether.ts');
     expect([...reached]).toEqual(['machines/vocabulary.ts']);
+  });
+
+  test('the specification runs no code of the server', () => {
+    const tables = ['properties/simulator/excuses.ts', 'properties/simulator/skips.ts'];
+    const own = [...files.filter((file) => isIn(file, 'properties/specification')), ...tables];
+    const loaded = own.flatMap((file) =>
+      [...sourceOf(file).matchAll(/^import (?!type)[^;]* '(.*)';/gm)].map(([, to = '']) => posix.join(file, '..', to)));
+    expect(loaded.filter((file) => !own.includes(file))).toEqual([]);
+    expect(own.flatMap(importsOf).filter((file) => !isIn(file, 'properties'))).toEqual([]);
   });
 
   test('there is no cycle, types and what is only loaded later included', () => {

@@ -118,7 +118,8 @@ function thrownBy(subject: string, seed: number, { message, stack }: Error): Fin
 
 function playGuarantees({ seed, runs }: GuaranteesJob): Finding[] {
   const { isHolding, output } = runGuarantees(seed, runs);
-  const text = `FAILED  the two guarantees\n\n${output}\n\n  again: npm run guarantees -- --seed ${seed} --runs ${runs}`;
+  const again = `npm run guarantees -- --seed ${seed} --runs ${runs}`;
+  const text = `FAILED  the two guarantees\n\n${output}\n\n  again: ${again}`;
   return isHolding ? [] : [{ name: `${seed}`, cause: 'the two guarantees', text }];
 }
 

@@ -7,6 +7,8 @@ const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '20' } = process.env;
 fc.configureGlobal({
   seed: Number(WAYSTATE_SEED),
   numRuns: Number(WAYSTATE_RUNS),
+  // A bias would keep most of these few histories short.
+  unbiased: true,
   // The default report would list each task of the scheduler.
   reporter(details) {
     const { failed, counterexample, errorInstance, numRuns, numShrinks, seed } = details;

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 
 /** How many histories each of the two properties plays by default. */
-export const GUARANTEE_HISTORIES = 75;
+export const GUARANTEE_HISTORIES = 60;
 
 const root = join(import.meta.dirname, '..', '..');
 

@@ -66,6 +66,22 @@ export interface Tracked {
   isAccepted?: boolean;
 }
 
+/** What can end a connection between the servers for good. */
+const OUTAGES = ['link', 'limits', 'crash', 'stop'] as const;
+
+/** A failure between the two servers of a message, since it was sent. */
+export const outageOf = ({ failures }: Premises, { from, to, origin, home, sentAt }: Message): Failure | undefined =>
+  origin === home ? undefined : failures.find(OUTAGES, [from, to], sentAt);
+
+/** The failure for which a server was sent a message or its error once more, if the log shows that it was. */
+export function resendingOf(
+  { failures, accounts }: Premises,
+  { message, itself, error }: Tracked,
+): Failure | undefined {
+  const isResent = [...itself.consumptions.values(), ...error.consumptions.values()].some((count) => count > 1);
+  return isResent ? failures.find(OUTAGES, accounts, message.sentAt) : undefined;
+}
+
 export class Custodies {
   readonly all = new Map<string, Tracked>();
   readonly #premises: Premises;

@@ -4,15 +4,13 @@ import { citing, lostIn } from '../simulator/excuses.ts';
 import type { Excuse } from '../simulator/excuses.ts';
 import type { Skip } from '../simulator/skips.ts';
 import type { Context, Ledger } from './context.ts';
+import { outageOf, resendingOf } from './custody.ts';
 import type { Copy, Tracked } from './custody.ts';
 import { mayFindNobody } from './reach.ts';
 import { isAvailable, isEligible } from './sessions.ts';
 import type { Session } from './sessions.ts';
 
 const isSettled = ({ itself, error }: Tracked): boolean => itself.readings.length + error.readings.length > 0;
-
-const outageOf = ({ premises }: Context, { message: { from, to, origin, home, sentAt } }: Tracked) =>
-  origin === home ? undefined : premises.failures.find(['link', 'limits', 'crash', 'stop'], [from, to], sentAt);
 
 /** Whether a server has returned a message, or has had a reason to. An error for a sender who has left is on no
  *  connection, and may be in no store, so the log doesn't show each one. */
@@ -25,7 +23,7 @@ function mayBeReturned(context: Context, tracked: Tracked): boolean {
     || context.premises.mayBlock(message.from, account, message.sentAt)
     || itself.stored === 'full'
     || itself.failureOf('store') !== undefined
-    || (itself.arrived === undefined && outageOf(context, tracked) !== undefined)
+    || (itself.arrived === undefined && outageOf(context.premises, message) !== undefined)
     || (message.type !== 'chat' && message.to !== account && mayFindNobody(context, tracked))
   );
 }
@@ -52,7 +50,7 @@ function excuseOfLoss(context: Context, tracked: Tracked): Excuse | undefined {
   const expiry = citing('expired', crash && premises.failures.find(['clock'], [to], sentAt, crash.until));
   const loss = itself.loss ?? error.loss ?? expiry;
   if (loss !== undefined || error.isStored || !mayBeReturned(context, tracked)) return loss;
-  const outage = itself.arrived !== undefined && error.arrived === undefined ? outageOf(context, tracked) : undefined;
+  const outage = itself.arrived !== undefined && error.arrived === undefined ? outageOf(premises, message) : undefined;
   if (outage !== undefined) return citing('link-down', outage);
   if (sender === undefined) return lostIn(itself.failureOf('store'));
   if (sessions.isResponsive(sender)) return undefined;
@@ -87,32 +85,29 @@ function mayKeep(context: Context, tracked: Tracked, keeper: Session, reader: Se
   );
 }
 
+/** Whether a client is there for a message, or its sender for the error, and nothing may hold it up. */
+function isDue(context: Context, tracked: Tracked): boolean {
+  const { premises, sessions, custodies } = context;
+  const { message, account, itself, sender, isAccepted } = tracked;
+  if (isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at)) return false;
+  if (itself.copies.some((copy) => !copy.isCounted && custodies.isInSocket(copy))) return false;
+  const own = sessions.of(account);
+  if (mayBeReturned(context, tracked)) {
+    const mayHold = (session: Session): boolean => sessions.isStalled(session) || session.latest.route === 'detached';
+    return sender !== undefined && sessions.isResponsive(sender) && !own.some(mayHold);
+  }
+  const isThere = (session: Session): boolean =>
+    session.statesIn(Infinity).every(isAvailable)
+    || session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isEligible);
+  const isKeptFrom = (reader: Session): boolean => own.some((keeper) => mayKeep(context, tracked, keeper, reader));
+  return own.some((session) => sessions.isResponsive(session) && isThere(session) && !isKeptFrom(session));
+}
+
 /** Judges at a rest that a message doesn't wait while a client is there for it.
  *  @returns false while it may wait */
 export function judgePromptness(context: Context, tracked: Tracked, isLast: boolean): boolean {
-  const { premises, sessions, custodies, ledgers } = context;
-  const { message, account, itself, sender } = tracked;
-  const isDue = (): boolean => {
-    if (tracked.isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at))
-      return false;
-    if (itself.copies.some((copy) => !copy.isCounted && custodies.isInSocket(copy))) return false;
-    const own = sessions.of(account);
-    const isKeptFrom = (reader: Session): boolean => own.some((keeper) => mayKeep(context, tracked, keeper, reader));
-    if (mayBeReturned(context, tracked)) {
-      const isSettling = (each: Session): boolean => sessions.isStalled(each) || each.latest.route === 'detached';
-      return (
-        sender !== undefined
-        && sessions.isResponsive(sender)
-        && ![...own, ...sessions.of(message.from)].some(isSettling)
-      );
-    }
-    const isThere = (session: Session): boolean =>
-      session.statesIn(Infinity).every(isAvailable)
-      || session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isEligible);
-    return own.some((session) => sessions.isResponsive(session) && isThere(session) && !isKeptFrom(session));
-  };
-  if (!isSettled(tracked) && !isLast && !isDue()) return false;
-  judge(context, ledgers.promptness, tracked, 'waits, though a client is there for it');
+  if (!isSettled(tracked) && !isLast && !isDue(context, tracked)) return false;
+  judge(context, context.ledgers.promptness, tracked, 'waits, though a client is there for it');
   return true;
 }
 
@@ -131,16 +126,9 @@ export function judgeOutcome(context: Context, tracked: Tracked): void {
     // A stored message outlasts its entry in the archive, and has no id then.
     const jump = ids.has(undefined) ? premises.failures.find(['clock'], [message.to], message.sentAt) : undefined;
     return (
-      citing('repeated', resendingOf(context, tracked)) ?? lostIn(itself.failureOf('store')) ?? citing('expired', jump)
+      citing('repeated', resendingOf(premises, tracked)) ?? lostIn(itself.failureOf('store')) ?? citing('expired', jump)
     );
   });
-}
-
-/** The failure for which a message or its error was sent to a server once more, if that has happened. */
-export function resendingOf({ premises }: Context, { message, itself, error }: Tracked) {
-  const isResent = [...itself.consumptions.values(), ...error.consumptions.values()].some((count) => count > 1);
-  const kinds = ['link', 'limits', 'crash', 'stop'] as const;
-  return isResent ? premises.failures.find(kinds, premises.accounts, message.sentAt) : undefined;
 }
 
 /** What only clients without presence have read waits for one with it (decision 0022). */

@@ -4,8 +4,8 @@
 import { citing } from '../simulator/excuses.ts';
 import type { Failure } from '../simulator/failures.ts';
 import type { Context } from './context.ts';
+import { outageOf, resendingOf } from './custody.ts';
 import type { Copy, Custody, Tracked } from './custody.ts';
-import { resendingOf } from './delivery.ts';
 import { isAvailable } from './sessions.ts';
 import type { Session } from './sessions.ts';
 
@@ -25,7 +25,7 @@ const endOf = ({ name, begun, released }: Session): Failure => ({
 function doubtOf(context: Context, tracked: Tracked, copy: Copy): Failure | undefined {
   const { itself, error } = tracked;
   return (
-    resendingOf(context, tracked)
+    resendingOf(context.premises, tracked)
     ?? (copy.isReturned === true ? endOf(copy.session) : undefined)
     ?? itself.failureOf('crash', 'store')
     ?? error.failureOf('crash', 'store')
@@ -62,9 +62,7 @@ export function judgeOnce(context: Context, tracked: Tracked, copy: Copy): void 
 
 /** The outage in which the sender's server has returned a message that it had handed to the other all the same. */
 function abandonmentOf({ premises }: Context, { message, error }: Tracked): Failure | undefined {
-  const { from, to, origin, home, sentAt } = message;
-  if (origin === home || error.arrived !== undefined) return undefined;
-  return premises.failures.find(['link', 'limits', 'crash', 'stop'], [from, to], sentAt);
+  return error.arrived === undefined ? outageOf(premises, message) : undefined;
 }
 
 /** What has kept a message from a reader for a while: another session has had it, or a failure has touched it. */
@@ -101,7 +99,8 @@ export class Order {
     if (item.isDelayed && hasOptedOut) return ledger.skip('opt-out');
     ledger.check(`${session.name} reads message ${message.id} after ${newest.message.id}, which was sent later`, () => {
       const isReturned = tracked.error.holder !== undefined || tracked.error.stored !== undefined;
-      const repetition = resendingOf(context, tracked) ?? (isReturned ? abandonmentOf(context, tracked) : undefined);
+      const repetition =
+        resendingOf(context.premises, tracked) ?? (isReturned ? abandonmentOf(context, tracked) : undefined);
       return (
         citing('repeated', repetition) ?? citing('late', item.isDelayed ? delayOf(context, tracked, copy) : undefined)
       );

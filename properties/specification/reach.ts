@@ -2,7 +2,11 @@
  *  recipient's sessions have then. Each decision that is right for a possible state is allowed, and no other. Spec: RFC
  *  6121 §8.5. Not here: which of several sessions is chosen (../models/delivery). @module */
 import { lostIn } from '../simulator/excuses.ts';
+import type { Excuse } from '../simulator/excuses.ts';
+import { firstOf } from '../simulator/skips.ts';
+import type { Skip } from '../simulator/skips.ts';
 import type { Context } from './context.ts';
+import { outageOf } from './custody.ts';
 import type { Copy, Tracked } from './custody.ts';
 import type { Message } from './log.ts';
 import { isAvailable, isEligible } from './sessions.ts';
@@ -29,18 +33,19 @@ function hasRecipient(
   return isForAnySession(message) && !mayWaitForNamed && has(sessions, isEligible);
 }
 
-/** The steps of a range at which the possible states of some sessions grow. */
-function stepsIn(sessions: readonly Session[], first: number, last: number): number[] {
-  const steps = sessions.flatMap(({ spans }) => spans.map(({ from }) => from));
+/** The steps at which a server can have decided about a message: its arrival, and each at which another state has
+ *  become possible before it was stored or bounced. */
+function stepsOf({ sessions }: Context, { account, itself }: Tracked): number[] {
+  const [first, last] = [(itself.arrived ?? sessions.rest).step, (itself.diverted ?? sessions.rest).step];
+  const steps = sessions.of(account).flatMap(({ spans }) => spans.map(({ from }) => from));
   return [first, ...steps.filter((step) => step > first && step <= last)];
 }
 
-/** Whether a message can have found no recipient, between its arrival and the server's decision. */
-export function mayFindNobody({ sessions }: Context, { message, account, itself }: Tracked): boolean {
-  const own = sessions.of(account);
-  const steps = stepsIn(own, (itself.arrived ?? sessions.rest).step, (itself.diverted ?? sessions.rest).step);
-  return steps.some((step) => !hasRecipient(message, own, step, 'every'));
-}
+/** Whether a message can have found no recipient. */
+export const mayFindNobody = (context: Context, tracked: Tracked): boolean =>
+  stepsOf(context, tracked).some(
+    (step) => !hasRecipient(tracked.message, context.sessions.of(tracked.account), step, 'every'),
+  );
 
 /** Safety: a session reads only what may go to it. */
 export function misdeliveryOf(
@@ -57,49 +62,70 @@ export function misdeliveryOf(
   return statesOf(session).every(({ priority = 0 }) => priority < 0) && `${what}, which has opted out`;
 }
 
-/** Judges a message at a rest.
+/** Whether a client has read a message. If the session that it names has been connected all along, only that counts. */
+function isRead({ sessions }: Context, { message, account, itself }: Tracked): boolean {
+  const isAddressee = (session: Session): boolean =>
+    session.jid === message.to && session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isConnected);
+  const addressee = sessions.of(account).find(isAddressee);
+  return itself.readings.some(({ session }) => session === (addressee ?? session));
+}
+
+/** Whether the server may have yet to decide about a message, or a client to read it. */
+function isUnderWay(context: Context, tracked: Tracked): boolean {
+  const { premises, sessions, custodies } = context;
+  const { message, account, itself, isAccepted } = tracked;
+  if (isRead(context, tracked) || itself.diverted !== undefined) return false;
+  if (itself.arrived !== undefined && mayFindNobody(context, tracked)) return false;
+  return (
+    isAccepted !== true
+    || !premises.failures.isHealed([message.from, message.to], sessions.rest.at)
+    || sessions.of(account).some((session) => sessions.isStalled(session))
+    || itself.copies.some((copy) => custodies.isInSocket(copy))
+  );
+}
+
+/** Why a message that has not reached its recipient gets no verdict. */
+function skipOf({ premises, sessions }: Context, { message, account, itself, isAccepted }: Tracked): Skip | undefined {
+  const { from, sentAt } = message;
+  const statesOf = (session: Session): State[] => session.statesIn((itself.arrived ?? sessions.rest).step, Infinity);
+  const hasEnded = (session: Session): boolean =>
+    !isConnected(session.latest) && statesOf(session).some(({ route }) => route !== 'ended');
+  return firstOf({
+    block: premises.mayBlock(account, from, sentAt) || premises.mayBlock(from, account, sentAt),
+    removal: premises.wasRemoved(from, sentAt) || premises.wasRemoved(account, sentAt),
+    inactive:
+      message.isChatState
+      && sessions
+        .of(account)
+        .flatMap(statesOf)
+        .some(({ isActive }) => !isActive),
+    'session-ended': !message.isDurable && !itself.diverted && sessions.of(account).some(hasEnded),
+    'not-accepted': !isAccepted && !itself.diverted,
+  });
+}
+
+/** Judges a message at a rest. Nothing is owed for one that can't have found a recipient.
  *  @param isLast nothing may be put off any more
  *  @returns false while it may still be on its way */
 export function judgeReach(context: Context, tracked: Tracked, isLast: boolean): boolean {
-  const { premises, sessions, custodies, ledgers } = context;
-  const { message, account, itself, error, isAccepted } = tracked;
-  const { from, to, sentAt } = message;
-  const own = sessions.of(account);
-  const isRead = itself.readings.length > 0;
-  const isUnderWay = (): boolean =>
-    isAccepted !== true
-    || !premises.failures.isHealed([from, to], sessions.rest.at)
-    || own.some((session) => sessions.isStalled(session))
-    || itself.copies.some((copy) => custodies.isInSocket(copy));
-  const isDecided = isRead || itself.diverted !== undefined || (itself.arrived && mayFindNobody(context, tracked));
-  if (!isDecided && !isLast && isUnderWay()) return false;
-
-  const first = (itself.arrived ?? sessions.rest).step;
-  const steps = stepsIn(own, first, Math.max(first, (itself.diverted ?? sessions.rest).step));
-  if (itself.holder === undefined || !steps.some((step) => hasRecipient(message, own, step, 'some'))) return true;
-  const isDelivered = isRead && (itself.diverted?.step ?? Infinity) >= (itself.copies[0] as Copy).written.step;
-  const hasHad = (isSo: (state: State) => boolean): boolean =>
-    own.some((session) => session.spans.some((span) => span.until >= first && isSo(span.state)));
-  const hasEnded = ({ spans, latest }: Session): boolean =>
-    latest.route !== 'connected' && spans.some(({ state, until }) => state.route !== 'ended' && until >= first);
-  const ledger = ledgers.reach;
-  if (isDelivered || (itself.arrived !== undefined && mayFindNobody(context, tracked))) ledger.check(false);
-  else if (premises.mayBlock(account, from, sentAt) || premises.mayBlock(from, account, sentAt)) ledger.skip('block');
-  else if ([from, account].some((each) => premises.wasRemoved(each, sentAt))) ledger.skip('removal');
-  else if (message.isChatState && hasHad(({ isActive }) => !isActive)) ledger.skip('inactive');
-  else if (!message.isDurable && itself.diverted === undefined && own.some(hasEnded)) ledger.skip('session-ended');
-  else if (isAccepted !== true && itself.diverted === undefined) ledger.skip('not-accepted');
-  else {
-    const outcome = itself.isStored ? 'is stored' : error.holder === undefined ? 'is read by nobody' : 'is bounced';
+  const { premises, sessions, ledgers } = context;
+  const { message, account, itself, error } = tracked;
+  if (!isLast && isUnderWay(context, tracked)) return false;
+  const isOwed = stepsOf(context, tracked).some((step) => hasRecipient(message, sessions.of(account), step, 'some'));
+  if (itself.holder === undefined || !isOwed) return true;
+  const isDelivered =
+    isRead(context, tracked)
+    && itself.copies.some(({ written }) => written.step <= (itself.diverted?.step ?? Infinity));
+  const isAllowed = isDelivered || (itself.arrived !== undefined && mayFindNobody(context, tracked));
+  const skip = isAllowed ? undefined : skipOf(context, tracked);
+  const outcome = itself.isStored ? 'is stored' : error.holder === undefined ? 'is not read' : 'is bounced';
+  const excuse = (): Excuse | undefined => {
     const isHeldUp = itself.arrived === undefined || error.holder === message.origin;
-    const outage = isHeldUp
-      ? premises.failures.find(['link', 'limits', 'crash', 'stop'], [from, to], sentAt)
-      : undefined;
-    ledger.check(`${message.name} ${outcome}, though a client is connected`, () => {
-      return itself.loss ?? lostIn(itself.failureOf('store') ?? (message.origin === message.home ? undefined : outage));
-    });
-  }
-  if (isDelivered) judgeFirstPresence(context, tracked, first);
+    return itself.loss ?? lostIn(itself.failureOf('store') ?? (isHeldUp ? outageOf(premises, message) : undefined));
+  };
+  if (skip !== undefined) ledgers.reach.skip(skip);
+  else ledgers.reach.check(!isAllowed && `${message.name} ${outcome}, though a client is connected`, excuse);
+  if (isDelivered && itself.arrived !== undefined) judgeFirstPresence(context, tracked, itself.arrived.step);
   return true;
 }
 
@@ -120,8 +146,8 @@ function judgeFirstPresence({ premises, sessions, ledgers }: Context, tracked: T
       route !== 'ended' && priority > (latest.priority ?? 0);
     if (!isPending || !isOnly || !isAvailable(latest)) continue;
     if (own.some((other) => other.statesIn(arrival, Infinity).some(isHigher))) continue;
-    const isRead = itself.readings.some((copy) => copy.session === session && copy.item.form !== 'carbon');
-    if (isRead) ledgers.firstPresence.check(false);
+    const hasRead = itself.readings.some((copy) => copy.session === session && copy.item.form !== 'carbon');
+    if (hasRead) ledgers.firstPresence.check(false);
     else if (sessions.isStalled(session)) ledgers.firstPresence.skip('not-reading');
     else if (session.isPresenceInDoubt) ledgers.firstPresence.skip('failure');
     else if (premises.mayBlock(account, message.from, message.sentAt)) ledgers.firstPresence.skip('block');

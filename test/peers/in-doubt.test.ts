@@ -189,3 +189,12 @@ test.each([
   expect(named(mantua.read, 'iq')).toHaveLength(requests);
   expect(presenceFrom(juliet, `${room}/romeo`)).toEqual(isThere ? ['available'] : ['available', 'unavailable']);
 });
+
+test('a link that brings presence is not idle, so no presence crosses its closing tag', async () => {
+  const { mantua, pass } = await withMantua({ idleMs: 10_000 });
+  for (let times = 0; times < 8; times += 1) {
+    mantua.say(`<presence from='${ROMEO}/desk' to='${JULIET}' type='unavailable'/>`);
+    await pass(5_000);
+  }
+  expect([mantua.sockets.size, mantua.main!.writable]).toEqual([1, true]);
+});

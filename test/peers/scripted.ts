@@ -71,7 +71,7 @@ class Mantua {
   }
 }
 
-export async function withMantua({ hasManagement = false } = {}) {
+export async function withMantua({ hasManagement = false, idleMs = DAY_MS } = {}) {
   const mantua = Object.assign(new Mantua(), { hasManagement });
   const listener = createServer((socket) => mantua.accept(socket)).listen(0, '127.0.0.1');
   await once(listener, 'listening');
@@ -80,7 +80,7 @@ export async function withMantua({ hasManagement = false } = {}) {
   onTestFinished(() => void vi.useRealTimers());
   const { server } = await lookedAt({
     ports: { c2s: 0, c2sTls: false, http: false, https: false, s2s: 0, s2sTls: false },
-    s2s: { enabled: true, requireTls: false, idleMs: DAY_MS, allow: ['mantua.test'], targets },
+    s2s: { enabled: true, requireTls: false, idleMs, allow: ['mantua.test'], targets },
     limits: { silenceMs: DAY_MS },
     drainTimeoutMs: 5_000,
   });

@@ -1,0 +1,132 @@
+/** The specification on logs that are written out: a race allows each of its outcomes and no other, and a failure
+ *  excuses only the loss of a last copy. @module */
+import { describe, expect, test } from 'vitest';
+import { Failures } from '../../properties/simulator/failures.ts';
+import { Obligations } from '../../properties/simulator/obligations.ts';
+import type { Connection, Event, Item, Message } from '../../properties/specification/log.ts';
+import { Specification } from '../../properties/specification/specification.ts';
+import { statements } from '../../properties/specification/statements.ts';
+
+const [site, JULIET, ROMEO] = ['verona.test', 'juliet@verona.test', 'romeo@verona.test'];
+const connectionOf = (): Connection => ({ site, peer: 'client' });
+const [phone, desk, romeo] = [connectionOf(), connectionOf(), connectionOf()];
+const on =
+  (type: 'consumed' | 'written' | 'read') =>
+  (connection: Connection, item: Item): Event => ({ type, connection, item });
+const [consumed, written, read] = [on('consumed'), on('written'), on('read')];
+const told = (connection: Connection, item: Item) => [written(connection, item), read(connection, item)];
+const presence = (priority?: number): Item => ({ is: 'presence', priority });
+const idle: Event = { type: 'idle', site };
+const rest = (phase: 'acts' | 'last login' = 'acts'): Event => ({ type: 'rest', phase, stalled: new Set() });
+const closingTag: Item = { is: 'closing tag' };
+
+function messageOf(isLasting = true) {
+  const kind = { target: 'account', type: 'chat', isChatState: false, isDurable: true, isLasting } as const;
+  const way = { from: ROMEO, to: JULIET, origin: site, home: site, isFromProgram: false, sentAt: 0 };
+  const message: Message = { id: 'm', name: 'm', ...kind, ...way };
+  const item = {
+    is: 'message',
+    message,
+    isError: false,
+    form: 'itself',
+    to: JULIET,
+    isDelayed: false,
+    stanzaId: '1',
+  } as const;
+  const destroyed = (kind: 'crash' | 'connection', socket?: Connection): Event => {
+    return {
+      type: 'destroyed',
+      failure: { kind, at: site, from: 0, until: 0 },
+      stanzas: [item],
+      ...(socket && { socket }),
+    };
+  };
+  const sent: Event[] = [{ type: 'sent', message }, consumed(romeo, item), { type: 'accepted', message }];
+  return { item, sent, destroyed, stored: { type: 'committed', stanza: item, as: 'offline' } as Event };
+}
+
+/** The verdicts of one statement, on a log that begins with the logins of Romeo and of Juliet's phone. */
+function verdictsOf(judged: keyof typeof statements, log: (Event | Event[])[]): string[] {
+  const [failures, verdicts] = [new Failures(), [] as string[]];
+  const ledgers = Object.entries(statements).map(([key, statement]) => {
+    const note = (verdict: string) => void (key === judged && verdicts.push(verdict));
+    return [key, new Obligations(statement, failures, { settled: note, violated: () => note('violated') })];
+  });
+  const premises = {
+    ...{ accounts: [JULIET, ROMEO], hasArchive: true, savesSessions: false, drainTimeoutMs: 5, lingerMs: 5, failures },
+    ...{ hasRoomFor: () => true, longestAbsenceMs: () => 1_000, mayBlock: () => false, wasRemoved: () => false },
+  };
+  const specification = new Specification(premises, Object.fromEntries(ledgers));
+  const logins = [
+    written(romeo, { is: 'bound', jid: `${ROMEO}/a` }),
+    written(phone, { is: 'bound', jid: `${JULIET}/a` }),
+  ];
+  for (const [step, event] of [logins, rest(), ...log, rest('last login')].flat().entries())
+    specification.take({ ...event, step, at: step });
+  return verdicts;
+}
+
+const { item, sent, stored, destroyed } = messageOf();
+const optOut = consumed(phone, presence(-1));
+const counting = written(phone, { is: 'enabled', token: undefined });
+
+describe('the first guarantee', () => {
+  test.each<[string, (Event | Event[])[], string[]]>([
+    ['delivered without presence', [sent, told(phone, item)], ['judged']],
+    ['stored without presence', [sent, stored], ['violated']],
+    ['stored in a race with unavailable presence', [consumed(phone, presence()), sent, stored], ['violated']],
+    [
+      'stored, and read after a presence',
+      [sent, stored, consumed(phone, presence(0)), told(phone, item)],
+      ['violated'],
+    ],
+    ['delivered in a race with an opt-out', [optOut, sent, told(phone, item)], ['judged']],
+    ['stored in a race with an opt-out', [sent, optOut, stored], ['judged']],
+    ['stored before an opt-out', [sent, stored, optOut], ['violated']],
+    ['delivered after an opt-out', [optOut, idle, sent, told(phone, item)], ['violated']],
+    ['stored in a race with a logout', [sent, consumed(phone, closingTag), stored], ['judged']],
+  ])('%s', (_what, log, verdicts) => expect(verdictsOf('reach', log)).toEqual(verdicts));
+});
+
+describe('the second guarantee', () => {
+  const visit = (isInside: boolean): Item => ({ is: 'visit', room: 'hall@rooms.mantua.test', isInside });
+  const entered = [consumed(phone, visit(true)), ...told(phone, visit(true))];
+  test.each<[string, (Event | Event[])[], string]>([
+    ['the goodbye, and then the closing tag', [entered, told(phone, visit(false))], 'judged'],
+    ['no goodbye of the room', [entered], 'violated'],
+    ['a goodbye that is written and never read', [entered, written(phone, visit(false))], 'violated'],
+    ['no goodbye of its own', [told(phone, presence(0))], 'violated'],
+  ])('%s', (_what, log, verdict) =>
+    expect(verdictsOf('goodbye', [...log, told(phone, closingTag)])).toEqual([verdict]),
+  );
+});
+
+describe('a loss', () => {
+  const passing = messageOf(false);
+  const returned: Event = { type: 'returned', connection: phone, stanzas: [item] };
+  test.each<[string, (Event | Event[])[], string]>([
+    ['of an archived message in a crash', [sent, destroyed('crash')], 'violated'],
+    ['of another message in a crash', [passing.sent, passing.destroyed('crash')], 'in-memory'],
+    ['of one that the store had at the crash', [passing.sent, passing.stored, passing.destroyed('crash')], 'violated'],
+    ['of one that the store got after it', [passing.sent, passing.destroyed('crash'), passing.stored], 'violated'],
+    ['in a dead socket', [sent, written(phone, item), destroyed('connection', phone)], 'dead-socket'],
+    [
+      'in one that has given it back',
+      [sent, written(phone, item), returned, destroyed('connection', phone)],
+      'violated',
+    ],
+    ['with acknowledgements', [counting, sent, written(phone, item), destroyed('connection', phone)], 'violated'],
+  ])('%s', (_what, log, verdict) => expect(verdictsOf('conservation', log)).toEqual([verdict]));
+});
+
+describe('a repetition for a later session', () => {
+  const first = [counting, consumed(phone, presence(0)), idle, ...sent, ...told(phone, item)];
+  const again = [written(desk, { is: 'bound', jid: `${JULIET}/b` }), ...told(desk, item)];
+  const acknowledged: Event = { type: 'acknowledged', connection: phone };
+  test.each<[string, Event[], string]>([
+    ['before an acknowledgement', [], 'judged'],
+    ['after it', [acknowledged], 'violated'],
+    ['after a crash right behind it', [acknowledged, destroyed('crash')], 'repeated'],
+    ['after a later crash', [acknowledged, rest(), destroyed('crash')], 'violated'],
+  ])('%s', (_what, between, verdict) => expect(verdictsOf('once', [first, between, again]).at(-1)).toBe(verdict));
+});
