@@ -1,4 +1,4 @@
-/** Mechanical mutants of the core, made from its syntax tree with the usual operators of Stryker. Left out are types,
+/** Mechanical mutants of the server, made from its syntax tree with the usual operators of Stryker. Left out are types,
  *  texts, what is thrown, invariants, and code outside functions, which runs before a mutant can be switched on.
  *  @module */
 import { createHash } from 'node:crypto';
@@ -8,8 +8,14 @@ import ts from 'typescript';
 import { root } from './fault.ts';
 import type { CodeMutant } from './schemata.ts';
 
-const CORE = 'src/core/';
-const folders = ['messages', 'sessions', 'presence', 'homes', 'federation/link', 'features/push'];
+/** The folders and files of `src` that are measured. */
+const measured = [
+  /^core\/(messages|sessions|presence|homes|federation|backend|features\/push)\//,
+  /^core\/state\/(inbox|backlog|store-cursor)\./,
+  /^runtime\/bosh\//,
+  /^server\/operations\//,
+  /^server\/control\/(accounts|invitations|rooms)\./,
+];
 
 /** The most characters of code that a name quotes. */
 const MAX_QUOTED = 120;
@@ -124,7 +130,7 @@ export function mutantsIn(file: string, source: string): CodeMutant[] {
     for (const { change, text, form } of isInFunction ? mutationsOf(node) : []) {
       const code = node.getText().replace(/\s+/g, ' ');
       const old = code.length > MAX_QUOTED ? `${code.slice(0, MAX_QUOTED)}…` : code;
-      const name = `${file.replace(CORE, '')} ${scope.join('.')}: ${old} → ${change}`;
+      const name = `${file.replace(/^src\/(core\/)?/, '')} ${scope.join('.')}: ${old} → ${change}`;
       const count = (seen.get(name) ?? 0) + 1;
       seen.set(name, count);
       const start = node.getStart();
@@ -139,15 +145,12 @@ export function mutantsIn(file: string, source: string): CodeMutant[] {
   return mutants;
 }
 
-/** Every mutant of the folders that are measured. */
+/** Every mutant of the files that are measured. */
 export function population(): CodeMutant[] {
-  return folders
-    .flatMap((folder) =>
-      readdirSync(join(root, CORE, folder), { recursive: true, encoding: 'utf8' }).map((file) =>
-        join(CORE, folder, file).replaceAll(sep, '/'),
-      ),
-    )
-    .filter((file) => file.endsWith('.ts'))
+  return readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+    .map((file) => file.replaceAll(sep, '/'))
+    .filter((file) => file.endsWith('.ts') && measured.some((pattern) => pattern.test(file)))
+    .map((file) => `src/${file}`)
     .sort()
     .flatMap((file) => mutantsIn(file, readFileSync(join(root, file), 'utf8')));
 }
