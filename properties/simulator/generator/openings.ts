@@ -95,6 +95,14 @@ export const openings: Readonly<Record<string, Opening>> = {
     settings: { servers: 2 },
     acts: [join(NURSE, REMOTE_ROOM), join(PHONE, REMOTE_ROOM), join(ROMEO, REMOTE_ROOM)],
   },
+  'a goodbye to a remote room that is cut off': {
+    settings: { servers: 2 },
+    acts: [
+      join(PHONE, REMOTE_ROOM),
+      { do: 'link', how: 'partition', forMs: 120_000, then: 'none' },
+      { do: 'close', by: PHONE, how: 'tag', then: 10 },
+    ],
+  },
   'a full socket': {
     acts: [available(PHONE), { do: 'read', by: PHONE, speed: 'stopped', then }, burst(ROMEO, PHONE, 20)],
   },
