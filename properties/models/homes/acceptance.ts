@@ -1,8 +1,6 @@
 /** Which messages count as repetitions after the death of a home. Spec: docs/explanation/cluster.md. Not here: the
  *  histories (repeated.ts). @module */
-import { HALL } from './hall.ts';
-
-export const [JULIET, ROMEO] = ['juliet@verona.test', 'romeo@verona.test'];
+import { JULIET, ROOM } from '../cast.ts';
 
 /** How long a client's messages may be repetitions after a failed resumption, and how far back a room looks. */
 export const REPEATING_MS = 60_000;
@@ -28,11 +26,11 @@ export class Acceptance {
   take(message: Message): void {
     const { from, to, id, isArchived } = message;
     if (from === JULIET && this.now < this.repeatsUntil && id !== undefined && isArchived) {
-      const since = to === HALL ? this.now - ROOM_MEMORY_MS : 0;
+      const since = to === ROOM ? this.now - ROOM_MEMORY_MS : 0;
       const known = this.accepted.filter((each) => each.from === from && each.to === to && each.at >= since);
       if (known.some((each) => each.isArchived && nameOf(each) === nameOf(message))) return;
       // A client repeats in order, so behind a new message all are new. A room may just have refused this one before.
-      if (to !== HALL) this.repeatsUntil = 0;
+      if (to !== ROOM) this.repeatsUntil = 0;
     }
     this.accepted.push({ ...message, at: this.now });
   }

@@ -14,19 +14,19 @@ import { operationOf } from '../../cluster/tap.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import { accountsOf } from '../../world/contents.ts';
 
-/** Of two shards, Juliet has the second and all others the first. The store fails for Tybalt. */
-const jidOf = (name: string): BareJid => `${name}@verona.test` as BareJid;
-export const [JULIET, ROMEO, NURSE, TYBALT] = [jidOf('juliet'), jidOf('romeo'), jidOf('nurse'), jidOf('tybalt')];
+/** Of two shards, Juliet has the second and all others the first. Tybalt has no account. */
+export const TYBALT = 'tybalt@verona.test' as BareJid;
 
-/** A home whose store can stall for one account. */
+/** A home whose store can stall for one account, and fail for one. */
 export class Home {
   readonly store: FullStore;
-  readonly answers: (readonly [id: number, reply: unknown])[] = [];
+  answers: (readonly [id: number, reply: unknown])[] = [];
   reports = 0;
   /** What it has written to clients, and the streams that it has passed to their homes. */
   written = '';
   readonly passed: AuthenticatedStream[] = [];
   readonly timers: string[] = [];
+  failing: BareJid | undefined;
   stalled: BareJid | undefined;
   /** Only this operation stalls, if it is given. */
   stallsAt: string | undefined;
@@ -64,7 +64,7 @@ export class Home {
   }
 
   async #perform(request: number, operation: StoreRequest): Promise<void> {
-    const isFailed = accountsOf(operation).includes(TYBALT);
+    const isFailed = accountsOf(operation).includes(this.failing ?? '?');
     const reply = await (isFailed || operation.op.startsWith('home.') ? null : this.store.perform(operation));
     this.feed(
       isFailed ? { type: 'store.failed', request } : { type: 'store.replied', request, reply: reply as StoreReply },

@@ -6,8 +6,9 @@ import type { ShardRequest } from '../../../src/core/kernel/shard-request.ts';
 import { PRE_AUTH } from '../../../src/core/shards.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../world/random.ts';
+import { NURSE, ROMEO } from '../cast.ts';
 import type { ModelRun } from '../run.ts';
-import { Home, NURSE, ROMEO } from './home.ts';
+import { Home } from './home.ts';
 
 const CREDENTIALS = btoa('\0nurse\0wherefore');
 const channel = {
@@ -60,7 +61,7 @@ export async function logIn(run: ModelRun, home: Home, random: Random): Promise<
   }
   home.feed({ type: 'stream.lost', stream });
   await nextTurn();
-  home.answers.length = 0;
+  home.answers = home.answers.filter(([id]) => id !== 0);
 }
 
 async function removing(home: Home): Promise<Home> {

@@ -1,8 +1,8 @@
 /** Where a session is served, and that this changes, makes no difference to anybody. Not here: how the two runs are
  *  compared (twins.ts). @module */
 import type { World } from '../../simulator/world.ts';
+import { JULIET, ROMEO, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { HALL } from './hall.ts';
 import { SingleNode } from './single-node.ts';
 import { compareTwins } from './twins.ts';
 import type { Interruption } from './twins.ts';
@@ -21,7 +21,7 @@ export const restartChangesNothing: Model = {
     + 'the connections had been lost, whatever state the sessions were in.',
   spec: ['XEP-0198 §5'],
   histories: 26,
-  play: (run) => compareTwins(run, { start: (...all) => run.start(...all), interruptionOf: () => restart }),
+  play: (run) => compareTwins(run, { interruptionOf: () => restart }),
 };
 
 export const homesLookLikeOneCore: Model = {
@@ -45,15 +45,7 @@ export const homesLookLikeOneCore: Model = {
       concerns: (account) => node.shardOf(account) === node.shardOf(owner),
       happen: (world: World) => node.move(world, node.shardOf(owner)),
     });
-    const moves = ['juliet@verona.test', 'juliet@verona.test', 'romeo@verona.test', HALL].map(moveOf);
-    return compareTwins(run, {
-      async start(settings, wrappers) {
-        const world = await run.start(settings, { ...wrappers, wrapCore: node.wrapCore });
-        run.say(`${node.shards} shards`);
-        node.join(world);
-        return world;
-      },
-      interruptionOf: (random) => random.pick([...moves, eviction]),
-    });
+    const moves = [JULIET, JULIET, ROMEO, ROOM].map(moveOf);
+    return compareTwins(run, { node, interruptionOf: (random) => random.pick([...moves, eviction]) });
   },
 };

@@ -1,17 +1,17 @@
 /** The limit of directed presence, for users of this server at any home. Spec: RFC 6121 §4.6, decision 0024. Not here:
  *  those who are elsewhere (../presence/places.ts). @module */
-import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
-import { DOMAIN, GATEWAY, JULIET } from '../cast.ts';
+import { DOMAIN, GATEWAY, JULIET, NURSE, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { presencesIn } from '../stanzas.ts';
 import { SingleNode } from './single-node.ts';
 
-const [ROMEO, NURSE, FRIAR] = [`romeo@${DOMAIN}`, `nurse@${DOMAIN}`, `friar@${GATEWAY}`];
-const ADDRESSES = [ROMEO, `${ROMEO}/phone`, `${ROMEO}/desk`, NURSE, `${NURSE}/phone`, FRIAR];
+const FRIAR = `friar@${GATEWAY}`;
+/** Tybalt has no account. */
+const ADDRESSES = [ROMEO, `${ROMEO}/phone`, `${ROMEO}/desk`, NURSE, `${NURSE}/phone`, `tybalt@${DOMAIN}/x`, FRIAR];
 
 /** Her places are taken, and Romeo's home is slow to say that he has gone. Until it does, her presence for the friar
  *  may become one that must not be sent. */
@@ -23,8 +23,9 @@ async function tellLate(stage: Stage, node: SingleNode, limit: number, random: R
   node.hang(node.shardOf(ROMEO), 0);
   await stage.send(phone, { to: FRIAR });
   const meanwhile = random.pick(['nothing', 'a block', 'a new session']);
-  if (meanwhile === 'a block') await stage.set(desk, `<block xmlns="${NS.blocking}"><item jid="${FRIAR}"/></block>`);
+  if (meanwhile === 'a block') await stage.block(desk, FRIAR, true);
   if (meanwhile === 'a new session') await stage.logIn(0);
+  if (random.chance(0.3)) await stage.act('the next home hangs, too', () => node.open(world, node.shardOf(ROMEO), 1));
   await stage.act("romeo's home is replaced", () => node.open(world, node.shardOf(ROMEO)));
   stage.expect('elsewhere', meanwhile === 'nothing' ? [{ from: phone.jid, to: FRIAR, type: 'available' }] : []);
   const refusals = presencesIn(run.take(phone)).length;
@@ -78,7 +79,7 @@ export const placesOfUsers: Model = {
         wereAvailable.add(session.account);
       }
       if (random.chance(0.15) && told.delete(to)) await stage.send(juliet, { to, type: 'unavailable' });
-      run.expect('addresses kept', stage.site.server.core.census().directed, told.size);
+      run.expect('addresses kept', stage.census.directed, told.size);
     }
     // With two shards, the friar's component is connected at Romeo's home.
     if (node?.shards === 3) for (const random of run.steps(1)) await tellLate(stage, node, limit, random);

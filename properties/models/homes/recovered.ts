@@ -8,9 +8,10 @@ import { deviceOf, nickOf } from '../../simulator/perform/cast.ts';
 import { close, enter, messageOf } from '../../simulator/perform/clients.ts';
 import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
+import { ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { HALL, createRoom } from './hall.ts';
+import { createRoom, defaultRooms } from './hall.ts';
 import { Restarts } from './restarts.ts';
 import type { Restart } from './restarts.ts';
 
@@ -18,10 +19,8 @@ const CRYPT = 'crypt@rooms.mantua.test';
 const resuming = { ...plainProfile, management: 'resumption' } as const;
 const profiles = [resuming, resuming, { ...resuming, presence: 0 }, plainProfile, { ...plainProfile, presence: 0 }];
 
-function stanzasOf(run: ModelRun, { sessions }: Device, name: string): Element[] {
-  const heard = sessions.flatMap((session) => run.take(session));
-  return heard.flatMap((each) => (typeof each !== 'string' && each.name === name ? each : []));
-}
+const stanzasOf = (stage: Restarts, { sessions }: Device, name: string): Element[] =>
+  sessions.flatMap((session) => stage.stanzas(session, name));
 
 function restartOf(random: Random): Restart {
   const listing = ['note.list', random.between(1, 3)] as const;
@@ -53,7 +52,8 @@ class History {
   /** The store has failed in the last recovery. */
   #wasLate = false;
 
-  constructor(run: ModelRun, world: World, restarts: Restarts) {
+  constructor(restarts: Restarts) {
+    const { run, world } = restarts;
     [this.#run, this.#world, this.#restarts] = [run, world, restarts];
     this.#nurse = deviceOf(world, 4);
     this.#target = world.settings.contacts === 'none' && run.random.chance(0.5) ? this.#nurse.jid : this.#nurse.account;
@@ -84,13 +84,13 @@ class History {
 
   visit(room: string): void {
     this.#run.say(`${this.#nurse.jid} enters ${room}`);
-    if (room === HALL) this.#truth.add(`${HALL}/nurse`);
+    if (room === ROOM) this.#truth.add(`${ROOM}/nurse`);
     this.#nurse.online((session) => enter(session, room, 'nurse'));
   }
 
   /** Sessions and rooms go on only after an orderly stop, if the next start comes soon and can read them. */
   async restart(random: Random): Promise<void> {
-    const restart = restartOf(random);
+    const restart = { ...restartOf(random), diesAgain: random.chance(0.2) };
     const { signal, fails, damage, downMs, isBusy } = restart;
     this.#wasLate = fails !== undefined;
     const isSaved = signal === 'SIGTERM' && (damage ?? isBusy) === undefined;
@@ -102,10 +102,10 @@ class History {
     // What is not archived is only in memory, or in what a stop has saved.
     const owed = sent.filter((id) => id.startsWith('archived') || isSaved);
     if (!isRestored) this.#truth.clear();
-    await this.#restarts.restart(this.#world, restart, async () => {
+    await this.#restarts.restart(restart, async () => {
       if (sent.length > 0 && random.chance(0.5)) romeo.logIn(true);
       if (isRestored) return online.forEach((device) => device.logIn(true));
-      if (random.chance(0.4)) this.visit(HALL);
+      if (random.chance(0.4)) this.visit(ROOM);
       for (const device of devices) if (random.chance(0.5)) await this.comeOrGo(random, device);
     });
     if (sent.length > 0) await this.#judgeMessages(romeo, owed);
@@ -118,12 +118,12 @@ class History {
     const romeo = deviceOf(this.#world, 2);
     romeo.online(() => {});
     await this.#run.rest();
-    await this.#restarts.restart(this.#world, { signal: 'SIGTERM', removes: romeo.account });
+    await this.#restarts.restart({ signal: 'SIGTERM', removes: romeo.account });
     this.#run.expect('sessions', this.#world.sites[0]?.server.core.census().resources, 0);
   }
 
   judge(): void {
-    const stanzas = stanzasOf(this.#run, this.#nurse, 'presence');
+    const stanzas = stanzasOf(this.#restarts, this.#nurse, 'presence');
     const [before, goodbyes] = [new Set(this.#beliefs), new Set<string>()];
     for (const { from = '', to, type } of stanzas.map(({ attrs }) => attrs)) {
       if (!/^juliet.*\/|\/juliet|^hall/.test(from)) continue;
@@ -140,14 +140,16 @@ class History {
 
   async #judgeMessages(romeo: Device, owed: readonly string[]): Promise<void> {
     romeo.online(() => {});
-    await this.#world.loop.pass(100);
-    const read = stanzasOf(this.#run, romeo, 'message').map(({ attrs: { id } }) => id);
+    // Each page of stored messages waits until the one before is acknowledged.
+    await this.#run.rest();
+    const read = stanzasOf(this.#restarts, romeo, 'message').map(({ attrs: { id } }) => id);
     this.#run.expect('romeo reads', read.sort(), owed.toSorted());
     if (romeo.session !== undefined) close(this.#world, romeo.session, 'tag');
   }
 
   async #writeToSleeper(random: Random, romeo: Device): Promise<string[]> {
-    const ids = ['archived', random.pick(['archived', 'other'])].map((kind) => `${kind}${this.#world.nextNumber()}`);
+    const kinds = Array.from({ length: random.between(1, 4) }, () => random.pick(['archived', 'archived', 'other']));
+    const ids = kinds.map((kind) => `${kind}${this.#world.nextNumber()}`);
     this.#run.say(`${romeo.jid} loses its connection, and is sent ${ids.join(', ')}`);
     romeo.online(() => {});
     await this.#world.loop.pass(100);
@@ -174,9 +176,12 @@ export const goodbyesAfterRestart: Model = {
     const restarts = new Restarts(run);
     const contacts = run.random.pick(['both', 'none'] as const);
     const config = { 'resumption.acrossRestarts': true };
-    const world = await run.start({ servers: 2, contacts, config, profiles }, { wrapStore: restarts.wrapStore });
-    const history = new History(run, world, restarts);
-    for (const room of [HALL, CRYPT]) await createRoom(world, room);
+    const { world } = await restarts.start({ servers: 2, contacts, config, profiles });
+    const history = new History(restarts);
+    const stored = [ROOM, CRYPT].filter(() => run.random.chance(0.6));
+    run.say(`stored rooms: ${stored.join(', ') || 'none'}`);
+    for (const room of stored) await createRoom(world, room);
+    world.judges = [...world.judges, defaultRooms(world)];
     history.visit(CRYPT);
     await run.rest();
     for (const random of run.steps(6)) {
@@ -184,7 +189,7 @@ export const goodbyesAfterRestart: Model = {
       else await history.comeOrGo(random);
       await world.loop.pass(100);
       history.judge();
-      if (random.chance(0.4)) history.visit(HALL);
+      if (random.chance(0.4)) history.visit(ROOM);
       await run.rest();
       history.judge();
     }
@@ -205,9 +210,9 @@ export const outboundAfterRestart: Model = {
   histories: 8,
   async play(run) {
     const restarts = new Restarts(run);
-    const world = await run.start({ servers: 2, profiles }, { wrapStore: restarts.wrapStore });
+    const { world } = await restarts.start({ servers: 2, profiles });
     const [juliet, nurse] = [deviceOf(world, 0), deviceOf(world, 4)];
-    const ids = Array.from({ length: run.random.between(2, 12) }, (_, index) => `m${index}`);
+    const ids = Array.from({ length: run.random.between(1, 14) }, (_, index) => `m${index}`);
     for (const device of [juliet, nurse]) device.online(() => {});
     await run.rest();
     run.say(`${juliet.jid} writes ${ids.length} messages, and the link for them is being set up`);
@@ -219,12 +224,13 @@ export const outboundAfterRestart: Model = {
     run.check(!isAccepted() && 'the messages are not acknowledged while their link is being set up');
     world.network.scripted.clear();
     for (const random of run.steps(2)) {
-      await restarts.restart(world, {
+      await restarts.restart({
+        diesAgain: random.chance(0.3),
         signal: 'SIGKILL',
         ...(random.chance(0.5) && { fails: ['note.list', 1] as const }),
       });
       await run.rest();
-      const read = stanzasOf(run, nurse, 'message').map((each) => each.getChild('delay') && each.attrs.id);
+      const read = stanzasOf(restarts, nurse, 'message').map((each) => each.getChild('delay') && each.attrs.id);
       run.expect('the nurse reads, with a stamp', read, ids.splice(0));
     }
   },

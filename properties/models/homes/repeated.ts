@@ -3,7 +3,6 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
@@ -11,11 +10,13 @@ import { deviceOf, nickOf } from '../../simulator/perform/cast.ts';
 import { enter } from '../../simulator/perform/clients.ts';
 import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET, ROMEO, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { Acceptance, JULIET, REPEATING_MS, ROMEO, nameOf } from './acceptance.ts';
+import { Stage } from '../stage.ts';
+import { Acceptance, REPEATING_MS, nameOf } from './acceptance.ts';
 import type { Message } from './acceptance.ts';
-import { HALL, createRoom } from './hall.ts';
+import { createRoom } from './hall.ts';
 import { SingleNode } from './single-node.ts';
 
 /** Long enough for anything here to be over. All pauses of a history together are far below the times above. */
@@ -23,45 +24,45 @@ const PAUSE_MS = 100;
 
 const nameIn = (message: Element): string => nameOf({ id: message.attrs.id, text: message.getChildText('body') ?? '' });
 
-/** A store may answer with less than was asked for. Then only a search that turns the pages finds an old message. */
-function wrapStore(store: FullStore): FullStore {
-  const perform = (request: AnyRequest): Promise<unknown> =>
-    store.perform((request.op === 'archive.read' && request.isLast ? { ...request, limit: 20 } : request) as never);
-  return { ...store, perform } as FullStore;
-}
-
 class History {
   readonly model = new Acceptance();
+  readonly #stage: Stage;
   readonly #run: ModelRun;
   readonly #world: World;
   readonly #node: SingleNode;
+  /** Those to whom messages go. */
+  readonly #recipients: readonly string[];
   readonly #juliet: Device;
   readonly #nurse: Device;
   /** The ids of Juliet's messages that the room has refused. Her archive keeps their errors, since she may resume. */
   readonly #refused = new Set<string | undefined>();
 
-  constructor(run: ModelRun, world: World, node: SingleNode) {
-    [this.#run, this.#world, this.#node] = [run, world, node];
+  constructor(stage: Stage, node: SingleNode, hasRoom: boolean) {
+    const { run, world } = stage;
+    [this.#stage, this.#run, this.#world, this.#node] = [stage, run, world, node];
+    this.#recipients = hasRoom ? [ROMEO, ROMEO, ROMEO, ROOM, ROOM] : [ROMEO];
     [this.#juliet, this.#nurse] = [deviceOf(world, 0), deviceOf(world, 4)];
   }
 
-  /** Those who write are online and in the room. Romeo is away. */
+  /** Those who write are online, and in the room if there is one. Romeo is away. */
   async gather(): Promise<void> {
     for (const device of [this.#juliet, this.#nurse])
-      device.online((session) => void (session.view.rooms.has(HALL) || enter(session, HALL, nickOf(device))));
-    await this.#pause();
+      device.online((session) => {
+        if (this.#recipients.includes(ROOM) && !session.view.rooms.has(ROOM)) enter(session, ROOM, nickOf(device));
+      });
+    await this.#stage.settle();
   }
 
   /** Messages from a small set, so that ids and texts come again, together and apart. */
   async writeAlike(random: Random): Promise<void> {
-    const to = random.pick([ROMEO, ROMEO, HALL]);
+    const to = random.pick(this.#recipients);
     for (let count = random.between(1, 4); count > 0; count -= 1) {
       const earlier = this.model.accepted.filter((each) => each.to === to && each.text.length === 1);
       const other = {
         // A room makes up an id.
-        id: to === HALL || random.chance(0.8) ? random.pick(['m1', 'm1', 'm&2']) : undefined,
+        id: to === ROOM || random.chance(0.8) ? random.pick(['m1', 'm1', 'm&2']) : undefined,
         text: random.pick(['a', 'b']),
-        isArchived: to === HALL || random.chance(0.85),
+        isArchived: to === ROOM || random.chance(0.85),
       };
       const like = earlier.length > 0 && random.chance(0.6) ? random.pick(earlier) : other;
       await this.#write([{ ...like, to, from: random.chance(0.8) ? JULIET : this.#nurse.account }]);
@@ -71,7 +72,7 @@ class History {
   /** More than the first page of the search, of which the oldest comes again. Once, so that the search has an end. */
   async writeMany(random: Random): Promise<void> {
     if (this.model.accepted.length > 18) return;
-    const messages = this.#fresh(random.pick([ROMEO, HALL]), random.between(19, 23));
+    const messages = this.#fresh(random.pick(this.#recipients), random.between(19, 23));
     await this.#write(messages);
     await this.replaceHome(JULIET);
     await this.#write(messages.slice(0, 1));
@@ -82,17 +83,17 @@ class History {
     const messages = this.#fresh(ROMEO, 1);
     await this.#write(messages);
     await this.replaceHome(JULIET);
-    this.#world.sites[0]?.disk.stall(1.5 * PAUSE_MS);
+    this.#stage.site.disk.stall(1.5 * PAUSE_MS);
     await this.#write(messages);
     this.model.repeatsUntil += this.wait(random);
-    await this.#pause();
+    await this.#stage.settle();
     if (random.chance(0.5)) this.wait(random);
     await this.#write(messages);
   }
 
   /** What goes to one occupant is a chat, which its sender's archive has. */
   async writeToOccupant(): Promise<void> {
-    await this.#write(this.#fresh(`${HALL}/${nickOf(this.#nurse)}`, 1));
+    await this.#write(this.#fresh(`${ROOM}/${nickOf(this.#nurse)}`, 1));
   }
 
   /** @returns by how many milliseconds the clock has jumped */
@@ -108,7 +109,7 @@ class History {
   async replaceHome(owner: string): Promise<boolean> {
     this.#run.say(`the home of ${owner} dies`);
     this.#node.open(this.#world, this.#node.shardOf(owner));
-    await this.#pause();
+    await this.#stage.settle();
     const isLost = this.#juliet.session === undefined;
     if (isLost) this.model.repeatsUntil = this.model.now + REPEATING_MS;
     await this.gather();
@@ -117,18 +118,20 @@ class History {
 
   /** Wherever the home stops, each message is accepted once, unless a room that has lost its occupants refuses it. */
   async dieMidway(random: Random): Promise<void> {
-    const to = random.pick([ROMEO, ROMEO, HALL]);
+    const to = random.pick(this.#recipients);
     const [owner, steps] = [random.pick([JULIET, to]), random.below(8)];
     const messages = this.#fresh(to, random.between(1, 3));
     const { session } = this.#juliet;
     this.#run.say(`the home of ${owner} hangs after ${steps} steps`);
     this.#node.hang(this.#node.shardOf(owner), steps);
     await this.#send(messages);
+    if (random.chance(0.3))
+      await this.#stage.act('its successor hangs, too', () =>
+        this.#node.open(this.#world, this.#node.shardOf(owner), random.below(12)),
+      );
     if (await this.replaceHome(owner)) await this.#send(messages);
-    const heard = session === undefined || owner !== HALL ? [] : this.#run.take(session);
-    const refused = heard.flatMap((each) =>
-      typeof each !== 'string' && each.attrs.type === 'error' ? each.attrs.id : [],
-    );
+    const heard = owner === ROOM ? this.#stage.stanzas(session, 'message', 'presence') : [];
+    const refused = heard.flatMap(({ attrs }) => (attrs.type === 'error' ? attrs.id : []));
     for (const id of refused) this.#refused.add(id);
     for (const message of messages) if (!refused.includes(message.id)) this.model.take(message);
     // Whether the last of them was new to the server is unknown, and this one is.
@@ -137,13 +140,13 @@ class History {
 
   async judgeArchives(): Promise<void> {
     const owners: readonly (readonly [string, (message: Message) => boolean])[] = [
-      [JULIET, ({ from, to }) => from === JULIET && to !== HALL],
+      [JULIET, ({ from, to }) => from === JULIET && to !== ROOM],
       [ROMEO, ({ to }) => to === ROMEO],
-      [HALL, ({ to }) => to === HALL],
+      [ROOM, ({ to }) => to === ROOM],
     ];
     for (const [owner, isMeant] of owners) {
       const request = { owner: owner as BareJid, isLast: false, limit: 1_000, maxLength: 1_000_000 };
-      const page = await this.#world.sites[0]?.disk.direct.perform({ op: 'archive.read', ...request });
+      const page = await this.#stage.store.perform({ op: 'archive.read', ...request });
       const archived = (page?.messages ?? []).map(({ xml }) => parse(xml));
       const names = archived.filter(({ attrs }) => attrs.type !== 'error').map(nameIn);
       const errors = archived.filter(({ attrs }) => attrs.type === 'error').map(({ attrs }) => attrs.id);
@@ -162,8 +165,7 @@ class History {
     const romeo = deviceOf(this.#world, 2);
     romeo.online((session) => session.broadcast(0));
     await this.#run.rest();
-    const heard = romeo.sessions.flatMap((session) => this.#run.take(session));
-    const names = heard.flatMap((each) => (typeof each !== 'string' && each.name === 'message' ? nameIn(each) : []));
+    const names = romeo.sessions.flatMap((session) => this.#stage.stanzas(session, 'message')).map(nameIn);
     this.#run.expect(
       'romeo reads',
       names,
@@ -183,7 +185,7 @@ class History {
 
   async #send(messages: readonly Message[]): Promise<void> {
     for (const { from, to, id, text, isArchived } of messages) {
-      const attributes = `to="${to}" type="${to === HALL ? 'groupchat' : 'chat'}"`;
+      const attributes = `to="${to}" type="${to === ROOM ? 'groupchat' : 'chat'}"`;
       const named = id === undefined ? '' : ` id="${id.replace('&', '&amp;')}"`;
       const hint = isArchived ? '' : `<no-permanent-store xmlns="${NS.hints}"/>`;
       const claim = `<stanza-id xmlns="${NS.stanzaIds}" by="${from}" id="claimed"/>`;
@@ -191,11 +193,7 @@ class History {
       this.#run.say(`${from}: ${nameOf({ id, text })} to ${to}${isArchived ? '' : ', not for the archive'}`);
       session?.send(`<message ${attributes}${named}><body>${text}</body>${hint}${claim}</message>`);
     }
-    await this.#pause();
-  }
-
-  #pause(): Promise<void> {
-    return this.#world.loop.pass(PAUSE_MS);
+    await this.#stage.settle();
   }
 }
 
@@ -211,10 +209,12 @@ export const repeatedOnce: Model = {
     // With five shards Juliet and Romeo have one home.
     const node = new SingleNode(run.random.pick([5, 6, 6]));
     const profiles = [{ ...plainProfile, management: 'resumption' } as const];
-    const world = await run.start({ profiles }, { wrapCore: node.wrapCore, wrapStore });
-    const history = new History(run, world, node);
-    await createRoom(world);
-    node.join(world);
+    const [hasRoom, contacts] = [run.random.chance(0.85), run.random.pick(['none', 'none', 'both'] as const)];
+    // The search for a repetition ends after four pages, which must hold a whole conversation.
+    const pageSize = run.random.pick([20, 20, Infinity]);
+    const stage = await new Stage(run, PAUSE_MS).start({ profiles, contacts }, { node, pageSize });
+    const history = new History(stage, node, hasRoom);
+    if (hasRoom) await createRoom(stage.world);
     await history.gather();
     for (const random of run.steps(10)) {
       const kind = random.weighted([
@@ -227,7 +227,7 @@ export const repeatedOnce: Model = {
       ] as const);
       if (kind === 'return') await history.replaceHome(JULIET);
       if (kind === 'wait' || (kind === 'return' && random.chance(0.2))) history.wait(random);
-      if (kind === 'return' && random.chance(0.15)) await history.writeToOccupant();
+      if (kind === 'return' && hasRoom && random.chance(0.15)) await history.writeToOccupant();
       if (kind === 'midway') await history.dieMidway(random);
       else if (kind === 'many') await history.writeMany(random);
       else if (kind === 'slowly') await history.repeatSlowly(random);

@@ -9,9 +9,10 @@ import { pack } from '../../../src/core/xml/packed.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import { serverOf } from '../../simulator/perform/cast.ts';
 import type { Random } from '../../world/random.ts';
+import { JULIET, NURSE, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { Home, JULIET, NURSE, ROMEO, TYBALT } from './home.ts';
+import { Home, TYBALT } from './home.ts';
 import { logIn } from './logins.ts';
 
 /** A request, and what is to come of it. */
@@ -31,7 +32,7 @@ interface Asked {
 const messageOf = (id: number, to: string, more = ''): string =>
   `<message from="${JULIET}/phone" to="${to}" type="chat" id="${id}"><body>x</body>${more}</message>`;
 
-function askedOf(random: Random, id: number): Asked {
+function askedOf(random: Random, id: number, { failing }: Home): Asked {
   const to = random.pick([ROMEO, ROMEO, NURSE]);
   const address = random.pick([to, `${to}/phone`]);
   const route = { type: 'stanza.route', to: address, stanza: pack(parse(messageOf(id, address))) } as const;
@@ -43,7 +44,7 @@ function askedOf(random: Random, id: number): Asked {
     [2, { ...stored, request: { type: 'stanza.copy', stanza: route.stanza, recipients }, accounts: [ROMEO, NURSE] }],
     [1, { request: { type: 'stanza.copy', stanza: route.stanza, recipients: [] }, accounts: [], reply: null }],
     [2, { request: { type: 'account.exists', to }, accounts: [to], reply: true }],
-    [1, { request: { type: 'account.exists', to: TYBALT }, accounts: [TYBALT], reply: undefined }],
+    [1, { request: { type: 'account.exists', to: TYBALT }, accounts: [TYBALT], reply: failing ? undefined : false }],
     [1, { request: { ...route, to: JULIET }, accounts: [JULIET], reply: undefined, isReported: true }],
     [1, { request: { type: 'of a later release', recipients } as never, accounts: [], reply: undefined }],
   ]);
@@ -53,8 +54,8 @@ function askedOf(random: Random, id: number): Asked {
  *  @returns the requests by their ids */
 async function burst(run: ModelRun, home: Home, random: Random, limit: number): Promise<ReadonlyMap<number, Asked>> {
   const ids = Array.from({ length: random.between(2, 8) }, (_, index) => 10 * run.stepCount + index);
-  const all = new Map(ids.map((id) => [id, askedOf(random, id)]));
-  const stalled = (home.stalled = random.pick([ROMEO, ROMEO, NURSE]));
+  const all = new Map(ids.map((id) => [id, askedOf(random, id, home)]));
+  const stalled = (home.stalled = random.pick([ROMEO, ROMEO, ROMEO, NURSE, NURSE, TYBALT]));
   const idsFor = (account: BareJid): number[] => ids.filter((id) => all.get(id)?.accounts.includes(account));
   const answered = (): number[] => home.answers.map(([id]) => id).sort((a, b) => a - b);
   run.say(`the store stalls for ${stalled}`);
@@ -72,6 +73,7 @@ async function burst(run: ModelRun, home: Home, random: Random, limit: number): 
   const overlapping = Math.min(limit, [...others, true].indexOf(true));
   const appends = home.waiting.filter(({ 1: { op } }) => op.endsWith('.append')).length;
   if (overlapping > 0) run.expect('messages that wait for the store', appends, overlapping);
+  if (stalled !== NURSE && random.chance(0.1)) await logIn(run, home, random);
   await home.release();
   const replies = home.answers.splice(0).sort(([a], [b]) => a - b);
   run.expect(
@@ -95,7 +97,10 @@ async function giveBack(run: ModelRun, home: Home, random: Random): Promise<numb
     request: (id: number) => `<iq from="${JULIET}/phone" to="${ROMEO}" type="set" id="${id}"><body>x</body></iq>`,
   };
   const names = Object.keys(kinds) as (keyof typeof kinds)[];
-  const picked = [0, 1, 2].map((index) => [10 * run.stepCount + index, random.pick(names)] as const);
+  const picked = Array.from(
+    { length: random.between(0, 6) },
+    (_, index) => [10 * run.stepCount + index, random.pick(names)] as const,
+  );
   run.say(`a socket gives back ${picked.join(' ')}`);
   await ask(
     run,
@@ -136,8 +141,9 @@ export const requestsInOrder: Model = {
     // The world only lends its store, with the accounts.
     const { disk } = serverOf(await run.start(), 0);
     const home = new Home(disk.direct, limit);
+    if (run.random.chance(0.7)) home.failing = TYBALT;
     const stored = new Map<BareJid, number[]>([ROMEO, NURSE].map((account) => [account, []]));
-    run.say(`accounts.backlogLimit is ${limit}`);
+    run.say(`accounts.backlogLimit is ${limit}; the store fails for ${home.failing ?? 'nobody'}`);
     for (const random of run.steps(5)) {
       if (random.chance(0.2)) stored.get(ROMEO)?.push(...(await giveBack(run, home, random)));
       else

@@ -4,10 +4,8 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { HANDOFF_KEY } from '../../../src/core/shards.ts';
 import type { Note, NoteRequest } from '../../../src/core/shards.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
-import type { Site } from '../../simulator/environment/site.ts';
-import type { World } from '../../simulator/world.ts';
-import type { ModelRun } from '../run.ts';
-import { StoreFaults } from '../store-faults.ts';
+import type { Settings } from '../../simulator/generator/settings.ts';
+import { Stage } from '../stage.ts';
 
 export interface Restart {
   readonly signal: 'SIGTERM' | 'SIGKILL';
@@ -17,23 +15,23 @@ export interface Restart {
   readonly damage?: object;
   /** The core is told that it has stopped while it still waits for the store, as an embedding program may do. */
   readonly isBusy?: true;
+  /** The next process is killed while it waits for its notes. */
+  readonly diesAgain?: boolean;
   /** The account that the operator removes while the server is down. */
   readonly removes?: string;
   /** How long the server is down, beside the half second of each restart. */
   readonly downMs?: number;
 }
 
-export class Restarts {
-  readonly #run: ModelRun;
-  readonly #faults = new StoreFaults();
+export class Restarts extends Stage {
   #damage: object | undefined;
 
-  constructor(run: ModelRun) {
-    this.#run = run;
+  override start(settings: Partial<Settings>): Promise<this> {
+    return super.start(settings, { wrapStore: this.#wrapStore, pageSize: this.run.random.pick([1, 2, Infinity]) });
   }
 
   /** The store lists notes in reverse, since it may list them in any order. */
-  readonly wrapStore = (store: FullStore): FullStore => {
+  readonly #wrapStore = (store: FullStore): FullStore => {
     const damaged = (note: Note): Note =>
       note.key === HANDOFF_KEY
         ? { ...note, text: JSON.stringify({ ...JSON.parse(note.text), ...this.#damage }) }
@@ -42,36 +40,46 @@ export class Restarts {
       const reply: unknown = await store.perform(request as never);
       return request.op === 'note.list' ? (reply as readonly Note[]).map(damaged).toReversed() : reply;
     };
-    return this.#faults.wrapStore({ ...store, perform } as FullStore);
+    return { ...store, perform } as FullStore;
   };
 
   /** @param meanwhile is done as soon as the server serves, and takes less than half a second
    *  @returns when the recovery is due: a server tries again after a second, and doubles the pause each time */
-  async restart(world: World, restart: Restart, meanwhile?: () => Promise<void>): Promise<void> {
+  async restart(restart: Restart, meanwhile?: () => Promise<void>): Promise<void> {
     const { signal, fails: [op, count = 0] = [], damage, removes, downMs = 0 } = restart;
-    const site = world.sites[0] as Site;
+    const { world, site } = this;
     const { server } = site;
-    this.#run.say(`the server restarts: ${JSON.stringify(restart).replaceAll('"', '')}`);
-    if (restart.isBusy) await this.#stopBusy(world, site);
+    this.run.say(`the server restarts: ${JSON.stringify(restart).replaceAll('"', '')}`);
+    if (restart.isBusy) await this.#stopBusy();
     site.restart(restart.isBusy ? 'SIGKILL' : signal, () => {});
     while (server.state !== 'ended') await world.loop.pass(50);
+    if (restart.diesAgain === true) await this.#killInRecovery();
     site.clockSkewMs += downMs;
     if (removes !== undefined) await site.disk.direct.perform({ op: 'account.remove', account: removes as BareJid });
     this.#damage = damage;
-    if (op !== undefined) this.#faults.fail(op, { count });
+    if (op !== undefined) this.faults.fail(op, { count });
     while (site.server.state !== 'running') await world.loop.pass(50);
     // Clients are served with the other operations.
-    if (op !== 'note.list') this.#faults.heal();
+    if (op !== 'note.list') this.faults.heal();
     await meanwhile?.();
     await world.loop.pass(1_000 * (2 ** count - 1) + 500);
     const reports = world.errors.log.filter((sentence) => sentence.includes("can't be taken to its next home"));
-    this.#run.expect('the log tells of notes that are unusable', reports.length > 0, damage !== undefined);
+    this.run.expect('the log tells of notes that are unusable', reports.length > 0, damage !== undefined);
     world.errors.log.splice(0, reports.length);
   }
 
-  async #stopBusy({ loop }: World, { server: { driver } }: Site): Promise<void> {
+  async #killInRecovery(): Promise<void> {
+    this.faults.hold('note.list');
+    while (this.site.server.state === 'ended') await this.world.loop.pass(50);
+    await this.world.loop.pass(50);
+    this.site.restart('SIGKILL', () => {});
+    this.faults.heal();
+  }
+
+  async #stopBusy(): Promise<void> {
+    const [{ loop }, { driver }] = [this.world, this.site.server];
     const address = 'tybalt@verona.test' as BareJid;
-    this.#faults.hold('account.read', { account: address });
+    this.faults.hold('account.read', { account: address });
     driver.feed({ type: 'call.made', id: 0, call: { type: 'account.describe', address, withContacts: false } });
     driver.feed({ type: 'server.stopping' });
     await loop.pass(2_000);

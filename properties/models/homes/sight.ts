@@ -1,18 +1,14 @@
 /** What Romeo's clients see of Juliet, who has another home. Spec: RFC 6121 §3, §4, XEP-0191 §3.3, XEP-0198 §5.
  *  Not here: the limit of directed presence (places.ts). @module */
-import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
-import { deviceOf } from '../../simulator/perform/cast.ts';
 import type { Random } from '../../world/random.ts';
-import { DOMAIN, JULIET } from '../cast.ts';
+import { JULIET, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { presencesIn } from '../stanzas.ts';
 import type { SingleNode } from './single-node.ts';
 import { someHomes } from './spread.ts';
-
-const ROMEO = `romeo@${DOMAIN}`;
 
 interface Reader {
   readonly session: Session;
@@ -50,6 +46,14 @@ class Sight {
     this.#share([reader]);
   }
 
+  /** She broadcasts while the initial presence of a reader, and with it his probe, waits for the store. */
+  async broadcastAtArrival(reader: Reader, isShown: boolean): Promise<void> {
+    this.#stage.site.disk.stall(20);
+    this.#stage.broadcast(reader.session, 0);
+    reader.isAvailable = true;
+    await this.broadcast(isShown);
+  }
+
   async broadcast(isShown: boolean): Promise<void> {
     await this.#stage.send(this.#juliet, isShown ? { status: 'secret' } : { type: 'unavailable' });
     this.isShown = isShown;
@@ -80,14 +84,14 @@ class Sight {
 
   async toggleBlock({ session }: Reader): Promise<void> {
     this.isBlocked = !this.isBlocked;
-    await this.#block(session, JULIET, this.isBlocked);
+    await this.#stage.block(session, JULIET, this.isBlocked);
   }
 
   async blockRomeoBriefly(): Promise<void> {
-    await this.#block(this.#juliet, ROMEO, true);
+    await this.#stage.block(this.#juliet, ROMEO, true);
     this.#hide();
     this.judge();
-    await this.#block(this.#juliet, ROMEO, false);
+    await this.#stage.block(this.#juliet, ROMEO, false);
     this.#share();
   }
 
@@ -120,11 +124,15 @@ class Sight {
     this.#told.clear();
     for (const reader of this.readers) reader.sees = false;
   }
+}
 
-  #block(session: Session, jid: string, isOn: boolean): Promise<void> {
-    const name = isOn ? 'block' : 'unblock';
-    return this.#stage.set(session, `<${name} xmlns="${NS.blocking}"><item jid="${jid}"/></${name}>`);
-  }
+/** Draws whether Romeo is subscribed to Juliet before anybody logs in. */
+async function drawSubscription(stage: Stage): Promise<boolean> {
+  if (!stage.run.random.chance(0.3)) return false;
+  stage.run.say('romeo is subscribed to juliet');
+  await stage.addContact(JULIET, ROMEO, 'from');
+  await stage.addContact(ROMEO, JULIET, 'to');
+  return true;
 }
 
 export const sightBetweenHomes: Model = {
@@ -136,15 +144,18 @@ export const sightBetweenHomes: Model = {
   spec: ['RFC 6121 §3.2.2', 'RFC 6121 §4.6', 'XEP-0191 §3.3', 'XEP-0191 §3.4'],
   histories: 32,
   async play(run) {
-    const stage = await new Stage(run).start({}, { node: someHomes(run), hasGateway: true });
+    const stage = await new Stage(run).start({}, { node: someHomes(run) });
+    const isSubscribed = await drawSubscription(stage);
     const sight = new Sight(stage, await stage.logIn(0));
-    for (const index of [0, 1]) await sight.logIn(index);
+    sight.isSubscribed = isSubscribed;
+    for (const index of run.random.chance(0.8) ? [0, 1] : [0]) await sight.logIn(index);
     for (const random of run.steps(45)) {
       const reader = random.pick(sight.readers);
       await random.weighted<() => Promise<void>>([
         [0.5, () => sight.logIn(random.below(2))],
         [5, () => sight.toggleReader(reader)],
         [sight.isShown ? 2 : 6, () => sight.broadcast(random.chance(sight.isShown ? 0.3 : 0.8))],
+        [reader.isAvailable ? 0 : 1, () => sight.broadcastAtArrival(reader, random.chance(0.6))],
         [4, () => sight.tell(random.chance(0.6) ? reader : undefined)],
         [sight.isBlocked ? 0 : 4, () => sight.toggleSubscription(reader)],
         [sight.isBlocked ? 8 : 2, () => sight.toggleBlock(reader)],
@@ -158,10 +169,16 @@ export const sightBetweenHomes: Model = {
 /** Her home hangs somewhere in the middle of a stanza and is replaced. Her client sends the stanza again. */
 async function sendTwice(stage: Stage, node: SingleNode, type: string, random: Random): Promise<void> {
   const [{ run, world }, shard, steps] = [stage, node.shardOf(JULIET), random.between(0, 3)];
-  const juliet = deviceOf(world, 0);
+  const juliet = stage.device(0);
   run.say(`her home hangs after ${steps} steps of ${type}, and is replaced`);
   node.hang(shard, steps);
   juliet.session?.send(`<presence to="${ROMEO}" type="${type}"/>`);
+  await world.loop.pass(100);
+  const meanwhile = random.pick(['nothing', 'nothing', 'he leaves', 'his home dies', 'her next home hangs']);
+  run.say(`meanwhile: ${meanwhile}`);
+  if (meanwhile === 'he leaves') await stage.leave(stage.device(2).session);
+  if (meanwhile === 'his home dies') node.open(world, node.shardOf(ROMEO));
+  if (meanwhile === 'her next home hangs') node.open(world, shard, random.below(6));
   await world.loop.pass(100);
   node.open(world, shard);
   await run.rest();
@@ -181,16 +198,17 @@ export const answeredAgain: Model = {
     const node = someHomes(run);
     const profile = { ...plainProfile, roster: true, presence: 0, management: 'resumption' } as const;
     const settings = { profiles: [profile, profile, profile], config: { 'resumption.acrossRestarts': true } };
-    const stage = await new Stage(run).start(settings, { node, hasGateway: true });
-    const [juliet, romeo] = [deviceOf(stage.world, 0), await stage.logIn(2)];
-    await stage.logIn(0);
-    let [isSubscribed, believes] = [false, false];
+    const stage = await new Stage(run).start(settings, { node });
+    let [isSubscribed, believes] = [await drawSubscription(stage), false];
+    const [juliet, phone] = [stage.device(0), stage.device(2)];
+    let [romeo] = await stage.logInAll([phone], [juliet]);
     for (const random of run.steps(6)) {
       if (!isSubscribed) await stage.send(romeo, { to: JULIET, type: 'subscribe' });
       isSubscribed = random.chance(0.6);
       await sendTwice(stage, node, isSubscribed ? 'subscribed' : 'unsubscribed', random);
       // She has no subscription of her own, so this changes nothing.
       await stage.send(juliet.session as Session, { to: ROMEO, type: 'unsubscribe' });
+      if (phone.session === undefined) [romeo, believes] = [await stage.logIn(phone), false];
       for (const { from, type } of presencesIn(run.take(romeo)))
         if (from === juliet.jid) believes = type === 'available';
       const itemOf = (session: Session | undefined, jid: string): string[] =>

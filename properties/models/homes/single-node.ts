@@ -38,9 +38,10 @@ export class SingleNode {
     for (let shard = 0; shard < this.shards; shard += 1) this.open(world, shard);
   }
 
-  /** Gives a shard a new home. One that it still has ends without a word. */
-  open(world: World, shard: number): void {
-    this.#stepsLeft.delete(shard);
+  /** Gives a shard a new home. One that it still has ends without a word.
+   *  @param steps after how many steps the new home hangs */
+  open(world: World, shard: number, steps = Infinity): void {
+    this.hang(shard, steps);
     tell(world, { type: 'shard.taken', shard, epoch: (this.#epoch += 1) });
   }
 

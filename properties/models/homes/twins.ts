@@ -2,20 +2,20 @@
  *  never stops. Where the second is interrupted, the clients concerned only lose their connections in the first.
  *  Not here: the acts (script.ts), the interruptions (moved.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { shortName } from '../../simulator/dialogue.ts';
-import type { Settings } from '../../simulator/generator/settings.ts';
 import type { Judge } from '../../simulator/judge.ts';
 import { deviceOf } from '../../simulator/perform/cast.ts';
-import type { World, Wrappers } from '../../simulator/world.ts';
+import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
 import type { ModelRun } from '../run.ts';
-import { createRoom } from './hall.ts';
+import { Stage } from '../stage.ts';
+import { createRoom, defaultRooms } from './hall.ts';
 import { CAST, LATECOMER, NURSE, ROMEO, actsAround, actsOf, perform, profilesOf, wordsOf } from './script.ts';
 import type { Act } from './script.ts';
 import { interests } from './extra-acts.ts';
+import type { SingleNode } from './single-node.ts';
 import { Summaries } from './summary.ts';
 
 /** Each step begins at a multiple of this, so that both worlds have the same time. */
@@ -36,7 +36,8 @@ export interface Interruption {
 
 /** The second world. */
 export interface Twin {
-  start(settings: Partial<Settings>, wrappers: Wrappers): Promise<World>;
+  /** Without a node it is one core, too. */
+  readonly node?: SingleNode;
   interruptionOf(random: Random): Interruption;
 }
 
@@ -47,13 +48,6 @@ interface Step {
 
 /** By reader, what it has read in one step. */
 type Readings = Record<string, string[]>;
-
-/** Pages of one message, so that two stored messages keep later ones waiting. */
-function wrapStore(store: FullStore): FullStore {
-  const perform = (request: AnyRequest): Promise<unknown> =>
-    store.perform((request.op === 'offline.read' ? { ...request, maxBytes: 1 } : request) as never);
-  return { ...store, perform } as FullStore;
-}
 
 export async function compareTwins(run: ModelRun, twin: Twin): Promise<void> {
   const { random } = run;
@@ -68,9 +62,18 @@ export async function compareTwins(run: ModelRun, twin: Twin): Promise<void> {
   const contacts = random.pick(['both', 'both', 'none'] as const);
   const settings = { seed: random.next(), config, contacts, profiles };
   const steps = stepsOf(run, twin);
+  // With pages of one message, two stored messages keep later ones waiting.
+  const pageSize = random.pick([1, 1, 1, 2, Infinity]);
+  const isRoomStored = random.chance(0.6);
+  const start = async (node?: SingleNode): Promise<World> => {
+    const { world } = await new Stage(run).start(settings, { node, pageSize });
+    run.say(isRoomStored ? 'the room is stored' : 'there is no room yet');
+    if (isRoomStored) await createRoom(world);
+    return world;
+  };
   const expected: Readings[] = [];
-  await play(run, await run.start(settings, { wrapStore }), steps, false, (readings) => expected.push(readings));
-  await play(run, await twin.start(settings, { wrapStore }), steps, true, (readings) => {
+  await play(run, await start(), steps, false, (readings) => expected.push(readings));
+  await play(run, await start(twin.node), steps, true, (readings) => {
     const model = expected.shift() ?? {};
     for (const reader of Object.keys({ ...model, ...readings })) {
       const [actual = [], due = []] = [readings[reader], model[reader]];
@@ -120,9 +123,9 @@ async function play(
     ...world.judges,
     promptAcknowledgements(world),
     interests,
+    defaultRooms(world),
     { notified: ({ sender, text }) => void woken.push(`${sender} ${text}`) },
   ];
-  await createRoom(world);
   world.connectPushServices();
   await loop.pass(STEP_MS - loop.now);
   for (const [number, { acts, interruption }] of steps.entries()) {
