@@ -46,12 +46,16 @@ export function flush(kernel: Kernel, resource: Resource): void {
   advanceDelivery(kernel, resource, { type: 'messages.stored' });
 }
 
+/** A resource that has opted out takes nothing away from one that becomes available later (decision 0022). */
+const isAvailableForStored = (resource: Resource): boolean => resource.isAvailable && !resource.hasOptedOut;
+
 /** Tells later whether a resource has been available at any time since this call. It may be unavailable again before
  *  the store or its client has answered, and has had its messages all the same. */
 export function watchAvailability(resource: Resource): () => boolean {
-  const { isAvailable, cursor } = resource;
+  const isAvailable = isAvailableForStored(resource);
+  const { cursor } = resource;
   const { takeovers } = cursor;
-  return () => isAvailable || resource.isAvailable || cursor.takeovers !== takeovers;
+  return () => isAvailable || isAvailableForStored(resource) || cursor.takeovers !== takeovers;
 }
 
 /** A session has come from another home: the stored messages that it was sent there are forgotten once it has them,
@@ -59,7 +63,7 @@ export function watchAvailability(resource: Resource): () => boolean {
 export function awaitStored(kernel: Kernel, resource: Resource): void {
   const { account, cursor, isHeldBack } = resource;
   if (cursor.seen === 0 || !account.inbox.mayHaveStored) return isHeldBack ? endReading(kernel, resource) : undefined;
-  if (cursor.seenAvailable !== 0 && !resource.isAvailable)
+  if (cursor.seenAvailable !== 0 && !isAvailableForStored(resource))
     forget(kernel, resource, cursor.seenAvailable, 0, () => true);
   forget(kernel, resource, cursor.seen, isHeldBack ? undefined : 0);
 }

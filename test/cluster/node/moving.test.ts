@@ -205,6 +205,18 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     },
   );
 
+  test('leaves messages aside if it has opted out since it had them (decision 0022)', async () => {
+    const { town, he } = await verona({ asideTime: 86_400_000 });
+    await town.does(he, chat(nurse, '0'));
+    const script = await town.come(nurse, 'script');
+    await town.does(he, chat(nurse, '1'));
+    await town.moveOn(0);
+    expect(messages(script)).toEqual(ids(2));
+    await town.does(script, '<presence><priority>-1</priority></presence>');
+    await town.moveOn(0);
+    expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(ids(2));
+  });
+
   test.each(['before', 'after'])('hears of the nodes that it has named %s the move (XEP-0163 §4.3)', async (when) => {
     const { town, she, he } = await verona();
     await town.does(she, wanting);
