@@ -195,7 +195,9 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     async (asideTime) => {
       const { town, he } = await verona({ pageLength: 300, asideTime });
       await town.does(he, ...ids(7).map((id) => chat(nurse, id)));
-      const her = await town.come(nurse, 'hall', '<presence/>');
+      const her = await town.come(nurse, 'hall');
+      her.ignoresRequests = true;
+      await town.does(her, '<presence/>');
       expect(her.stanzas.length).toBeLessThan(7);
       await town.does(he, chat(nurse, '7'), `<presence to="${her.jid}"/>`);
       for (let page = 0; page < 8; page += 1) await town.moveOn(0, 0);

@@ -18,6 +18,8 @@ export class Resuming {
   /** The client reads nothing, and does not come back. What was sent over a stream that ends meanwhile is lost on
    *  it. */
   isDeaf = false;
+  /** The client does not answer `<r/>`, so it acknowledges only when it resumes. */
+  ignoresRequests = false;
   readonly #world: Clustered;
   readonly #name: string;
   readonly #resource: string;
@@ -89,6 +91,7 @@ export class Resuming {
 
   #take(element: Element): void {
     if (element.name === 'stream:error') throw new Error(`${this.jid} is told ${element.toString()}`);
+    if (element.name === 'r' && this.ignoresRequests) return;
     if (element.name !== 'success') return this.#resumption.receive(element);
     this.say(header);
     this.#resumption.negotiate();

@@ -1,10 +1,14 @@
 /** The models of homes hold for the real server, and each refutes one whose store loses something. @module */
+import { parse } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from '../../../properties/models/homes/moved.ts';
 import { goodbyesAfterRestart, outboundAfterRestart } from '../../../properties/models/homes/recovered.ts';
 import { repeatedOnce } from '../../../properties/models/homes/repeated.ts';
 import { requestsInOrder } from '../../../properties/models/homes/requests.ts';
+import { Summaries } from '../../../properties/models/homes/summary.ts';
+import { ModelRun } from '../../../properties/models/run.ts';
+import { Stage } from '../../../properties/models/stage.ts';
 import type { NoteRequest } from '../../../src/core/shards.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 
@@ -35,4 +39,18 @@ describe.each([
   test('refutes a wrong store', async () => {
     expect(await checkModel(model, 1, { wrapStore })).toBeDefined();
   });
+});
+
+test('a last activity may differ by milliseconds between two runs, and not by a step', async () => {
+  const stage = await new Stage(new ModelRun(1)).start();
+  const session = await stage.logIn(0);
+  session.request(['get', '<query xmlns="jabber:iq:last"/>']);
+  const [id] = session.requests.keys();
+  const summaryOf = (seconds: number): string[] =>
+    new Summaries(stage.world, 10_000).of(session, [
+      parse(`<iq type="result" id="${id}"><query seconds="${seconds}"/></iq>`),
+    ]);
+  expect(summaryOf(9)).toEqual(summaryOf(10));
+  expect(summaryOf(20)).not.toEqual(summaryOf(10));
+  await stage.run.end();
 });

@@ -66,6 +66,7 @@ describe.each([
       // A node takes the place of the core that the run has wrapped.
       run.start = (settings, wrappers) =>
         start(settings, {
+          ...wrappers,
           wrapCore: (core, ...rest) => without(lost)(wrappers?.wrapCore?.(core, ...rest) ?? core, ...rest),
         });
       return model.play(run);

@@ -12,7 +12,6 @@ import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.
 test.each<[string, Model, number, RunOptions['variations']?]>([
   ['a late message does not make an older one timely', deadSocket, 1171275782],
   ['each message that a socket gives back takes its former position', deadSocket, 1812469231],
-  ['a last activity may differ by milliseconds', restartChangesNothing, 1172841297],
   ['a restored session that has opted out leaves messages aside', restartChangesNothing, 88001204],
   ['a store that fails does not tell of a block', followsTheTables, 1173006814],
   ['a held message keeps its time when its home moves', homesLookLikeOneCore, 510438224],
