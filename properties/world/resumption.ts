@@ -10,8 +10,6 @@ export const requestXml = `<r xmlns="${NS.streamManagement}"/>`;
 
 /** Connects a `Resumption` to a transport, and to the client that uses it. */
 export interface ResumptionBinding {
-  /** The resumption window that the client asks for. */
-  readonly maxSeconds?: number;
   /** Whether `<enable/>` is written without waiting for the result of resource binding. */
   readonly isPipelined?: boolean;
   /** Writes what is not counted. */
@@ -32,7 +30,7 @@ export interface ResumptionBinding {
   received(stanza: Element): void;
   acknowledged?(xml: string): void;
   /** The server's count can't be right, and acknowledges nothing. Without this method the fault is thrown. */
-  miscounted?(fault: string, isTooHigh: boolean): void;
+  miscounted?(fault: string): void;
 }
 
 /** The sessions of one client, one after the other. */
@@ -116,7 +114,7 @@ export class Resumption {
     if (this.#isCounting) this.#counts.heard += 1;
     if (this.#isCounting || stanza.attrs.id !== 'bind') return this.#binding.received(stanza);
     this.#binding.bound?.(stanza);
-    if (this.#binding.isPipelined !== true) this.#enable();
+    if (this.#binding.isPipelined !== true) this.#binding.write(enableXml);
   }
 
   #takeCount({ attrs: { h } }: Element): void {
@@ -126,7 +124,7 @@ export class Resumption {
     const fault = counts.handled(Number(h));
     if (fault !== undefined) {
       if (this.#binding.miscounted === undefined) throw new RangeError(fault);
-      return this.#binding.miscounted(fault, Number(h) > counts.sent);
+      return this.#binding.miscounted(fault);
     }
     for (const xml of before.slice(0, before.length - counts.left.length)) this.#binding.acknowledged?.(xml);
   }
@@ -134,12 +132,7 @@ export class Resumption {
   #bind(): void {
     const resource = `<resource>${this.#binding.nextResource()}</resource>`;
     this.#binding.write(`<iq id="bind" type="set"><bind xmlns="${NS.bind}">${resource}</bind></iq>`);
-    if (this.#binding.isPipelined === true) this.#enable();
-  }
-
-  #enable(): void {
-    const { maxSeconds } = this.#binding;
-    this.#binding.write(maxSeconds === undefined ? enableXml : enableXml.replace('/>', ` max="${maxSeconds}"/>`));
+    if (this.#binding.isPipelined === true) this.#binding.write(enableXml);
   }
 
   #begin({ attrs: { id } }: Element): void {
