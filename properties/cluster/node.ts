@@ -27,8 +27,17 @@ export function nodeWrapper(shards: number, betweenOf: (home: HomeConfig) => Bet
         between(told, (passed) => tell(core, passed, at));
       return { ...core, step, order: step };
     };
-    return new Kind({ shards, coreOf });
+    return withOwnMethods(new Kind({ shards, coreOf }));
   };
+}
+
+/** Other wrappers copy a core by spreading it, which would lose the methods of a class. */
+function withOwnMethods(node: Node): Node {
+  for (const name of Object.getOwnPropertyNames(Node.prototype)) {
+    const member: unknown = Reflect.get(node, name);
+    if (typeof member === 'function' && name !== 'constructor') Reflect.set(node, name, member.bind(node));
+  }
+  return node;
 }
 
 /** Gives a node an order of its cluster. A driver passes on whatever it is fed. */
