@@ -172,10 +172,10 @@ function withSavedSessions({ settings: drawn, acts }: History): History {
 
 /** Each page takes a round trip, so hundreds of tiny ones would hold a message up for longer than real ones can. */
 function withFewPages({ settings: drawn, acts }: History): History {
-  const { pageLength: _, ...sizes } = drawn.sizes ?? {};
+  const { pageLength, ...sizes } = drawn.sizes ?? {};
   const backlog = acts.reduce((sum, act) => sum + (act.do === 'burst' ? act.count : 0), 0);
   const isLong = backlog > 64 || acts.some((act) => act.do === 'flood');
-  return { settings: isLong ? { ...drawn, sizes } : drawn, acts };
+  return { settings: isLong && pageLength !== undefined ? { ...drawn, sizes } : drawn, acts };
 }
 
 /** In one history of seven the web clients use BOSH. The seed decides, so that nothing more is drawn. A client that
