@@ -1,6 +1,8 @@
 /** One history of a model: its chance, its world, its dialogue and its verdict. @module */
 import { isDeepStrictEqual } from 'node:util';
 import { crc32 } from 'node:zlib';
+import { defaultSizes } from '../../src/core/sizes.ts';
+import type { Sizes } from '../../src/core/sizes.ts';
 import { bounds } from '../simulator/bounds.ts';
 import type { Session } from '../simulator/client/session.ts';
 import type { Heard } from '../simulator/client/stream.ts';
@@ -57,6 +59,11 @@ export class ModelRun {
     return value;
   }
 
+  /** Draws these sizes of the core's batches and pages, for `Settings.sizes`. */
+  sizes<Name extends keyof Sizes>(...names: readonly Name[]): Pick<Sizes, Name> {
+    return Object.fromEntries(names.map((name) => [name, this.vary(name, defaultSizes[name], 1, 2, 3)])) as Sizes;
+  }
+
   /** Draws whether a fixture exists at all. */
   has(fixture: string): boolean {
     return this.vary(fixture, true, false);
@@ -74,7 +81,7 @@ export class ModelRun {
     const world = new World(all, combined(this.#options, wrappers));
     this.#worlds.push(world);
     world.judges = [{ heard: (session, heard) => this.#hear(session, heard) }];
-    const shown = { ...settings, profiles: undefined, seed: undefined };
+    const shown = { ...settings, profiles: undefined, sizes: undefined, seed: undefined };
     this.say(JSON.stringify(shown).replaceAll('"', '').slice(1, -1) || 'one server with the defaults');
     await world.populate();
     await this.rest();

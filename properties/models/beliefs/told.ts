@@ -193,6 +193,7 @@ export const nobodyLeftBelieving: Model = {
     const config = { 'resumption.acrossRestarts': chance.chance(0.5) };
     const scene = await new Scene(run).start({
       config,
+      sizes: run.sizes('checkBatch', 'roundsPerProbe'),
       latencyMs: chance.pick([0, 2, 30]),
       profiles: [profile, profile],
     });

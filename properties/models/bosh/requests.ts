@@ -130,6 +130,7 @@ export const boshRequests: Model = {
       store: run.vary('store', 'memory', 'batched'),
     });
     const { world, site } = scene;
+    const goodbyes = run.has('room') ? ['goodbye'] : [];
     await scene.arrive();
     for (const chance of run.steps(6)) {
       const { juliet, romeo } = scene;
@@ -147,11 +148,7 @@ export const boshRequests: Model = {
       const sheWrites = (): void => run.say(`juliet writes ${scene.toHim.write(juliet, ROMEO, chance)}`);
       const endsWith = async (...words: string[]): Promise<void> => {
         await run.rest();
-        run.expect('her session ends with', scene.take(juliet), [
-          ...(run.has('room') ? ['goodbye'] : []),
-          ...words,
-          'closing tag',
-        ]);
+        run.expect('her session ends with', scene.take(juliet), [...goodbyes, ...words, 'closing tag']);
       };
       let lateFrom: number | undefined;
       if (act === 'stops reading, and vanishes') juliet.stream.readAt(0);

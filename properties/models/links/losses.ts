@@ -11,8 +11,12 @@ import {
   complains,
   hurries,
   receive,
+  refuses,
+  resets,
+  sends,
+  submit,
+  writes,
 } from './acts.ts';
-import { refuses, resets, sends, submit, writes } from './acts.ts';
 import type { ExpectedLink } from './expected-link.ts';
 import { soundOffer } from './negotiation.ts';
 import { UNACKNOWLEDGED_LIMIT } from './outbox.ts';
@@ -43,7 +47,8 @@ export const lostStreams: Model = {
   play(run) {
     const send = run.random.chance(0.15) ? sends('message', 'large message') : run.random.pick(mixtures);
     const config = { 's2s.unacknowledgedLimit': UNACKNOWLEDGED_LIMIT };
-    return play(run, { config, steps: 24, offerOf: soundOffer, choicesOf: (link) => choicesOf(link, send) });
+    const sizes = run.sizes('serverWindow');
+    return play(run, { config, sizes, steps: 24, offerOf: soundOffer, choicesOf: (link) => choicesOf(link, send) });
   },
 };
 

@@ -23,6 +23,7 @@ export type Choice = readonly [weight: number | false, act: Act];
 
 export interface Script {
   readonly config: Settings['config'];
+  readonly sizes?: Settings['sizes'];
   readonly steps: number;
   /** What the other server offers on a new connection. */
   readonly offerOf: (random: Random) => Offer;
@@ -65,7 +66,8 @@ export class Scene extends Stage {
   }
 
   override async start(): Promise<this> {
-    const { world, site } = await super.start({ config: this.script.config });
+    const { config, sizes = {} } = this.script;
+    const { world, site } = await super.start({ config, sizes });
     await this.logInAll([0], [1]);
     this.server = site.server;
     this.link = new ExpectedLink(new Outbox(world.config.s2s.queueLimit), world.loop);

@@ -1,17 +1,17 @@
 /** A model of every operation that changes something, and of each such call of the control socket. @module */
-import type { BareJid } from '../../../machines/vocabulary.ts';
 import { draftInvitation } from '../../../src/server/control/invitations.ts';
 import { findPasswordLink } from '../../../src/server/pages/password-links.ts';
 import { PASSWORD } from '../../simulator/client/login.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
+import { DOMAIN, JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
-import { DOMAIN, JULIET, OTHER_DOMAIN, ROOM, State } from './state.ts';
+import { OTHER_DOMAIN, State } from './state.ts';
 
 /** Operations read the real clock, so the simulated one runs ahead of it: no login token looks expired. */
 const CENTURY_MS = 3_155_760_000_000;
 const NAMES = ['paris', 'tybalt'];
-const account = JULIET as BareJid;
+const account = JULIET;
 
 /** Does what its name says, and changes the state as the server should have changed. */
 type Step = (state: State, name: string, random: Random) => Promise<void>;
@@ -37,7 +37,7 @@ const setPassword: Step = async (state, name, random) => {
   };
   if (!(await change(state, name, { password }, call))) return;
   state.account = { isDisabled: state.account?.isDisabled ?? false, isPasswordKnown: password === PASSWORD };
-  state.online.clear();
+  state.connected.clear();
   state.withToken.clear();
 };
 
@@ -45,14 +45,14 @@ const setDisabled: Step = async (state, name, random) => {
   const isDisabled = name.startsWith('control.') ? random.chance(0.3) : name === 'accounts.disable';
   await change(state, name, {}, () => state.control.setDisabled(account, isDisabled));
   if (state.account !== undefined) state.account.isDisabled = isDisabled;
-  if (isDisabled) state.online.clear();
+  if (isDisabled) state.connected.clear();
 };
 
 const remove: Step = async (state, name) => {
   if (!(await change(state, name, {}, () => state.control.remove(account)))) return;
   if (state.room?.affiliation === 'member') state.room.affiliation = 'none';
   state.account = undefined;
-  state.online.clear();
+  state.connected.clear();
 };
 
 const create: Step = async (state, name, random) => {
@@ -113,13 +113,13 @@ export const steps: Readonly<Record<string, Step>> = {
   'control.revoke': inviteAndRevoke,
   async 'sessions.end'(state, name, random) {
     const device = random.pick(state.devices);
-    await state.operate(name, { session: device.jid }, unless(state.online.delete(device)));
+    await state.operate(name, { session: device.jid }, unless(state.connected.delete(device)));
   },
   async 'devices.revoke'(state, name, random) {
     const device = random.pick(state.devices);
     const listed = state.account && (await state.finish(state.list('devices.list', { account })));
     const id = listed?.find(({ session }) => session === device.jid)?.['device'] ?? '0'.repeat(32);
-    if (await state.operate(name, { account, device: id }, unless(state.online.delete(device))))
+    if (await state.operate(name, { account, device: id }, unless(state.connected.delete(device))))
       state.withToken.delete(device);
   },
   'invitations.create': create,
@@ -169,8 +169,7 @@ export const operationsTakeEffect: Model = {
   async play(run) {
     const profile = { ...plainProfile, login: 'token' } as const;
     const config = { 'invitations.enabled': true, 'auth.maxDelayMs': 0, 'ports.https': 5443 };
-    const world = await run.start({ servers: 2, config, guardsLogins: true, profiles: [profile, profile] });
-    const state = new State(run, world);
+    const state = await new State(run).start({ servers: 2, config, guardsLogins: true, profiles: [profile, profile] });
     const chosen = [run.random.pick(subjects), run.random.pick(subjects)].flat();
     state.site.clockSkewMs = CENTURY_MS;
     for (const random of run.steps(Math.min(12, 2 * chosen.length))) {

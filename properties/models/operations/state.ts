@@ -7,37 +7,30 @@ import type { Page } from '../../../src/server/operations/page.ts';
 import { perform } from '../../../src/server/operations/perform.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
-import type { Site } from '../../simulator/environment/site.ts';
 import { enter } from '../../simulator/perform/clients.ts';
 import { DOMAINS } from '../../simulator/world.ts';
-import type { World } from '../../simulator/world.ts';
-import type { ModelRun } from '../run.ts';
+import { DOMAIN, JULIET, ROOM } from '../cast.ts';
+import { Stage } from '../stage.ts';
 
-export const [DOMAIN, OTHER_DOMAIN] = DOMAINS;
-export const [JULIET, ROOM] = [`juliet@${DOMAIN}`, `hall@rooms.${DOMAIN}`];
+export const [, OTHER_DOMAIN] = DOMAINS;
 
 type Output = Readonly<Record<string, string>>;
 
-export class State {
+export class State extends Stage {
   /** Juliet's account. Her devices know one password. */
   account: { isDisabled: boolean; isPasswordKnown: boolean } | undefined = { isDisabled: false, isPasswordKnown: true };
   room: { name: string; membersOnly: boolean; affiliation: string } | undefined;
   isBlocked = false;
   hasFailedLogins = false;
   /** The devices that have a session, and those that have a token. */
-  readonly online = new Set<Device>();
+  readonly connected = new Set<Device>();
   readonly withToken = new Set<Device>();
   /** The ids of open invitations and of API tokens, by their names. */
   readonly invitations = new Map<string, string>();
   readonly tokens = new Map<string, string>();
-  readonly run: ModelRun;
-  readonly site: Site;
-  readonly devices: readonly Device[];
 
-  constructor(run: ModelRun, { sites, devices }: World) {
-    this.run = run;
-    this.site = sites[0] as Site;
-    this.devices = devices.filter(({ account }) => account === JULIET);
+  get devices(): readonly Device[] {
+    return this.world.devices.filter(({ account }) => account === JULIET);
   }
 
   /** What the control socket offers. */
@@ -78,8 +71,8 @@ export class State {
       const rows = items.map((item) => fields.replace(/\w+/g, (field) => `${item[field]}`));
       run.expect(name, rows.sort(), expected.filter(Boolean).sort());
     };
-    const sessions = [...this.online].map(({ jid }) => `${jid} connected tcp`);
-    const devices = [...this.withToken].map((device) => (this.online.has(device) ? device.jid : 'undefined'));
+    const sessions = [...this.connected].map(({ jid }) => `${jid} connected tcp`);
+    const devices = [...this.withToken].map((device) => (this.connected.has(device) ? device.jid : 'undefined'));
     const accounts = [account && `${JULIET} ${account.isDisabled} false`, `romeo@${DOMAIN} false false`];
     const members = room?.affiliation === 'none' ? [] : [`${JULIET} ${room?.affiliation}`];
     const lists = [
@@ -101,11 +94,11 @@ export class State {
 
   /** The right sessions have ended. Then a device tries to log in, to enter the room, and to reach the other server. */
   async judgeClient(device: Device): Promise<void> {
-    const { account, room, run, online } = this;
+    const { account, room, run, connected } = this;
     const isWelcome = room?.affiliation === 'member' || (room?.affiliation === 'none' && !room.membersOnly);
     const isInside = ({ session }: Device): boolean => session?.view.rooms.get(ROOM)?.nick !== undefined;
     for (const each of this.devices) {
-      run.expect(`${each.name} has a session`, each.session !== undefined, online.has(each));
+      run.expect(`${each.name} has a session`, each.session !== undefined, connected.has(each));
       run.check(isInside(each) && !isWelcome && `${each.name} is still in the room`);
     }
     let answer: string | undefined;
@@ -117,9 +110,9 @@ export class State {
     if (account?.isPasswordKnown !== true) this.hasFailedLogins = true;
     // A token is stored before the server sees that the account is disabled. It is listed, though nobody gets it.
     else this.withToken.add(device);
-    if (account?.isPasswordKnown === true && !account.isDisabled) online.add(device);
-    run.expect(`${device.name} can log in`, device.session !== undefined, online.has(device));
-    if (!online.has(device)) return;
+    if (account?.isPasswordKnown === true && !account.isDisabled) connected.add(device);
+    run.expect(`${device.name} can log in`, device.session !== undefined, connected.has(device));
+    if (!connected.has(device)) return;
     run.expect(`${device.name} is in the room`, isInside(device), isWelcome);
     run.expect(`the answer of ${OTHER_DOMAIN}`, answer, this.isBlocked ? 'error' : 'result');
   }

@@ -10,7 +10,6 @@ import type { Profile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
 import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
-import type { ModelRun } from '../run.ts';
 import { CALL, SERVICE, Scene, enabling } from './scene.ts';
 
 const MOST_SERVICES = 10;
@@ -33,11 +32,9 @@ interface Registration {
 class History {
   /** The oldest first. */
   #all: Registration[] = [];
-  readonly #run: ModelRun;
   readonly #scene: Scene;
 
-  constructor(run: ModelRun, scene: Scene) {
-    this.#run = run;
+  constructor(scene: Scene) {
     this.#scene = scene;
   }
 
@@ -84,9 +81,9 @@ class History {
     const affiliation = random.chance(0.7) ? 'none' : 'publish-only';
     const child = `<affiliation jid="${JULIET}" affiliation="${affiliation}"/>`;
     const pubsub = `<pubsub xmlns="${NS.pubsub}"${attribute}>${child}</pubsub>`;
-    this.#run.say(`${from}: affiliation ${affiliation}${attribute}`);
+    this.#scene.run.say(`${from}: affiliation ${affiliation}${attribute}`);
     this.#scene.service.send(`<message from="${from}" to="${JULIET}">${pubsub}</message>`);
-    await this.#run.rest();
+    await this.#scene.run.rest();
     if (affiliation === 'none') this.#drop(from, node);
   }
 
@@ -108,7 +105,7 @@ class History {
       if (hasRoom && random.chance(0.6)) await this.enable(random, device, 'later');
       if (random.chance(0.5)) await this.#scene.leave(device.session);
     }
-    await this.#run.rest(failures * RETRY_MS);
+    await this.#scene.run.rest(failures * RETRY_MS);
   }
 
   async comeOrGo(random: Random): Promise<void> {
@@ -133,17 +130,17 @@ class History {
   async probe(random: Random): Promise<void> {
     this.#scene.faults.heal();
     const calls = Array.from({ length: random.pick([1, 1, 2]) }, () => this.#scene.write(JULIET, 'chat', CALL));
-    await this.#run.rest();
+    await this.#scene.run.rest();
     const told = this.#scene.take().map(({ service, node, options }) => lineOf(service, node, options));
     const due = this.#all.map(({ service, node, secret }) => lineOf(service, node, secret && { secret }));
-    this.#run.expect('the services are told', told.sort(), calls.flatMap(() => due).sort());
+    this.#scene.run.expect('the services are told', told.sort(), calls.flatMap(() => due).sort());
   }
 
   /** Asks for a change. Its session may end while the store writes it, and the write may fail.
    *  @returns whether the change is made */
   async #change(session: Session, payload: string, random: Random): Promise<boolean> {
     const scene = this.#scene;
-    if (!this.#run.interrupts || random.chance(0.6)) return scene.set(session, payload).then(() => true);
+    if (!this.#scene.run.interrupts || random.chance(0.6)) return scene.set(session, payload).then(() => true);
     scene.faults.hold('document.write', { where });
     scene.request(session, ['set', payload]);
     await scene.settle();
@@ -171,7 +168,7 @@ class History {
   }
 
   #fail(op: 'document.read' | 'document.write', count = 1): void {
-    if (count > 0) this.#run.say(`the store is to refuse ${op} of the registrations, ${count} times`);
+    if (count > 0) this.#scene.run.say(`the store is to refuse ${op} of the registrations, ${count} times`);
     this.#scene.faults.fail(op, { where, count });
   }
 }
@@ -207,10 +204,8 @@ export const registrations: Model = {
   async play(run) {
     const profileOf = (login: Profile['login']): Profile => ({ ...plainProfile, management: 'acks', login });
     const profiles = [profileOf(run.random.pick(['plain', 'plain', 'sasl2'])), profileOf('plain')];
-    const history = new History(
-      run,
-      await new Scene(run).start({ profiles, store: run.vary('store', 'memory', 'batched') }),
-    );
+    const scene = await new Scene(run).start({ profiles, store: run.vary('store', 'memory', 'batched') });
+    const history = new History(scene);
     for (const random of run.steps(run.has('registration') ? 2 : 0)) await history.enable(random);
     for (const random of run.steps(8)) {
       await history[random.weighted(acts)](random);

@@ -117,9 +117,6 @@ export const serverLimit: Model = {
   },
 };
 
-/** How many messages the server decides about before it lets the store and other users have their turn. */
-const SLICE = 100;
-
 export const slices: Model = {
   number: 'T14',
   name: 'what a session leaves behind goes on in slices',
@@ -130,7 +127,8 @@ export const slices: Model = {
   spec: ['XEP-0198 §4', 'RFC 6120 §10.1', 'DESIGN D12'],
   histories: 14,
   async play(run) {
-    const stage = await new Stage(run).start({ config: patient });
+    const { releaseBatch: slice } = run.sizes('releaseBatch');
+    const stage = await new Stage(run).start({ config: patient, sizes: { releaseBatch: slice } });
     const { world, faults } = stage;
     const sessions = await stage.logInAll(
       [`${JULIET}/phone`, { presence: 1, management: 'acks' }],
@@ -144,7 +142,7 @@ export const slices: Model = {
       sender.send(`<message type="chat" id="${id}" to="${desk.jid}">${noStore().toString()}</message>`);
       return id;
     };
-    const count = run.random.pick([3, SLICE, SLICE + 1, SLICE + 1, 2 * SLICE, 2 * SLICE + 1]);
+    const count = run.random.pick([3, slice, slice + 1, slice + 1, 2 * slice, 2 * slice + 1]);
     const left = Array.from({ length: count }, (_, index) => `m${index} delayed`);
     const isDeskFull = run.random.chance(0.4);
     run.say(`${phone.name} does not read ${count} messages of ${romeo.name}`);
@@ -176,10 +174,10 @@ export const slices: Model = {
     const answer = (outcome: 'perform' | 'fail'): Promise<void> => {
       run.say(`the store is to ${outcome} its request`);
       faults.release(outcome);
-      return judge(nextSlice(SLICE));
+      return judge(nextSlice(slice));
     };
     // The first has had its turn already, and has waited for the desk.
-    await judge(nextSlice(SLICE + Number(isDeskFull)));
+    await judge(nextSlice(slice + Number(isDeskFull)));
     for (const random of run.steps(4)) {
       const act = left.length === 0 ? 'nothing' : random.pick(['answer', 'nurse', 'romeo']);
       if (act === 'answer') await answer(random.pick(['perform', 'fail']));

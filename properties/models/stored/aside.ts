@@ -19,7 +19,11 @@ export const setAside: Model = {
   histories: 70,
   async play(run) {
     const hasArchive = run.random.chance(0.6);
-    const settings = { config: { 'archive.accounts': hasArchive }, bufferBytes: 4_096 };
+    const settings = {
+      config: { 'archive.accounts': hasArchive },
+      sizes: run.sizes('clientWindow'),
+      bufferBytes: 4_096,
+    };
     const scene = await new Scene(run).start(settings, { pageSize: run.random.pick([1, 2, Infinity]) });
     /** The script doesn't acknowledge, and its socket can't take a whole message. Only its stanza id keeps a message
      *  that the socket gives back from coming twice. */

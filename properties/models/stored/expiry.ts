@@ -10,8 +10,6 @@ import { DAY_MS, DOMAIN, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Scene } from './scene.ts';
 
-/** More than the server removes at a time. */
-const MANY = 260;
 /** What the store refuses at the end of a session. */
 const REFUSED = [[], [], ['offline.append'], ['offline.append', 'archive.read']] as const;
 
@@ -35,8 +33,9 @@ export const expiry: Model = {
   histories: 30,
   async play(run) {
     const days = run.random.pick([1, 1, 2, false] as const);
+    const sizes = run.sizes('sweepBatch');
     const scene = await new Scene(run).start(
-      { config: { 'archive.days': days } },
+      { config: { 'archive.days': days }, sizes },
       { wrapStore, pageSize: run.vary('page', Infinity, 1, 2) },
     );
     const { faults, romeo, site } = scene;
@@ -47,7 +46,7 @@ export const expiry: Model = {
     let phone: Session | undefined;
 
     async function fill(): Promise<void> {
-      const ids = Array.from({ length: MANY }, (_, index) => `old${index}`);
+      const ids = Array.from({ length: sizes.sweepBatch + 10 }, (_, index) => `old${index}`);
       const entry = { owner: JULIET, peer: romeo.jid, at: Math.floor(scene.now) };
       const entries = ids.map((id) => ({ ...entry, xml: `<message id="${id}"/>` }));
       await scene.store.perform({ op: 'archive.append', entries });

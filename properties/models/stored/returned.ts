@@ -9,8 +9,6 @@ import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Scene } from './scene.ts';
 
-/** Of so many messages of a conversation the server remembers that they were sent. */
-const REMEMBERED = 100;
 const CONTENTS: readonly Content[] = ['text', 'text', 'text', 'no-permanent-store'];
 const UNREACHABLE = 'tybalt@nowhere.test';
 
@@ -34,7 +32,8 @@ export const returnedErrors: Model = {
   histories: 55,
   async play(run) {
     const [hasArchive, isRemote] = [run.random.chance(0.85), run.random.chance(0.6)];
-    const scene = await new Scene(run).start({ servers: isRemote ? 2 : 1, config: { 'archive.accounts': hasArchive } });
+    const [config, sizes] = [{ 'archive.accounts': hasArchive }, run.sizes('searchPage')];
+    const scene = await new Scene(run).start({ servers: isRemote ? 2 : 1, config, sizes });
     const device = scene.device(`${JULIET}/phone`, { management: 'acks', presence: 0 });
     const nurse = scene.device(`${scene.world.accounts.at(-1)}/desk`);
     let phone: Session | undefined = await scene.logIn(device);
@@ -109,7 +108,10 @@ export const returnedErrors: Model = {
 
     const earlier = { owner: JULIET, peer: nurse.account, at: Math.floor(scene.now), xml: '<message id="earlier"/>' };
     if (run.random.chance(0.3))
-      await scene.store.perform({ op: 'archive.append', entries: Array.from({ length: REMEMBERED }, () => earlier) });
+      await scene.store.perform({
+        op: 'archive.append',
+        entries: Array<typeof earlier>(sizes.searchPage).fill(earlier),
+      });
     for (const random of run.steps(14)) {
       const isReading = phone !== undefined && phone.stream.deafSince === undefined;
       await random.weighted<() => unknown>([

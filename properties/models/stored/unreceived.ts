@@ -28,7 +28,8 @@ export const unreceivedMessages: Model = {
     const management = run.random.pick(['none', 'acks', 'resumption'] as const);
     const [limit, acrossRestarts] = [run.random.pick([3, 1_000]), run.random.chance(0.5)];
     const config = { 'offline.limit': limit, 'resumption.acrossRestarts': acrossRestarts };
-    const scene = await new Scene(run).start({ config, bufferBytes: 4_096 }, { pageSize: run.random.between(1, 3) });
+    const settings = { config, sizes: run.sizes('recoveryPage'), bufferBytes: 4_096 };
+    const scene = await new Scene(run).start(settings, { pageSize: run.random.between(1, 3) });
     const { faults, site, world } = scene;
     // Without acknowledgements a message counts as received once the socket has taken it; a long one doesn't fit.
     const content = management === 'none' ? 'long' : 'text';
