@@ -27,6 +27,7 @@ function doubtOf(context: Context, tracked: Tracked, copy: Copy): Failure | unde
   return (
     resendingOf(context.premises, tracked)
     ?? (copy.isReturned === true ? endOf(copy.session) : undefined)
+    ?? abandonmentOf(context, tracked)
     ?? itself.failureOf('crash', 'store')
     ?? error.failureOf('crash', 'store')
   );
@@ -56,13 +57,15 @@ export function judgeOnce(context: Context, tracked: Tracked, copy: Copy): void 
   const isBounced = message.target === 'account' && liveReadingsOf(error).length > 0;
   const certain = isBounced ? liveReadingsOf(itself).find(({ isCounted }) => !isCounted) : undefined;
   ledger.check(certain && `${message.name} is bounced, and read by ${certain.session.name}`, () => {
-    return citing('repeated', (certain && doubtOf(context, tracked, certain)) ?? abandonmentOf(context, tracked));
+    return citing('repeated', certain && doubtOf(context, tracked, certain));
   });
 }
 
 /** The outage in which the sender's server has returned a message that it had handed to the other all the same. */
 function abandonmentOf({ premises }: Context, { message, error }: Tracked): Failure | undefined {
-  return error.arrived === undefined ? outageOf(premises, message) : undefined;
+  const consumed = [...error.consumptions.values()].reduce((sum, count) => sum + count, 0);
+  const made = Math.max(liveReadingsOf(error).length, Number(error.copies.length > 0 || error.stored !== undefined));
+  return made > consumed ? outageOf(premises, message) : undefined;
 }
 
 /** What has kept a message from a reader for a while: another session has had it, or a failure has touched it. */
@@ -98,9 +101,7 @@ export class Order {
     const hasOptedOut = session.statesIn(itself.arrived?.step ?? 0, Infinity).some(({ priority = 0 }) => priority < 0);
     if (item.isDelayed && hasOptedOut) return ledger.skip('opt-out');
     ledger.check(`${session.name} reads message ${message.id} after ${newest.message.id}, which was sent later`, () => {
-      const isReturned = tracked.error.holder !== undefined || tracked.error.stored !== undefined;
-      const repetition =
-        resendingOf(context.premises, tracked) ?? (isReturned ? abandonmentOf(context, tracked) : undefined);
+      const repetition = resendingOf(context.premises, tracked) ?? abandonmentOf(context, tracked);
       return (
         citing('repeated', repetition) ?? citing('late', item.isDelayed ? delayOf(context, tracked, copy) : undefined)
       );
