@@ -134,7 +134,11 @@ export class Custodies {
         return void this.#disconnected.add(entry.connection);
       case 'committed':
         Object.assign(this.of(entry.stanza), { stored: entry.as }, entry.as !== 'full' && { loss: undefined });
-        return void (entry.as !== 'aside' && this.#divert(entry.stanza, entry));
+        return void (
+          entry.as !== 'aside'
+          && entry.site === entry.stanza.message.home
+          && this.#divert(entry.stanza, entry)
+        );
       case 'destroyed':
         for (const copy of entry.stanzas.flatMap((stanza) => this.of(stanza).copies))
           copy.isDestroyed ||= copy.connection === entry.socket;
@@ -162,7 +166,7 @@ export class Custodies {
     const session = this.#sessions.on(connection);
     if (isError) {
       this.of(item).holder ??= connection.site;
-      this.#divert(item, written);
+      if (connection.site === message.home) this.#divert(item, written);
     }
     const reader = isError ? message.from : message.target === 'account' ? bareOf(message.to) : session?.account;
     if (session === undefined || session.account !== reader) return;

@@ -82,7 +82,12 @@ export type Event =
   | { readonly type: 'released' | 'overrun'; readonly connection: Connection }
   | { readonly type: 'disconnected'; readonly connection: Connection; readonly pace: Pace }
   /** A store keeps a stanza for an absent user or for one with presence, or has said that it has no room for it. */
-  | { readonly type: 'committed'; readonly stanza: Stanza; readonly as: 'offline' | 'aside' | 'full' }
+  | {
+      readonly type: 'committed';
+      readonly site: string;
+      readonly stanza: Stanza;
+      readonly as: 'offline' | 'aside' | 'full';
+    }
   /** A failure has destroyed the copies of these stanzas in one place: a write to the store, the memory of a server,
    *  or a socket. */
   | {

@@ -42,7 +42,7 @@ function messageOf(isLasting = true) {
     };
   };
   const sent: Event[] = [{ type: 'sent', message }, consumed(romeo, item), { type: 'accepted', message }];
-  return { item, sent, destroyed, stored: { type: 'committed', stanza: item, as: 'offline' } as Event };
+  return { item, sent, destroyed, stored: { type: 'committed', site, stanza: item, as: 'offline' } as Event };
 }
 
 /** The verdicts of one statement, on a log that begins with the logins of Romeo and of Juliet's phone. */

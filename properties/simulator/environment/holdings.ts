@@ -42,7 +42,7 @@ export class Holdings {
   committed(site: string, request: AnyRequest, reply: unknown): void {
     const commit = (stanza: Stanza | undefined, as: 'offline' | 'aside' | 'full' | undefined): void => {
       if (stanza !== undefined) this.#hold({ site }, stanza);
-      if (stanza !== undefined && as !== undefined) this.#record({ type: 'committed', stanza, as });
+      if (stanza !== undefined && as !== undefined) this.#record({ type: 'committed', site, stanza, as });
     };
     const named = this.#namedIn(request);
     if (request.op === 'offline.append' && reply === 'stored') commit(named[0], request.aside ? 'aside' : 'offline');
