@@ -19,8 +19,7 @@ export interface Failure {
   readonly from: number;
   /** When it has healed; Infinity until then. */
   until: number;
-  /** For `store`, the accounts and rooms that the request named; none where it concerned the whole server. For `crash`,
-   *  the accounts that had a session. */
+  /** For `store`, the accounts and rooms that the request named; none where it concerned the whole server. */
   readonly concerns?: ReadonlySet<string>;
   /** Asked at each rest, for a failure that ends at one. */
   readonly isOver?: () => boolean;

@@ -4,9 +4,12 @@
 import type { Excuse } from '../simulator/excuses.ts';
 import type { Failure } from '../simulator/failures.ts';
 import { bareOf } from './log.ts';
-import type { Connection, Entry, Message, MessageItem, Moment, Premises, Stanza } from './log.ts';
+import type { Connection, Entry, Message, MessageItem, Moment, Pace, Premises, Stanza } from './log.ts';
 import { isAvailable } from './sessions.ts';
 import type { Session, Sessions } from './sessions.ts';
+
+/** No server gives up waiting for an acknowledgement sooner. */
+const MIN_PATIENCE_MS = 1_000;
 
 /** A stanza that was written to a client. */
 export interface Copy {
@@ -19,8 +22,9 @@ export interface Copy {
   read?: Moment;
   /** When the server has known that the client has it. */
   confirmed?: Moment;
-  /** Its socket has given it back, or had taken it when the connection died. */
+  /** Its socket has given it back, perhaps after a part had left. Or the socket had taken it, and has died. */
   isReturned?: boolean;
+  isInDoubt?: boolean;
   isDestroyed?: boolean;
 }
 
@@ -127,11 +131,13 @@ export class Custodies {
       case 'acknowledged':
         return this.#confirm((copy) => copy.isCounted && copy.connection === entry.connection, entry);
       case 'returned':
-        for (const copy of entry.stanzas.flatMap((stanza) => this.of(stanza).copies))
-          copy.isReturned ||= copy.connection === entry.connection;
+        for (const [index, stanza] of entry.stanzas.entries()) {
+          for (const copy of this.of(stanza).copies.filter(({ connection }) => connection === entry.connection))
+            [copy.isReturned, copy.isInDoubt] = [true, copy.isInDoubt === true || index < entry.inDoubt];
+        }
         return;
       case 'disconnected':
-        return void this.#disconnected.add(entry.connection);
+        return this.#disconnect(entry.connection, entry.pace, entry);
       case 'committed':
         Object.assign(this.of(entry.stanza), { stored: entry.as }, entry.as !== 'full' && { loss: undefined });
         return void (
@@ -183,6 +189,16 @@ export class Custodies {
     const copy = written.find((each) => each.read === undefined) ?? (written[0] as Copy);
     this.#unconfirmed.add(Object.assign(copy, { read }));
     return copy;
+  }
+
+  /** A stop waits for the acknowledgement of a client that could resume, unless it saves the session. So a server that
+   *  hangs up on a prompt one in haste has no reason for doubt. */
+  #disconnect(connection: Connection, pace: Pace, now: Moment): undefined {
+    this.#disconnected.add(connection);
+    const { counting, stopped } = this.#sessions.on(connection) ?? {};
+    const isAwaited = counting?.token !== undefined && pace === 'prompt' && !this.#premises.savesSessions;
+    if (isAwaited && stopped?.connection === connection && now.at - stopped.at < MIN_PATIENCE_MS)
+      this.#confirm((copy) => copy.connection === connection, now);
   }
 
   #confirm(isConfirmed: (copy: Copy) => boolean, now: Moment): undefined {

@@ -76,8 +76,14 @@ export type Event =
   | { readonly type: 'consumed' | 'written' | 'read'; readonly connection: Connection; readonly item: Item }
   /** A server has consumed a client's acknowledgement of all messages that were written to it. */
   | { readonly type: 'acknowledged'; readonly connection: Connection }
-  /** A socket has not taken these whole. Its client may have read those of the last write all the same. */
-  | { readonly type: 'returned'; readonly connection: Connection; readonly stanzas: readonly Stanza[] }
+  /** A socket has not taken these whole. Its client may have read the first few all the same: they are of the write
+   *  that was under way. */
+  | {
+      readonly type: 'returned';
+      readonly connection: Connection;
+      readonly stanzas: readonly Stanza[];
+      readonly inDoubt: number;
+    }
   /** A server has no more use for a connection, or more than `limits.maxQueuedBytes` wait for its client. */
   | { readonly type: 'released' | 'overrun'; readonly connection: Connection }
   | { readonly type: 'disconnected'; readonly connection: Connection; readonly pace: Pace }

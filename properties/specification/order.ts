@@ -26,7 +26,7 @@ function doubtOf(context: Context, tracked: Tracked, copy: Copy): Failure | unde
   const { itself, error } = tracked;
   return (
     resendingOf(context.premises, tracked)
-    ?? (copy.isReturned === true ? endOf(copy.session) : undefined)
+    ?? (copy.isInDoubt === true ? endOf(copy.session) : undefined)
     ?? abandonmentOf(context, tracked)
     ?? itself.failureOf('crash', 'store')
     ?? error.failureOf('crash', 'store')

@@ -123,7 +123,7 @@ export function judgeReach(context: Context, tracked: Tracked, isLast: boolean):
   const excuse = (): Excuse | undefined => itself.loss ?? lostIn(itself.failureOf('store') ?? outage);
   if (skip !== undefined) ledgers.reach.skip(skip);
   else ledgers.reach.check(!isAllowed && `${message.name} ${outcome}, though a client is connected`, excuse);
-  if (isDelivered && itself.arrived !== undefined) judgeFirstPresence(context, tracked, itself.arrived.step);
+  if (skip === undefined && itself.arrived !== undefined) judgeFirstPresence(context, tracked, itself.arrived.step);
   return true;
 }
 
@@ -147,7 +147,8 @@ function judgeFirstPresence({ premises, sessions, ledgers }: Context, tracked: T
     const hasRead = itself.readings.some((copy) => copy.session === session && copy.item.form !== 'carbon');
     if (hasRead) ledgers.firstPresence.check(false);
     else if (sessions.isStalled(session)) ledgers.firstPresence.skip('not-reading');
-    else if (session.isPresenceInDoubt) ledgers.firstPresence.skip('failure');
+    else if (session.isPresenceInDoubt || itself.failureOf('store') !== undefined)
+      ledgers.firstPresence.skip('failure');
     else if (premises.mayBlock(account, message.from, message.sentAt)) ledgers.firstPresence.skip('block');
     else ledgers.firstPresence.check(`${message.name} passes by ${name}, whose presence had come`);
   }

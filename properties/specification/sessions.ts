@@ -34,6 +34,8 @@ export class Session {
   /** The last one, which the server may have released. */
   connection: Connection;
   released: Moment | undefined;
+  /** The last stop that has found it connected. */
+  stopped: { readonly connection: Connection; readonly at: number } | undefined;
   /** With stream management. */
   counting: { readonly token: string | undefined } | undefined;
   /** When it last asked for another presence. */
@@ -123,7 +125,11 @@ export class Sessions {
           session.isPresenceInDoubt ||= entry.failure.concerns?.has(session.account) === true;
         return;
       case 'stopping':
-        return this.#at(entry.site).forEach((session) => this.#interrupt(session, entry.step));
+        for (const session of this.#at(entry.site).filter(({ latest }) => latest.route === 'connected')) {
+          session.stopped = { connection: session.connection, at: entry.at };
+          this.#interrupt(session, entry.step);
+        }
+        return;
       case 'exited':
         for (const session of this.#at(entry.site)) {
           this.#release(session, entry);

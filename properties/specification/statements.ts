@@ -89,7 +89,8 @@ export const statements = {
     name: 'no message is read twice, or read and bounced',
     statement:
       'No session reads a message or its error twice, also across a resumption. A message that an available client '
-      + 'has confirmed does not come to a later session. A message that is bounced is not read.',
+      + 'has confirmed does not come to a later session. A message that is bounced is not read. A stop waits for the '
+      + 'confirmation of a client that could resume its session.',
     excuses: ['repeated'],
     spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
   },

@@ -24,8 +24,6 @@ export class Visits {
   readonly #context: Context;
   readonly #visitors = new Map<Session, Visitor>();
   readonly #overrun = new Set<Connection>();
-  /** The connections that a server had when it began to stop. */
-  readonly #stopped = new Set<Connection>();
 
   constructor(context: Context) {
     this.#context = context;
@@ -34,8 +32,6 @@ export class Visits {
   take(entry: Entry): void {
     const { sessions } = this.#context;
     if (entry.type === 'rest') for (const [session, visitor] of this.#visitors) this.#rest(session, visitor, entry);
-    for (const { connection, released } of entry.type === 'stopping' ? sessions.all : [])
-      if ('site' in entry && connection.site === entry.site && released === undefined) this.#stopped.add(connection);
     const session = 'connection' in entry ? sessions.on(entry.connection) : undefined;
     if (session === undefined) return;
     const visitor = this.#visitors.get(session) ?? new Visitor();
@@ -94,7 +90,7 @@ export class Visits {
     const { connection, counting, name, jid } = session;
     const { at: releasedAt } = session.released ?? now;
     const isResumable = counting?.token !== undefined;
-    const isSuspended = isResumable && this.#stopped.has(connection);
+    const isSuspended = isResumable && session.stopped?.connection === connection;
     const goesOn = isSuspended ? premises.savesSessions : isResumable && visitor.closed === undefined;
     if (visitor.hasClosingTag || goesOn) return;
     if (pace === 'stopped') return ledgers.goodbye.skip('not-reading');

@@ -103,7 +103,7 @@ describe('the second guarantee', () => {
 
 describe('a loss', () => {
   const passing = messageOf(false);
-  const returned: Event = { type: 'returned', connection: phone, stanzas: [item] };
+  const returned: Event = { type: 'returned', connection: phone, stanzas: [item], inDoubt: 0 };
   test.each<[string, (Event | Event[])[], string]>([
     ['of an archived message in a crash', [sent, destroyed('crash')], 'violated'],
     ['of another message in a crash', [passing.sent, passing.destroyed('crash')], 'in-memory'],

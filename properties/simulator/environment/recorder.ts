@@ -6,6 +6,7 @@ import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
 import type { Core } from '../../../src/core/server.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
+import { batchLength } from '../../../src/runtime/connection/output.ts';
 import type { Connection, Entry, Event, Item, Message, Phase, Stanza } from '../../specification/log.ts';
 import { isStanza } from '../../world/acknowledging.ts';
 import type { ClientStream, Heard, StreamWatcher } from '../client/stream.ts';
@@ -144,8 +145,15 @@ export class Recorder {
       if (input.condition === 'resource-constraint') this.record({ type: 'overrun', connection });
       this.record({ type: 'consumed', connection, item: { is: 'stream error' } });
     } else if (input.type === 'stream.lost') this.record({ type: 'released', connection });
-    else if (input.type === 'stream.unsent')
-      this.record({ type: 'returned', connection, stanzas: this.#stanzasIn(input.stanzas.map((xml) => parse(xml))) });
+    else if (input.type === 'stream.unsent') this.#returned(connection, input.stanzas);
+  }
+
+  #returned(connection: Connection, texts: readonly string[]): void {
+    const elements = texts.map((xml) => parse(xml));
+    let length = 0;
+    const ofOneWrite = elements.filter((_, index) => (length += texts[index]?.length ?? 0) <= batchLength);
+    const [stanzas, inDoubt] = [this.#stanzasIn(elements), this.#stanzasIn(ofOneWrite).length];
+    this.record({ type: 'returned', connection, stanzas, inDoubt });
   }
 
   #element(connection: Recorded, element: Element): void {

@@ -68,12 +68,8 @@ export const injected: Performers<'cut' | 'abort' | 'link' | 'deny' | 'disk' | '
     const site = serverOf(world, server);
     site.restart(signal, () => {
       const online = world.sessions.filter((session) => !world.hasEnded(session));
-      const { logins, loop } = world;
-      const arriving = logins.filter(({ stream }) => stream.releasedAt === undefined);
-      const doubted = world.accounts.filter((account) => world.conditions.isInDoubt(account));
-      const concerns = new Set([...[...online, ...arriving].map(({ account }) => account), ...doubted]);
       const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
-      world.failures.add({ kind, at: site.domain, from: loop.now, until: Infinity, concerns });
+      world.failures.add({ kind, at: site.domain, from: world.loop.now, until: Infinity });
       for (const session of online)
         if (kind === 'stop' && world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
       changeAll(world);
