@@ -87,7 +87,16 @@ const isOutbound = (note: Note): boolean => !isHandoff(note) && contentOf(note).
 function* settleAll(kernel: Kernel, notes: Notes, left: Set<Note>, until?: number): Task {
   const prepared: { readonly owed: readonly Note[]; readonly finish: () => void }[] = [];
   function* settleOwner([owner, owed]: readonly [BareJid, readonly Note[]]): Task {
-    prepared.push({ owed, finish: yield* settle(kernel, owner, owed.map(contentOf), until) });
+    const contents = owed.map(contentOf);
+    for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
+      yield* storeUnreceived(kernel, owner, content, until);
+    try {
+      prepared.push({ owed, finish: yield* settle(kernel, owner, contents, until) });
+    } catch (error) {
+      // A client may receive the stored messages before the next attempt, which would store them again.
+      prepared.push({ owed: owed.filter((note) => contentOf(note).type === 'unreceived'), finish: () => {} });
+      throw error;
+    }
   }
   const byOwner = new Map<BareJid, Note[]>();
   for (const note of [...left].filter((each) => !isHandoff(each) && !isOutbound(each))) {
@@ -163,7 +172,7 @@ function debtorOf(
   }
 }
 
-/** Does what one owner's notes need the store for.
+/** Does what one owner's goodbyes need the store for.
  *  @param until as for {@link recoverLate}, which alone gives it
  *  @returns does the rest. An attempt that fails has thus said no goodbye which the next would repeat. */
 function* settle(
@@ -172,8 +181,6 @@ function* settle(
   contents: readonly RecoveryNote[],
   until: number | undefined,
 ): Task<() => void> {
-  for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
-    yield* storeUnreceived(kernel, owner, content, until);
   const isLate = until !== undefined;
   const seers = new Map<RecoveryNote, readonly Jid[]>();
   for (const content of contents)

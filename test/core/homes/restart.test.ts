@@ -99,6 +99,15 @@ describe('messages of a detached session', () => {
     expect(await heard(await logIn('juliet'))).toEqual(['archived', 'hinted']);
   });
 
+  test('do not come again when an attempt has stored them and then failed at the roster', async () => {
+    failing = /roster.read/;
+    await start(2);
+    failing = undefined;
+    const juliet = await logIn('juliet');
+    await retry();
+    expect(await heard(juliet)).toEqual(['archived']);
+  });
+
   test('are stored once each if the session was saved and could not be restored', async () => {
     await order('server.stopping');
     await order('server.stopped');
