@@ -156,16 +156,20 @@ async function isStoredFor({ sites: [site] }: World, account: string): Promise<b
   return page?.messages.length !== 0;
 }
 
-/** Clients acknowledge unasked. What waits for that is then over before the next act, and races with none. */
+/** Clients acknowledge unasked. What waits for that is then over before the next act, and races with none. They
+ *  wait for a pause, since a count that crosses the server's request would bring a ping in one world only. */
 function promptAcknowledgements({ loop }: World): Judge {
   const due = new Set<Session>();
+  let heardAt = -1;
   const acknowledge = (): void => {
     for (const { stream, counts } of due) if (counts?.isEnabled === true) stream.send(counts.ackXml);
     due.clear();
   };
   return {
     heard(session) {
-      if (due.size === 0) loop.io(5, acknowledge);
+      const { now } = loop;
+      if (now > heardAt || due.size === 0) loop.io(5, () => heardAt === now && acknowledge());
+      heardAt = now;
       due.add(session);
     },
   };
