@@ -48,8 +48,8 @@ export class Summaries {
           .replace(/(?<=stamp=)\S+Z/g, (time) => String(Math.floor((Date.parse(time) - EPOCH) / this.#precisionMs)))
           // Two runs differ by milliseconds, which can change a whole number of seconds.
           .replace(/(?<=seconds=)[1-9]\d*/, (seconds) => `about ${Math.round((+seconds * 1_000) / this.#precisionMs)}`)
-          // A stanza id has the time in it, to the millisecond.
-          .replace(/\w+-[\da-f]{16}\b/g, '')
+          // A stanza id has the time in it, to the millisecond, also in a room without an archive.
+          .replace(/\w+-[\da-f]{16}\b|(?<=<stanza-id by=\S+ id=)[\da-f]{32}/g, '')
           // The simulated clients take these numbers from one counter.
           .replace(/(?<=id=q|name=n|<status>)\d+/g, '')
           .replace(/(?<=id=server-)\d+/, (number) => (this.#asked.has(session) ? '' : number)),

@@ -14,6 +14,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['each message that a socket gives back takes its former position', deadSocket, 1812469231],
   ['a restored session that has opted out leaves messages aside', restartChangesNothing, 88001204],
   ['no acknowledgement crosses the request for a page', restartChangesNothing, 75060134],
+  ['the stanza ids of a temporary room differ by their time', homesLookLikeOneCore, 461760196],
   ['a store that fails does not tell of a block', followsTheTables, 1173006814],
   ['a held message keeps its time when its home moves', homesLookLikeOneCore, 510438224],
   ['unavailable presence to a bare JID leaves that to a full JID', homesLookLikeOneCore, 1812472842],
