@@ -88,6 +88,8 @@ export function resendingOf(
 
 export class Custodies {
   readonly all = new Map<string, Tracked>();
+  /** What clients have read since the last rest. Only a rest shows which sessions the server was ending meanwhile. */
+  readonly unjudged: Copy[] = [];
   readonly #premises: Premises;
   readonly #sessions: Sessions;
   readonly #unconfirmed = new Set<Copy>();
@@ -112,48 +114,51 @@ export class Custodies {
     return read === undefined && isReturned !== true && !this.#disconnected.has(connection);
   }
 
-  /** @returns the copy that a client has read with this entry */
-  take(entry: Entry): Copy | undefined {
+  take(entry: Entry): void {
+    if ('item' in entry && entry.item.is === 'message') {
+      if (entry.type === 'consumed') this.#consumed(entry.connection, entry.item, entry);
+      else if (entry.type === 'written') this.#written(entry.connection, entry.item, entry);
+      else this.#read(entry.connection, entry.item, entry);
+    }
     switch (entry.type) {
-      case 'sent': {
-        const { message } = entry;
-        const [account, number] = [bareOf(message.to), this.all.size];
-        return void this.all.set(message.id, { message, account, number, itself: new Custody(), error: new Custody() });
-      }
+      case 'sent':
+        return this.#track(entry.message);
       case 'accepted':
-        return void (this.get(entry.message.id).isAccepted = true);
-      case 'consumed':
-        return void (entry.item.is === 'message' && this.#consumed(entry.connection, entry.item, entry));
-      case 'written':
-        return void (entry.item.is === 'message' && this.#written(entry.connection, entry.item, entry));
-      case 'read':
-        return entry.item.is === 'message' ? this.#read(entry.connection, entry.item, entry) : undefined;
+        this.get(entry.message.id).isAccepted = true;
+        return;
       case 'acknowledged':
         return this.#confirm((copy) => copy.isCounted && copy.connection === entry.connection, entry);
-      case 'returned':
-        for (const [index, stanza] of entry.stanzas.entries()) {
-          for (const copy of this.of(stanza).copies.filter(({ connection }) => connection === entry.connection))
-            [copy.isReturned, copy.isInDoubt] = [true, copy.isInDoubt === true || index < entry.inDoubt];
-        }
-        return;
+      case 'rest':
+        return this.#confirm(({ session }) => this.#sessions.isResponsive(session), entry);
       case 'disconnected':
         return this.#disconnect(entry.connection, entry.pace, entry);
       case 'committed':
-        Object.assign(this.of(entry.stanza), { stored: entry.as }, entry.as !== 'full' && { loss: undefined });
-        return void (
-          entry.as !== 'aside'
-          && entry.site === entry.stanza.message.home
-          && this.#divert(entry.stanza, entry)
-        );
+        return this.#committed(entry);
+      case 'returned':
+        for (const copy of this.#copiesOn(entry.connection, entry.stanzas)) copy.isReturned = true;
+        for (const copy of this.#copiesOn(entry.connection, entry.stanzas.slice(0, entry.inDoubt)))
+          copy.isInDoubt = true;
+        return;
       case 'destroyed':
-        for (const copy of entry.stanzas.flatMap((stanza) => this.of(stanza).copies))
-          copy.isDestroyed ||= copy.connection === entry.socket;
-        return void entry.stanzas.forEach((stanza) => this.#destroyed(stanza, entry.failure));
-      case 'rest':
-        return this.#confirm(({ session }) => this.#sessions.isResponsive(session), entry);
-      default:
-        return undefined;
+        for (const copy of this.#copiesOn(entry.socket, entry.stanzas)) copy.isDestroyed = true;
+        for (const stanza of entry.stanzas) this.#destroyed(stanza, entry.failure);
     }
+  }
+
+  #copiesOn(connection: Connection | undefined, stanzas: readonly Stanza[]): Copy[] {
+    return stanzas.flatMap((stanza) => this.of(stanza).copies).filter((copy) => copy.connection === connection);
+  }
+
+  #track(message: Message): void {
+    const [account, number] = [bareOf(message.to), this.all.size];
+    this.all.set(message.id, { message, account, number, itself: new Custody(), error: new Custody() });
+  }
+
+  #committed({ site, stanza, as, step, at }: Extract<Entry, { type: 'committed' }>): void {
+    const custody = this.of(stanza);
+    custody.stored = as;
+    if (custody.isStored) custody.loss = undefined;
+    if (as !== 'aside' && site === stanza.message.home) this.#divert(stanza, { step, at });
   }
 
   #consumed(connection: Connection, item: MessageItem, now: Moment): void {
@@ -180,20 +185,21 @@ export class Custodies {
     this.of(item).copies.push(copy);
   }
 
-  #read(connection: Connection, item: MessageItem, read: Moment): Copy | undefined {
-    const { copies } = this.of(item);
-    const written = copies.filter((each) => each.connection === connection && each.item.form === item.form);
-    if (written.length === 0) return undefined;
+  #read(connection: Connection, item: MessageItem, read: Moment): void {
+    const written = this.#copiesOn(connection, [item]).filter((each) => each.item.form === item.form);
+    const [first] = written;
+    if (first === undefined) return;
     // A transport that repeats a stanza by itself gives the client one more copy.
-    if (written.every((each) => each.read !== undefined)) copies.push((written[0] = { ...(written[0] as Copy) }));
-    const copy = written.find((each) => each.read === undefined) ?? (written[0] as Copy);
-    this.#unconfirmed.add(Object.assign(copy, { read }));
-    return copy;
+    const copy = written.find((each) => each.read === undefined) ?? { ...first };
+    if (!written.includes(copy)) this.of(item).copies.push(copy);
+    copy.read = read;
+    this.#unconfirmed.add(copy);
+    if (item.form === 'itself') this.unjudged.push(copy);
   }
 
   /** A stop waits for the acknowledgement of a client that could resume, unless it saves the session. So a server that
    *  hangs up on a prompt one in haste has no reason for doubt. */
-  #disconnect(connection: Connection, pace: Pace, now: Moment): undefined {
+  #disconnect(connection: Connection, pace: Pace, now: Moment): void {
     this.#disconnected.add(connection);
     const { counting, stopped } = this.#sessions.on(connection) ?? {};
     const isAwaited = counting?.token !== undefined && pace === 'prompt' && !this.#premises.savesSessions;
@@ -201,7 +207,7 @@ export class Custodies {
       this.#confirm((copy) => copy.connection === connection, now);
   }
 
-  #confirm(isConfirmed: (copy: Copy) => boolean, now: Moment): undefined {
+  #confirm(isConfirmed: (copy: Copy) => boolean, now: Moment): void {
     for (const copy of this.#unconfirmed) if (isConfirmed(copy) && this.#unconfirmed.delete(copy)) copy.confirmed = now;
   }
 
@@ -214,11 +220,8 @@ export class Custodies {
     // A server that has been at rest since the user had a stanza has forgotten it, and so has one that has stored it.
     const isForgotten = ({ confirmed, session, written }: Copy): boolean =>
       (confirmed?.step ?? Infinity) <= this.#sessions.rest.step && session.statesIn(written.step).every(isAvailable);
-    if (
-      custody.copies.some(isForgotten)
-      || (custody.isStored && custody.copies.length === 0 && failure.kind !== 'store')
-    )
-      return;
+    const isOnlyStored = custody.isStored && custody.copies.length === 0;
+    if (custody.copies.some(isForgotten) || (isOnlyStored && failure.kind !== 'store')) return;
     custody.failures.push(failure);
     custody.loss ??= this.#permittedLoss(stanza, custody, failure);
   }
@@ -234,7 +237,8 @@ export class Custodies {
     const refusal = custody.failureOf('store');
     if (refusal !== undefined) return { name: 'store-refused', failure: refusal };
     const isForLink = at !== (isError ? message.origin : message.home);
-    if (isError && message.home !== message.origin) return { name: 'link-down', failure };
+    // Another server's error is not kept on its way.
+    if (isError && (isForLink || custody.arrived !== undefined)) return { name: 'link-down', failure };
     // A program gets no acknowledgement, and what waits for a link is kept without an archive too.
     const isKept = message.isLasting && !message.isFromProgram && (isForLink || this.#premises.hasArchive);
     return !isKept && (kind === 'crash' || isForLink) ? { name: 'in-memory', failure } : undefined;

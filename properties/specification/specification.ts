@@ -4,7 +4,7 @@
  *  @module */
 import type { Context } from './context.ts';
 import { Custodies } from './custody.ts';
-import type { Copy, Custody, Tracked } from './custody.ts';
+import type { Custody, Tracked } from './custody.ts';
 import { judgeOutcome, judgePromptness } from './delivery.ts';
 import type { Entry, Premises } from './log.ts';
 import { Order, judgeOnce } from './order.ts';
@@ -16,8 +16,6 @@ export class Specification {
   readonly #context: Context;
   readonly #visits: Visits;
   readonly #order = new Order();
-  /** What clients have read since the last rest. Only a rest shows which sessions the server was ending meanwhile. */
-  readonly #readings: Copy[] = [];
   /** The messages that await a verdict. */
   readonly #unreached = new Set<Tracked>();
   readonly #waiting = new Set<Tracked>();
@@ -35,8 +33,7 @@ export class Specification {
   take(entry: Entry): void {
     const { sessions, custodies } = this.#context;
     sessions.take(entry);
-    const reading = custodies.take(entry);
-    if (reading?.item.form === 'itself') this.#readings.push(reading);
+    custodies.take(entry);
     if (entry.type === 'sent' && entry.message.target === 'account') {
       const tracked = custodies.get(entry.message.id);
       this.#unreached.add(tracked);
@@ -52,7 +49,7 @@ export class Specification {
     for (const tracked of this.#waiting) if (judgePromptness(context, tracked, isLast)) this.#waiting.delete(tracked);
     for (const tracked of isLast ? context.custodies.all.values() : [])
       if (tracked.message.isDurable) judgeOutcome(context, tracked);
-    for (const copy of this.#readings.splice(0)) {
+    for (const copy of context.custodies.unjudged.splice(0)) {
       const tracked = context.custodies.get(copy.item.message.id);
       judgeOnce(context, tracked, copy);
       if (copy.item.isError) continue;

@@ -10,8 +10,10 @@ import type { Session } from './sessions.ts';
 class Visitor {
   /** By room: whether it wants to be inside, and since when it has had to do with the room. */
   readonly wishes = new Map<string, { readonly isInside: boolean; readonly since: number }>();
-  readonly rooms = new Set<string>();
+  /** The rooms that it believes to be in, and whether it had asked for that when it was shown in. */
+  readonly rooms = new Map<string, boolean>();
   isAvailable = false;
+  isInvisible = false;
   wasInvisible = false;
   /** When the server consumed its closing tag, and the first rest after that. */
   closed: Moment | undefined;
@@ -54,9 +56,10 @@ export class Visits {
     if (item.is === 'closing tag') visitor.closed ??= now;
     else if (item.is === 'visit' && (item.isInside || wishes.has(item.room))) wish(item.room, item.isInside);
     else if (item.is === 'presence' && item.priority === undefined) for (const room of wishes.keys()) wish(room, false);
-    else if (item.is === 'visibility' && item.isInvisible && !visitor.wasInvisible) {
-      visitor.wasInvisible = true;
-      for (const room of wishes.keys()) wish(room, false);
+    else if (item.is === 'visibility') {
+      for (const room of item.isInvisible && !visitor.isInvisible ? wishes.keys() : []) wish(room, false);
+      visitor.isInvisible = item.isInvisible;
+      visitor.wasInvisible ||= item.isInvisible;
     }
   }
 
@@ -64,23 +67,23 @@ export class Visits {
     if (visitor.hasClosingTag)
       this.#context.ledgers.goodbye.check(`${session.name} reads something after the closing tag`);
     else if (item.is === 'presence') visitor.isAvailable = item.priority !== undefined;
-    else if (item.is === 'visit') visitor.rooms[item.isInside ? 'add' : 'delete'](item.room);
+    else if (item.is === 'visit' && !item.isInside) visitor.rooms.delete(item.room);
+    else if (item.is === 'visit') visitor.rooms.set(item.room, visitor.wishes.get(item.room)?.isInside === true);
     else if (item.is === 'closing tag') {
       visitor.hasClosingTag = true;
       this.#judgeGoodbyes(session, visitor);
     }
   }
 
-  #judgeGoodbyes({ name, jid }: Session, { isAvailable, rooms, wishes }: Visitor, excuse?: Excuse): void {
+  #judgeGoodbyes({ name, jid }: Session, { isAvailable, rooms }: Visitor, excuse?: Excuse): void {
     const { premises, ledgers } = this.#context;
-    const [room] = rooms;
+    const [room] = rooms.keys();
     const missing = isAvailable ? 'its own goodbye' : room && `the goodbye of ${room}`;
     ledgers.goodbye.check(missing && `${name} is closed without having heard ${missing}`, () => {
       // A room that has missed the end of a visit may show the full JID in again, unasked.
-      const isGhost = !isAvailable && [...rooms].every((each) => wishes.get(each)?.isInside !== true);
-      return (
-        excuse ?? citing('link-down', isGhost ? premises.failures.find(['limits'], [jid, ...rooms], 0) : undefined)
-      );
+      const isGhost = !isAvailable && ![...rooms.values()].includes(true);
+      const outage = premises.failures.find(['limits'], [jid, ...rooms.keys()], 0);
+      return excuse ?? citing('link-down', isGhost ? outage : undefined);
     });
   }
 
