@@ -94,26 +94,19 @@ class Player {
     if (deed.do === 'setStatus' && driver.setStatus !== undefined) {
       client.status = deed.status;
       judges.presence.set(client);
-      const request = stage.request(() => driver.setStatus?.(deed.status));
-      return stage.step(`${name} sets its status to ${deed.status}`, request);
+      return stage.request(`${name} sets its status to ${deed.status}`, () => driver.setStatus?.(deed.status));
     }
     if (deed.do === 'leave' && driver.leave !== undefined && isMember) {
       // A server may keep the members of a room by user, so that all clients of this user leave.
       judges.leave(client.user);
-      await stage.step(
-        `${name} leaves the ${room}`,
-        stage.request(() => driver.leave?.(room)),
-      );
+      await stage.request(`${name} leaves the ${room}`, () => driver.leave?.(room));
       judges.access.left(client);
     }
     if (deed.do === 'sendToServer' && driver.sendToServer !== undefined) {
       await stage.settle(0);
       stage.waiting.add(client);
-      const request = stage.request(
-        () => driver.sendToServer?.('work'),
-        () => true,
-      );
-      return stage.step(`${name} asks the server for something that takes long`, request);
+      const label = `${name} asks the server for something that takes long`;
+      return stage.request(label, () => driver.sendToServer?.('work'), { mayFail: true });
     }
   }
 
@@ -125,11 +118,8 @@ class Player {
     judges.access.joined(client);
     // A join that the program overtakes may be refused, and then has no goodbye.
     if (!isOverlapped) judges.goodbye.joined(client);
-    const request = this.#stage.request(
-      () => driver.join?.(room),
-      () => isOverlapped,
-    );
-    await this.#stage.step(`${client.name} joins the ${room}`, request, isOverlapped);
+    const options = { mayFail: isOverlapped, isOverlapped };
+    await this.#stage.request(`${client.name} joins the ${room}`, () => driver.join?.(room), options);
   }
 
   #send({ client, driver, screen }: Tab, to: string, isOverlapped: boolean): Promise<void> {
@@ -226,10 +216,7 @@ class Player {
     stage.judges.goodbye.closing(client);
     stage.judges.messages.left(client);
     stage.judges.answers.excuse(client);
-    return stage.step(
-      `${client.name} logs out`,
-      stage.request(() => driver.close()),
-    );
+    return stage.request(`${client.name} logs out`, () => driver.close());
   }
 }
 

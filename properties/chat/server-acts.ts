@@ -82,10 +82,7 @@ export class ServerActs {
     if (server.kick === undefined) return;
     host.kicked.add(user);
     judges.leave(user);
-    await this.#stage.step(
-      `the program takes ${user} out of the ${room}`,
-      this.#stage.request(() => server.kick?.(user, room)),
-    );
+    await this.#stage.request(`the program takes ${user} out of the ${room}`, () => server.kick?.(user, room));
     judges.access.kicked(user);
   }
 
@@ -101,10 +98,7 @@ export class ServerActs {
       judges.goodbye.left(client);
       if (client.state === 'connected') judges.disconnect(client, 'cut');
     }
-    await this.#stage.step(
-      `the program ends the sessions of ${user}`,
-      this.#stage.request(() => server.ban?.(user)),
-    );
+    await this.#stage.request(`the program ends the sessions of ${user}`, () => server.ban?.(user));
     judges.access.banned(user);
   }
 

@@ -104,15 +104,15 @@ export class Stage {
     else if (this.host.mode === 'slow') await this.pass(SLOW_MS / 2);
   }
 
-  /** A request is not awaited, because its answer may need time to pass, or a network that is cut.
-   *  @param mayFail whether a rejection is right, when it comes */
-  request(call: () => unknown, mayFail = (): boolean => false): () => void {
+  /** A step with a request. That is not awaited, because its answer may need time to pass, or a network that is cut.
+   *  @param options `mayFail`: whether a rejection is right */
+  request(label: string, call: () => unknown, { mayFail = false, isOverlapped = false } = {}): Promise<void> {
     const fail = (error: unknown): void =>
-      this.world.fail('no errors', !this.judges.isOver && !mayFail() && String(error));
-    return () => void Promise.resolve(call()).catch(fail);
+      this.world.fail('no errors', !this.judges.isOver && !mayFail && String(error));
+    return this.step(label, () => void Promise.resolve(call()).catch(fail), isOverlapped);
   }
 
-  /** The same for a message. A promise that resolves at once can't have waited for the server, and confirms nothing. */
+  /** Sends without waiting. A promise that resolves at once can't have waited for the server, and confirms nothing. */
   send(screen: Pick<ChatScreen, 'refused'>, text: string, call: () => unknown): () => void {
     return () => {
       const answer = Promise.resolve(call());

@@ -11,6 +11,7 @@ import type { Move, System } from './explore.ts';
 import type { Variant } from './generation.ts';
 import { brokenAtRest, brokenByMessage, isClosed } from './monitors.ts';
 import type { Observed } from './monitors.ts';
+import { Numbering } from './numbering.ts';
 import { Remote } from './remote.ts';
 import type { RemoteState } from './remote.ts';
 import { Resources } from './resource.ts';
@@ -61,9 +62,8 @@ export class Composed implements System {
   readonly #renaming: Uint8Array;
   readonly #names: readonly string[];
   readonly #namings: readonly Naming[];
-  readonly #standings: Standing[] = [];
+  readonly #standings = new Numbering<Standing>();
   readonly #standingOf: number[] = [];
-  readonly #standingKeys = new Map<string, number>();
   readonly #decisions = new Map<number, Decision>();
 
   constructor(scope: Scope, variant: Variant = {}, substitutes?: Substitutes) {
@@ -155,7 +155,7 @@ export class Composed implements System {
     for (let index = 0; index < resourcesPerUser; index += 1) key = key * 4096 + this.#standing(resourceOf(state, first + index));
     const known = this.#decisions.get(key);
     if (known !== undefined) return known;
-    const standings = Array.from({ length: resourcesPerUser }, (_, index) => this.#standings[this.#standing(resourceOf(state, first + index))]).filter((standing) => standing !== undefined);
+    const standings = Array.from({ length: resourcesPerUser }, (_, index) => this.#standings.state(this.#standing(resourceOf(state, first + index))));
     const routes = standings.flatMap(({ view }, index) => (view === undefined ? [] : [{ ...view, index }]));
     const { reach, chosen } = decided('chat', routes, addressed === -1 ? 'bare' : routes.find(({ index }) => index === addressed));
     const isReached = (index: number): boolean => chosen.some((route) => route.index === index);
@@ -174,11 +174,7 @@ export class Composed implements System {
     const priority = this.#priorityOf(resource);
     const view = viewOf(observed, priority, this.#variant.eligible);
     const standing: Standing = { view, observed: { ...observed, told: [], isThere: [], hasTimer: false } };
-    const key = JSON.stringify(standing);
-    const number = this.#standingKeys.get(key) ?? this.#standings.push(standing) - 1;
-    this.#standingKeys.set(key, number);
-    this.#standingOf[resource] = number;
-    return number;
+    return (this.#standingOf[resource] = this.#standings.numberOf(standing));
   }
 
   #priorityOf(resource: number): number {
@@ -237,7 +233,8 @@ export class Composed implements System {
   }
 }
 
-function resourceOf(state: Uint8Array, r: number): number {
+/** The number of a resource's state, in a state of the system. */
+export function resourceOf(state: Uint8Array, r: number): number {
   return (state[r * WIDTH] ?? 0) | ((state[r * WIDTH + 1] ?? 0) << 8);
 }
 

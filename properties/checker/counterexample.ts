@@ -6,6 +6,7 @@ import { checks } from '../checks.ts';
 import { explore } from './explore.ts';
 import { composedCheck } from './scopes.ts';
 import { systemOf, traceOf } from './trace.ts';
+import type { Walked } from './trace.ts';
 import { negativeControls } from './variants.ts';
 
 /** A wrong machine, and what it was refuted by. */
@@ -19,22 +20,30 @@ export interface Refuted {
 /** More states than are looked at. */
 const LIMIT = 2_000_000;
 
+/** The shortest way on which a system breaks a statement; undefined when there is none among `limit` states.
+ *  @throws TraceError when this build has no such system */
+export function findCounterexample(walked: Walked, broken: string, limit = LIMIT): Trace | undefined {
+  const { scope = '', control } = walked;
+  const way = explore(systemOf(walked), { until: broken, limit }).broken.get(broken);
+  const check = checks.find(({ name }) => name === walked.check);
+  return way && check && traceOf(check, scope, way, { ...walked, ...(control && { variant: control }), broken });
+}
+
 /** The counterexample of a mutant.
  *  @throws TraceError when there is none in this build
  *  @example
  *  counterexampleOf({ mutant: 'route: open on drain.begun #1: drop closeRoute', check: 'route alone', scope: 'route, any order of events', statement: 'T2.c drain' }); */
-export function counterexampleOf({ mutant, check: name, scope, statement }: Refuted): Trace {
-  const broken = explore(systemOf({ check: name, scope, mutant }), { until: statement, limit: LIMIT }).broken.get(statement);
-  const check = checks.find((each) => each.name === name);
-  if (check === undefined || broken === undefined) throw new TraceError(`In this build "${statement}" is not broken by ${mutant}: the list of mutants comes from another build.`);
-  return traceOf(check, scope, broken, { mutant, broken: statement });
+export function counterexampleOf({ mutant, check, scope, statement }: Refuted): Trace {
+  const trace = findCounterexample({ check, scope, mutant }, statement);
+  if (trace === undefined) throw new TraceError(`In this build "${statement}" is not broken by ${mutant}: the list of mutants comes from another build.`);
+  return trace;
 }
 
 /** The counterexample of a negative control.
  *  @throws TraceError when this build has no such control, or it is not refuted */
 export function counterexampleOfControl(name: string): Trace {
   const statement = negativeControls.find((each) => each.name === name)?.refutes ?? '';
-  const broken = explore(systemOf({ check: composedCheck.name, control: name }), { until: statement, limit: LIMIT }).broken.get(statement);
-  if (broken === undefined) throw new TraceError(`In this build "${name}" is not refuted.`);
-  return traceOf(composedCheck, 'its own', broken, { variant: name, broken: statement });
+  const trace = findCounterexample({ check: composedCheck.name, control: name }, statement);
+  if (trace === undefined) throw new TraceError(`In this build "${name}" is not refuted.`);
+  return trace;
 }

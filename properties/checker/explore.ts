@@ -112,6 +112,13 @@ export function explore(system: System, { limit = Infinity, until, visit, progre
   return { states: seen.size, transitions, depth, atRest, memoryBytes: seen.memoryBytes + parents.memoryBytes, broken, isComplete: number === seen.size };
 }
 
+/** The moves out of a state, each with a copy of the state that it leads to: a system may use its own again. */
+export function movesOf(system: System, state: Uint8Array): Move[] {
+  const moves: Move[] = [];
+  system.moves(state, (move) => moves.push({ ...move, state: move.state.slice() }));
+  return moves;
+}
+
 /** The labels of the steps from the first state to one: gone again, since they are not kept.
  *  @param last what the last step breaks; without it, the way ends at the state itself */
 function wayTo(system: System, seen: StateSet, parents: Numbers, target: number, last?: string): string[] {
@@ -123,24 +130,17 @@ function wayTo(system: System, seen: StateSet, parents: Numbers, target: number,
   const canonical = state.slice();
   for (const number of numbers) {
     seen.read(number, wanted);
-    let following: Uint8Array | undefined;
-    system.moves(state, (move) => {
+    const following = movesOf(system, state).find((move) => {
       canonical.set(move.state);
       system.canonical?.(canonical);
-      if (following !== undefined || canonical.some((byte, index) => byte !== wanted[index])) return;
-      following = move.state.slice();
-      labels.push(move.label);
+      return canonical.every((byte, index) => byte === wanted[index]);
     });
     if (following === undefined) throw new Error(`state ${number} is not found again: the system is not deterministic`);
-    state = following;
+    labels.push(following.label);
+    state = following.state;
   }
-  let isFound = last === undefined;
-  system.moves(state, ({ label, broken }) => {
-    if (isFound || !broken.includes(last ?? '')) return;
-    isFound = true;
-    labels.push(label);
-  });
-  return labels;
+  const breaking = movesOf(system, state).find(({ broken }) => last !== undefined && broken.includes(last));
+  return breaking === undefined ? labels : [...labels, breaking.label];
 }
 
 /** A list of small numbers that grows. */

@@ -92,7 +92,8 @@ export interface Surroundings {
   readonly isAckOwed?: () => boolean;
 }
 
-const expiry: TimerEvent = { type: 'xstate.after.drainTimeout.route.draining' };
+/** The end of a drain, as the route's machine is told of it. */
+export const expiry: TimerEvent = { type: 'xstate.after.drainTimeout.route.draining' };
 const negotiation = [{ type: 'header.received', secure: true }, { type: 'auth.requested', mechanism: 'PLAIN', permitted: true }, { type: 'sasl.succeeded' }, { type: 'header.received', secure: true }, { type: 'bind.requested' }, { type: 'bind.succeeded' }] as const;
 
 type EventsOf<T> = T extends MachineTable<infer M> ? Parameters<MachineTable<M>['step']>[1] : never;

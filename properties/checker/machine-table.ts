@@ -2,6 +2,8 @@
  *  The table is filled as it is asked, so it holds no more than what was reached. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { EffectOf, Stepper, TimerEvent } from '../../machines/step.ts';
+import type { Transition } from '../../src/core/kernel/observer.ts';
+import { Numbering } from './numbering.ts';
 
 /** A remembered step. */
 export interface Cell<M extends AnyStateMachine> {
@@ -10,28 +12,18 @@ export interface Cell<M extends AnyStateMachine> {
   readonly ignored: boolean;
 }
 
+/** What tells one state of a machine from another. */
+export const keyOf = ({ value, context }: SnapshotFrom<AnyStateMachine>): string => JSON.stringify([value, context]);
+
 /** Numbers the states of one machine, the initial one 0, and remembers its steps. */
-export class MachineTable<M extends AnyStateMachine> {
+export class MachineTable<M extends AnyStateMachine> extends Numbering<SnapshotFrom<M>> {
   readonly #step: Stepper<M>;
-  readonly #states: SnapshotFrom<M>[] = [];
-  readonly #numbers = new Map<string, number>();
   readonly #cells: Map<object, Cell<M>>[] = [];
 
   constructor(step: Stepper<M>) {
+    super();
     this.#step = step;
     this.#numberOf(step.initial);
-  }
-
-  /** How many states have been reached. */
-  get size(): number {
-    return this.#states.length;
-  }
-
-  /** The state behind a number. */
-  state(number: number): SnapshotFrom<M> {
-    const state = this.#states[number];
-    if (state === undefined) throw new RangeError(`no state ${number}`);
-    return state;
   }
 
   /** One step of the machine.
@@ -47,19 +39,22 @@ export class MachineTable<M extends AnyStateMachine> {
     return cell;
   }
 
+  /** One step, as a trace has it.
+   *  @param of whose machine it is */
+  transition(machine: string, of: string, number: number, event: EventFrom<M> | TimerEvent): Transition {
+    const { next, effects, ignored } = this.step(number, event);
+    const [from, to] = [number, next].map((each) => (this.state(each) as { value: unknown }).value);
+    return { machine, of, event, from, to, effects, ignored };
+  }
+
   /** Every step that has been taken so far. */
   *taken(): Generator<{ readonly number: number; readonly event: object; readonly cell: Cell<M> }> {
     for (const [number, cells] of this.#cells.entries()) for (const [event, cell] of cells) yield { number, event, cell };
   }
 
   #numberOf(state: SnapshotFrom<M>): number {
-    const { value, context } = state as { value: unknown; context: unknown };
-    const key = JSON.stringify([value, context]);
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
-    const number = this.#states.push(state) - 1;
-    this.#numbers.set(key, number);
-    this.#cells.push(new Map());
+    const number = this.numberOf(state, keyOf(state));
+    this.#cells[number] ??= new Map();
     return number;
   }
 }

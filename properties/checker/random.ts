@@ -5,6 +5,8 @@
  *  (properties/theorem.ts). @module */
 import fc from 'fast-check';
 import type { Composed } from './composed.ts';
+import { movesOf } from './explore.ts';
+import type { Move } from './explore.ts';
 import { nameOf } from './scope.ts';
 import type { Scope } from './scope.ts';
 
@@ -31,13 +33,6 @@ interface History {
   readonly script: readonly string[];
   /** Turn by turn: 0 for the next of the script, 1 for the first step of the world that is possible … */
   readonly schedule: readonly number[];
-}
-
-/** A move, kept: the system uses its state again. */
-interface Step {
-  readonly label: string;
-  readonly state: Uint8Array;
-  readonly broken: readonly string[];
 }
 
 /** Plays random histories until one breaks what is looked for, and shrinks it.
@@ -106,19 +101,13 @@ function play(system: Composed, isCommand: ReadonlySet<string>, { script, schedu
 }
 
 /** What is late comes last in a drain, so that no room's answer is too late unless the schedule says so. */
-const isTimeout = ({ label }: Step): boolean => label.endsWith('drain times out');
+const isTimeout = ({ label }: Move): boolean => label.endsWith('drain times out');
 
 /** The next command that is possible. */
-function nextOf(left: IterableIterator<string>, possible: readonly Step[]): Step | undefined {
+function nextOf(left: IterableIterator<string>, possible: readonly Move[]): Move | undefined {
   for (const command of left) {
     const step = possible.find(({ label }) => label === command);
     if (step !== undefined) return step;
   }
   return undefined;
-}
-
-function movesOf(system: Composed, state: Uint8Array): Step[] {
-  const steps: Step[] = [];
-  system.moves(state, ({ label, state: next, broken }) => steps.push({ label, state: next.slice(), broken }));
-  return steps;
 }

@@ -7,6 +7,7 @@ import { Generations, events, tablesOf } from './generation.ts';
 import type { Generation, Output, Variant } from './generation.ts';
 import { brokenByStep } from './monitors.ts';
 import type { Cause, Observed, Statement } from './monitors.ts';
+import { Numbering } from './numbering.ts';
 import { nameOf } from './scope.ts';
 import type { Budget, Scope } from './scope.ts';
 
@@ -62,33 +63,22 @@ const ofSession: readonly Cause[] = ['end', 'eof', 'replaced', 'resumption'];
 const NOTHING: readonly never[] = [];
 
 /** All states that one resource reaches, by number; 0 is the first. Every resource of a system shares it. */
-export class Resources {
+export class Resources extends Numbering<ResourceState> {
   readonly generations: Generations;
   readonly #scope: Scope;
-  readonly #states: ResourceState[] = [];
-  readonly #numbers = new Map<string, number>();
   readonly #moves: (readonly ResourceMove[] | undefined)[] = [];
   readonly #heard = new Map<number, ResourceMove>();
-  readonly #sends = new Map<string, number>([['[]', 0]]);
+  readonly #sends = new Numbering<readonly ToRoom[]>();
   readonly #labels = new Map<string, readonly string[]>();
   readonly #observed: (Observed | undefined)[] = [];
 
   constructor(scope: Scope, variant: Variant, substitutes?: Substitutes) {
+    super();
+    this.#sends.numberOf(NOTHING);
     this.#scope = scope;
     this.generations = new Generations(scope.rooms, variant, tablesOf(substitutes));
     const none = Array.from({ length: scope.rooms.remote + scope.rooms.local }, () => 0);
-    this.#numberOf({ phase: 'absent', used: { available: 0, negative: 0, unavailable: 0, expel: 0 }, joins: none, leaves: none, rebinds: 0, claims: 0, queue: [], generation: null, silent: null, told: none, isThere: none.map(() => false) });
-  }
-
-  /** How many states have been reached. */
-  get size(): number {
-    return this.#states.length;
-  }
-
-  state(number: number): ResourceState {
-    const state = this.#states[number];
-    if (state === undefined) throw new RangeError(`no state ${number}`);
-    return state;
+    this.numberOf({ phase: 'absent', used: { available: 0, negative: 0, unavailable: 0, expel: 0 }, joins: none, leaves: none, rebinds: 0, claims: 0, queue: [], generation: null, silent: null, told: none, isThere: none.map(() => false) });
   }
 
   /** Everything that it can do by itself. */
@@ -178,7 +168,7 @@ export class Resources {
     if (generation === null) return this.#still(bound, 'they connect');
     const ending = this.#step(state, state, 'they connect again', 'replaced', (it) => it.route(events.replaced));
     const ended = this.state(ending.next).generation ?? generation;
-    return { ...ending, next: this.#numberOf({ ...bound, generation: this.generations.bind(ended) }) };
+    return { ...ending, next: this.numberOf({ ...bound, generation: this.generations.bind(ended) }) };
   }
 
   #say(state: ResourceState, item: string): ResourceMove {
@@ -211,7 +201,7 @@ export class Resources {
 
   /** A step in which the server has no part. */
   #still(next: ResourceState, label: string): ResourceMove {
-    return { labels: this.#labelled(label), next: this.#numberOf(next), sends: NOTHING, sendsNumber: 0, shown: '', outputs: NOTHING, broken: NOTHING, times: 0 };
+    return { labels: this.#labelled(label), next: this.numberOf(next), sends: NOTHING, sendsNumber: 0, shown: '', outputs: NOTHING, broken: NOTHING, times: 0 };
   }
 
   #labelled(label: string): readonly string[] {
@@ -224,13 +214,6 @@ export class Resources {
       this.#labels.set(label, labels);
     }
     return labels;
-  }
-
-  #sendsNumber(sends: readonly ToRoom[]): number {
-    const key = JSON.stringify(sends);
-    const number = this.#sends.get(key) ?? this.#sends.size;
-    this.#sends.set(key, number);
-    return number;
   }
 
   /** A step of the server: {@link act} works on the generation, and for some causes on the one without presence too. */
@@ -260,10 +243,10 @@ export class Resources {
       if (what.startsWith('told') && room < this.#scope.rooms.remote) sends.push({ room, generation: sent.rebinds, isGone: what === 'told unavailable' });
     }
     const after: ResourceState = { ...sent, generation: at, silent: without, told, isThere };
-    const next = this.#numberOf(after);
+    const next = this.numberOf(after);
     const broken = brokenByStep(this.#observe(before), this.#observe(after), outputs, cause, ordered);
     const shown = outputs.filter(({ what }) => what !== 'processed').map(({ what, room }) => (room === undefined ? what : `${what} ${room + 1}`)).join(', ');
-    return { labels: this.#labelled(label), next, sends, sendsNumber: this.#sendsNumber(sends), shown, outputs, broken, times: 0 };
+    return { labels: this.#labelled(label), next, sends, sendsNumber: this.#sends.numberOf(sends), shown, outputs, broken, times: 0 };
   }
 
   #observe({ phase, generation, silent, told, isThere }: ResourceState): Observed {
@@ -282,15 +265,6 @@ export class Resources {
       isThere,
       isEligibleWithoutPresence: silent.isRouted && ['open', 'detached'].includes(tables.route.state(silent.route).value),
     };
-  }
-
-  #numberOf(state: ResourceState): number {
-    const key = JSON.stringify(state);
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
-    const number = this.#states.push(state) - 1;
-    this.#numbers.set(key, number);
-    return number;
   }
 }
 

@@ -8,7 +8,8 @@ import { catalogue } from '../../machines/catalogue.ts';
 import { checks } from '../checks.ts';
 import { mutantNamed } from '../mutants/operators.ts';
 import type { Check, Substitutes } from './check.ts';
-import { Composed } from './composed.ts';
+import { Composed, resourceOf } from './composed.ts';
+import { movesOf } from './explore.ts';
 import type { Move, System } from './explore.ts';
 import type { Generation, Tables } from './generation.ts';
 import type { Item } from './remote.ts';
@@ -135,24 +136,19 @@ function dueIn(system: System, way: readonly string[], broken: string): string {
   return due?.statement === broken ? ` ${due.words}` : '';
 }
 
-/** The move with this label, kept: the system uses its state again.
+/** The move with this label.
  *  @throws TraceError when there is none */
 function moveNamed(system: System, state: Uint8Array, label: string, step: number): Move {
-  let found: Move | undefined;
-  const possible: string[] = [];
-  system.moves(state, (move) => {
-    possible.push(move.label);
-    if (move.label === label) found ??= { ...move, state: move.state.slice() };
-  });
+  const moves = movesOf(system, state);
+  const found = moves.find((move) => move.label === label);
+  const possible = moves.map((move) => move.label);
   if (found === undefined) throw new TraceError(`step ${step}: "${label}" is not possible in this build; possible steps: ${possible.join(', ') || 'nothing'}`);
   return found;
 }
 
 /** What is broken by a state that nothing leaves; nothing of any other. */
 function restOf(system: System, state: Uint8Array): readonly string[] {
-  let isAtRest = true;
-  system.moves(state, () => (isAtRest = false));
-  return isAtRest ? system.atRest(state) : [];
+  return movesOf(system, state).length === 0 ? system.atRest(state) : [];
 }
 
 /** What the machines of each resource did, by the states that they are in before and after: the name of the move stands
@@ -221,9 +217,6 @@ function machinesOf(tables: Tables, { stream, session, presence, route, directed
     { machine: 'route', number: route, value: tables.route.state(route).value },
   ];
 }
-
-/** The number of a resource's state, where a state of the composed system has it. */
-const resourceOf = (state: Uint8Array, r: number): number => (state[2 * r] ?? 0) | ((state[2 * r + 1] ?? 0) << 8);
 
 /** What the composed system shows, by whom it is for: a room, the recipients of a message, or else the resource that the
  *  move is about, which its label names first. */

@@ -6,12 +6,11 @@ import { catalogue } from '../../machines/catalogue.ts';
 import type { Stepper } from '../../machines/step.ts';
 import type { Check, CheckScope } from '../checker/check.ts';
 import { explore } from '../checker/explore.ts';
+import { keyOf } from '../checker/machine-table.ts';
 
 type State = SnapshotFrom<AnyStateMachine>;
 /** By state, the events that were asked. */
 type Questions = Map<string, Map<string, { readonly type: string }>>;
-
-const keyOf = (state: State): string => JSON.stringify([state.value, state.context]);
 
 /** The questions of one scope, found by exploring it with the machines themselves. */
 export class Asked {

@@ -1,5 +1,6 @@
 /** Every mutant with what became of it, as short as it can be said: what a page lists, and where a counterexample is
  *  looked for. Not here: how many there are of each fate (run.ts). @module */
+import { Numbering } from '../checker/numbering.ts';
 import type { Mutant } from './operators.ts';
 import type { Verdict } from './run.ts';
 
@@ -20,8 +21,8 @@ export interface MutantList {
  *  @example
  *  JSON.stringify(listOf(new Map([[mutant, trial.verdictOf(mutant)]]))); */
 export function listOf(verdicts: ReadonlyMap<Pick<Mutant, 'machine' | 'where' | 'operator'>, Verdict>): MutantList {
-  const scopes = new Numbered<string>();
-  const statements = new Numbered<readonly [string, string]>();
+  const scopes = new Numbering<string>();
+  const statements = new Numbering<readonly [string, string]>();
   const machines: Record<string, Record<string, Listed[]>> = {};
   for (const [{ machine, where, operator }, verdict] of verdicts) {
     const place = ((machines[machine] ??= {})[where] ??= []);
@@ -33,19 +34,5 @@ export function listOf(verdicts: ReadonlyMap<Pick<Mutant, 'machine' | 'where' | 
     const others = verdict.killers.map(({ check, statement }) => statements.numberOf([check, statement])).filter((number) => number !== killer);
     place.push([operator, verdict.steps.length, scopes.numberOf(verdict.scope), killer, ...others]);
   }
-  return { scopes: scopes.items, statements: statements.items, machines };
-}
-
-/** Items by number, each once. */
-class Numbered<T> {
-  readonly #numbers = new Map<string, number>();
-  readonly items: T[] = [];
-
-  numberOf(item: T): number {
-    const key = JSON.stringify(item);
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
-    this.#numbers.set(key, this.items.length);
-    return this.items.push(item) - 1;
-  }
+  return { scopes: scopes.states, statements: statements.states, machines };
 }

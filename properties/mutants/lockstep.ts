@@ -1,5 +1,6 @@
 /** Two systems in lockstep: the same thing happens to both, and whatever can be seen of it is compared.
  *  Not here: which two (run.ts). @module */
+import { movesOf } from '../checker/explore.ts';
 import type { Move, System } from '../checker/explore.ts';
 
 /** The name of the only thing that can be wrong. */
@@ -21,7 +22,7 @@ export class Lockstep implements System {
 
   moves(state: Uint8Array, visit: (move: Move) => void): void {
     const [here, there] = this.#parts(state);
-    const expected = movesOf(this.#one, here);
+    const expected = new Map(movesOf(this.#one, here).map((move) => [move.label, move]));
     this.#other.moves(there, (move) => {
       const { label } = move;
       const match = expected.get(label);
@@ -48,10 +49,4 @@ export class Lockstep implements System {
     const { length } = this.#one.initial;
     return [state.slice(0, length), state.slice(length)];
   }
-}
-
-function movesOf(system: System, state: Uint8Array): Map<string, { readonly state: Uint8Array; readonly shown: string }> {
-  const moves = new Map<string, { readonly state: Uint8Array; readonly shown: string }>();
-  system.moves(state, (move) => moves.set(move.label, { state: move.state.slice(), shown: move.shown }));
-  return moves;
 }

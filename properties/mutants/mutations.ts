@@ -1,6 +1,7 @@
 /** Mutation operators: small wrong versions of a machine, made from its own definition. Each operator
  *  takes one transition, or one state, and gets it wrong in one way. Not here: which of the machines so
  *  made differ (operators.ts), and what refutes them (run.ts). @module */
+import { not } from 'xstate';
 
 /** A transition, as XState's configuration has it. */
 export interface TransitionConfig {
@@ -135,7 +136,7 @@ function guards(place: Place): readonly Mutation[] {
   return [
     mutation(`remove the guard ${labelOf(guard)}`, place, ({ guard: _guard, ...rest }) => [rest]),
     mutation(`never ${labelOf(guard)}`, place, (transition) => [{ ...transition, guard: () => false }]),
-    mutation(`negate ${labelOf(guard)}`, place, (transition) => [{ ...transition, guard: { type: 'not', inner: guard } }]),
+    mutation(`negate ${labelOf(guard)}`, place, (transition) => [{ ...transition, guard: not(guard as never) }]),
   ];
 }
 

@@ -1,6 +1,6 @@
 /** Wrong versions of a machine that can be built and that differ: from each other, and most of them from
  *  the machine. Not here: how a definition is changed (mutations.ts). @module */
-import { createMachine, not } from 'xstate';
+import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { stepOf } from '../../machines/step.ts';
@@ -72,7 +72,7 @@ function built(entry: CatalogueEntry, { apply }: Mutation): Stepper<AnyStateMach
   const config = copyOf(configOf(entry)) as StateConfig;
   apply(config);
   try {
-    return stepOf(createMachine(withGuards(config) as never, entry.step.machine.implementations as never) as unknown as AnyStateMachine);
+    return stepOf(createMachine(config as never, entry.step.machine.implementations as never) as unknown as AnyStateMachine);
   } catch {
     return undefined;
   }
@@ -83,14 +83,4 @@ function copyOf(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(copyOf);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, copyOf(inner)]));
-}
-
-/** Turns the negations that an operator has written into XState's. */
-function withGuards(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withGuards);
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => {
-    const guard = key === 'guard' ? (inner as { type?: unknown; inner?: unknown }) : undefined;
-    return [key, guard?.type === 'not' && 'inner' in guard ? not(guard.inner as never) : withGuards(inner)];
-  }));
 }

@@ -1,7 +1,7 @@
 /** Runs a piece of code in every way that it can go: whenever it asks what is true, it is told each answer in turn, and
  *  what it was told is kept as the condition of that way. So the code itself, which knows nothing of formulas, gives
  *  one. @module */
-import { Formula } from './formula.ts';
+import { Formula, isOneOf } from './formula.ts';
 import type { Value } from './formula.ts';
 import type { Known } from './partly.ts';
 
@@ -52,14 +52,7 @@ export class Choices {
     const found = left[left.length > 1 ? this.#answer(left.length) : 0];
     if (found === undefined) throw NO_WAY;
     const { values } = found;
-    if (left.length > 1)
-      this.assume(
-        new Formula(
-          values.length === 1
-            ? `(= ${variable} ${values[0]})`
-            : `(or ${values.map((value) => `(= ${variable} ${value})`).join(' ')})`,
-        ),
-      );
+    if (left.length > 1) this.assume(new Formula(isOneOf(variable, values)));
     this.#known.set(variable, values);
     return found;
   }

@@ -4,12 +4,13 @@
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { Stepper, TimerEvent } from '../../machines/step.ts';
+import type { Expression } from '../../src/machine-formats/expression.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
 import type { Branch, Deed, Table } from '../../src/machine-formats/table.ts';
 import { MachineTable } from '../checker/machine-table.ts';
 import type { Cell } from '../checker/machine-table.ts';
 import type { Choices } from './choices.ts';
-import { Formula, formulaOf, not, textOf } from './formula.ts';
+import { Formula, formulaOf, isOneOf, mapValues, not, textOf } from './formula.ts';
 import type { Value } from './formula.ts';
 
 /** A state of which not everything is known. */
@@ -37,35 +38,32 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     ];
   }
 
-  /** The names of its states, and the sort of each variable of its context. */
-  get sorts(): { readonly states: readonly string[]; readonly context: Readonly<Record<string, 'Int' | 'Bool'>> } {
-    return {
-      states: Object.keys(this.#table.states),
-      context: Object.fromEntries(
-        Object.entries(this.#table.context).map(([key, value]) => [key, typeof value === 'number' ? 'Int' : 'Bool']),
-      ),
-    };
+  get stateNames(): readonly string[] {
+    return Object.keys(this.#table.states);
+  }
+
+  /** Its variables with their sorts; its states are a sort of their own. */
+  get variables(): Readonly<Record<string, string>> {
+    const sorts = mapValues(this.#place(0).context, (value) => (typeof value === 'number' ? 'Int' : 'Bool'));
+    return this.#byVariable(`${this.name}.states`, sorts);
   }
 
   /** Any state at all. */
   any(): number {
-    const { states, context } = this.sorts;
-    return this.#add({
-      possible: states,
-      context: Object.fromEntries(Object.keys(context).map((key) => [key, new Formula(`${this.name}.${key}`)])),
-    });
+    const context = mapValues(this.#place(0).context, (_, key) => new Formula(`${this.name}.${key}`));
+    return this.#add({ possible: this.stateNames, context });
   }
 
   /** A state, as the values of the machine's variables. */
   read(number: number): Readonly<Record<string, string>> {
-    const {
-      possible: [only, ...others],
-      context,
-    } = this.#place(number);
-    return {
-      [this.name]: others.length > 0 ? this.name : `${this.name}.${only}`,
-      ...Object.fromEntries(Object.entries(context).map(([key, value]) => [`${this.name}.${key}`, textOf(value)])),
-    };
+    const { possible, context } = this.#place(number);
+    const state = possible.length > 1 ? this.name : `${this.name}.${possible[0]}`;
+    return this.#byVariable(state, mapValues(context, textOf));
+  }
+
+  #byVariable(state: string, context: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+    const entries = Object.entries(context).map(([key, value]) => [`${this.name}.${key}`, value] as const);
+    return { [this.name]: state, ...Object.fromEntries(entries) };
   }
 
   /** Whether a state is one of these. */
@@ -108,16 +106,8 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
       let { context } = place;
       const effects: object[] = [];
       for (const deed of deeds) {
-        if ('update' in deed)
-          context = {
-            ...context,
-            ...Object.fromEntries(
-              Object.entries(this.#table.updates[deed.update] ?? {}).map(([key, value]) => [
-                key,
-                whole(formulaOf(value, { ...given, context })),
-              ]),
-            ),
-          };
+        const valueOf = (expression: Expression): Value => whole(formulaOf(expression, { ...given, context }));
+        if ('update' in deed) context = { ...context, ...mapValues(this.#table.updates[deed.update] ?? {}, valueOf) };
         else effects.push(effectOf(deed));
       }
       return {
@@ -189,8 +179,8 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
  *  @example
  *  isIn('route', ['open', 'detached']); // '(or (= route route.open) (= route route.detached))' */
 export function isIn(machine: string, states: readonly string[]): string {
-  const each = states.map((state) => `(= ${machine} ${machine}.${state})`);
-  return each.length === 1 ? String(each[0]) : `(or ${each.join(' ')})`;
+  const values = states.map((state) => `${machine}.${state}`);
+  return isOneOf(machine, values);
 }
 
 /** An object is kept as whether it is there. */

@@ -105,3 +105,14 @@ export function all(parts: readonly Value[]): Value {
       ? first
       : new Formula(`(and ${open.map(({ text }) => text).join(' ')})`);
 }
+
+/** That a variable has one of some values. */
+export function isOneOf(variable: string, values: readonly string[]): string {
+  const each = values.map((value) => `(= ${variable} ${value})`);
+  return each.length === 1 ? String(each[0]) : `(or ${each.join(' ')})`;
+}
+
+/** A record with the same keys and other values. */
+export function mapValues<A, B>(record: Readonly<Record<string, A>>, map: (value: A, key: string) => B) {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
+}

@@ -108,19 +108,18 @@ const conjunction = ({ invariants }: ProvedTheorem): string =>
 
 /** The proof for one system. */
 class Induction {
-  readonly #ask: Solver;
+  /** Asks the solver, with the system's variables declared. */
+  readonly #solve: (...assertions: readonly string[]) => ReturnType<Solver>;
   readonly #theorem: ProvedTheorem;
   readonly #system: System;
   readonly #invariant: string;
   readonly #conjuncts: readonly { readonly formula: string; readonly names: ReadonlySet<string> }[];
   readonly #eligible: Variant['eligible'];
-  readonly #declarations: string;
   /** The variables that the proof is about. */
   readonly #relevant: readonly string[];
   #ways: readonly Way[] | undefined;
 
   constructor(ask: Solver, theorem: ProvedTheorem, system: System, { eligible }: Variant) {
-    this.#ask = ask;
     this.#theorem = theorem;
     this.#system = system;
     this.#invariant = conjunction(theorem);
@@ -130,7 +129,7 @@ class Induction {
     this.#eligible = eligible;
     const used = namesIn(`${this.#invariant} ${theorem.always?.(eligible)} ${theorem.step}`);
     this.#relevant = Object.keys(system.variables).filter((name) => used.has(name) || used.has(`next.${name}`));
-    this.#declarations = [
+    const declarations = [
       ...Object.entries(system.states).map(
         ([machine, states]) =>
           `(declare-datatype ${machine}.states (${states.map((state) => `(${machine}.${state})`).join(' ')}))`,
@@ -138,7 +137,8 @@ class Induction {
       ...Object.entries({ ...system.variables, ...brought, way: 'Int' }).map(
         ([name, sort]) => `(declare-const ${name} ${sort})`,
       ),
-    ].join('\n');
+    ];
+    this.#solve = (...assertions) => ask([...declarations, ...assertions].join('\n'));
   }
 
   /** How many ways a step can go; none before they are needed. */
@@ -149,7 +149,7 @@ class Induction {
   /** The invariant holds in the first state. */
   async initially(): Promise<Failing | undefined> {
     const first = this.#system.first();
-    const values = await this.#ask(`${this.#declarations}\n(assert (not ${withValues(first, this.#invariant)}))`);
+    const values = await this.#solve(`(assert (not ${withValues(first, this.#invariant)}))`);
     return values === undefined
       ? undefined
       : { part: 'initially', before: {}, after: this.#relevantOf(first), broken: await this.#brokenBy({}, first) };
@@ -176,12 +176,7 @@ class Induction {
   /** Where the invariant holds, the theorem does. */
   async implied(): Promise<Failing | undefined> {
     const { always, step } = this.#theorem;
-    const values =
-      always === undefined
-        ? undefined
-        : await this.#ask(
-            `${this.#declarations}\n(assert ${this.#invariant})\n(assert (not ${always(this.#eligible)}))`,
-          );
+    const values = always && (await this.#stateWhere(`(not ${always(this.#eligible)})`));
     if (values !== undefined) return { part: 'implied', before: {}, after: this.#relevantOf(values), broken: [] };
     return step === undefined ? undefined : this.#steps('implied', (way) => withValues(this.#stepOf(way), step));
   }
@@ -190,10 +185,8 @@ class Induction {
   async impossible(): Promise<readonly string[]> {
     const never: string[] = [];
     for (const [label, ways] of Map.groupBy(this.#system.ways(), (way) => way.label)) {
-      const values = await this.#ask(
-        `${this.#declarations}\n(assert ${this.#invariant})\n`
-          + `(assert (or ${ways.map(({ conditions }) => `(and true ${conditions.join(' ')})`).join('\n')}))`,
-      );
+      const possible = ways.map(({ conditions }) => `(and true ${conditions.join(' ')})`);
+      const values = await this.#stateWhere(`(or ${possible.join('\n')})`);
       if (values === undefined) never.push(label);
     }
     return never;
@@ -207,9 +200,7 @@ class Induction {
       const wrong = some.map(
         (way, index) => `(and (= way ${index}) ${way.conditions.join(' ')} (not ${formulaOf(way)}))`,
       );
-      const values = await this.#ask(
-        `${this.#declarations}\n(assert ${this.#invariant})\n(assert (or ${wrong.join('\n')}))`,
-      );
+      const values = await this.#stateWhere(`(or ${wrong.join('\n')})`);
       const way = some[Number(values?.['way'])];
       if (values === undefined || way === undefined) continue;
       const before = this.#relevantOf(values);
@@ -224,6 +215,11 @@ class Induction {
     return undefined;
   }
 
+  /** Looks for a state that the invariant allows, and in which a formula holds. */
+  #stateWhere(formula: string): ReturnType<Solver> {
+    return this.#solve(`(assert ${this.#invariant})`, `(assert ${formula})`);
+  }
+
   #relevantOf(values: Values): Values {
     return Object.fromEntries(
       this.#relevant.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]]])),
@@ -234,12 +230,7 @@ class Induction {
   async #brokenBy(values: Values, next: Values): Promise<readonly string[]> {
     const broken: string[] = [];
     for (const { words, formula } of this.#theorem.invariants) {
-      if (
-        (await this.#ask(
-          `${this.#declarations}\n${this.#exactly(values)}\n(assert (not ${withValues(next, formula)}))`,
-        )) !== undefined
-      )
-        broken.push(words);
+      if (await this.#solve(this.#exactly(values), `(assert (not ${withValues(next, formula)}))`)) broken.push(words);
     }
     return broken;
   }
@@ -251,7 +242,7 @@ class Induction {
     const asked = variables.map(
       ([name, formula]) => `(declare-const next.${name} ${sorts[name]})(assert (= next.${name} ${formula}))`,
     );
-    const worked = (await this.#ask(`${this.#declarations}\n${this.#exactly(values)}\n${asked.join('\n')}`)) ?? {};
+    const worked = (await this.#solve(this.#exactly(values), ...asked)) ?? {};
     return Object.fromEntries(variables.map(([name, formula]) => [name, worked[`next.${name}`] ?? formula]));
   }
 

@@ -3,9 +3,9 @@
  *  inbox, the order of several messages. @module */
 import type { InboxEvent, inboxMachine } from '../../machines/inbox.ts';
 import type { Substitutes } from '../checker/check.ts';
+import { entryOf } from '../checker/machines/alone.ts';
 import { Choices } from './choices.ts';
 import { FormulaTable } from './formula-table.ts';
-import { entryOf } from './resource.ts';
 import type { Way } from './resource.ts';
 
 /** What anybody would know who reads the events and effects, and never the machine's state; with its value at first. */
@@ -70,18 +70,18 @@ export class AnyMessage {
   constructor(substitutes?: Substitutes) {
     const entry = entryOf('inbox', substitutes);
     this.#table = new FormulaTable(entry, this.#choices);
-    this.#finals = this.#table.sorts.states.filter((state) => entry.step.machine.states[state]?.type === 'final');
+    this.#finals = this.#table.stateNames.filter((state) => entry.step.machine.states[state]?.type === 'final');
   }
 
   /** Every variable with its sort. */
   get variables(): Readonly<Record<string, string>> {
     const sorts = Object.entries(remembered).map(([name, first]) => [name, first === '0' ? 'Int' : 'Bool'] as const);
-    return { inbox: 'inbox.states', 'inbox.copies': 'Int', left: 'Bool', ...Object.fromEntries(sorts) };
+    return { ...this.#table.variables, left: 'Bool', ...Object.fromEntries(sorts) };
   }
 
   /** By machine, the names of its states. */
   get states(): Readonly<Record<string, readonly string[]>> {
-    return { inbox: this.#table.sorts.states };
+    return { inbox: this.#table.stateNames };
   }
 
   /** The values of all variables when the message enters. */

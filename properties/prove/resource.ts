@@ -2,16 +2,14 @@
  *  other rooms in any number, failures, and whoever takes its name. The machines are joined by the code that joins them
  *  for the explorer (checker/generation.ts). What it comes to is given as formulas. Not here: what must hold of it
  *  (theorems.ts). @module */
-import { catalogue } from '../../machines/catalogue.ts';
-import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { wires } from '../../machines/wires.ts';
-import { stepperOf } from '../checker/check.ts';
 import type { Substitutes } from '../checker/check.ts';
 import { Generations, events } from '../checker/generation.ts';
 import type { Generation, Output, Tables, Variant } from '../checker/generation.ts';
+import { entryOf } from '../checker/machines/alone.ts';
 import { availableStates } from '../checker/view.ts';
 import { Choices } from './choices.ts';
-import { Formula, all, choice, not, plus, textOf } from './formula.ts';
+import { Formula, all, choice, mapValues, not, plus, textOf } from './formula.ts';
 import type { Value } from './formula.ts';
 import { FormulaTable } from './formula-table.ts';
 import { partly } from './partly.ts';
@@ -23,11 +21,7 @@ export type Cause = 'stanza' | 'lost' | 'replaced' | 'deadline' | 'goodbye' | 'o
 export type Room = 'none' | 'remote' | 'local';
 
 /** One thing that can happen. */
-interface Happening {
-  readonly label: string;
-  readonly cause: Cause;
-  happen(): void;
-}
+type Happening = readonly [label: string, cause: Cause, happen: () => void];
 
 /** One way in which it can go. */
 export interface Way {
@@ -59,13 +53,6 @@ type Remembered = keyof typeof remembered;
 
 const anything = (): Record<Remembered, Value> =>
   Object.fromEntries(Object.keys(remembered).map((name) => [name, new Formula(name)])) as Record<Remembered, Value>;
-
-/** A machine of the catalogue, or the wrong one that stands in for it. */
-export const entryOf = (name: string, substitutes?: Substitutes): CatalogueEntry => {
-  const entry = catalogue.find((each) => each.name === name);
-  if (entry === undefined) throw new RangeError(`no machine ${name}`);
-  return { ...entry, step: stepperOf(substitutes, name, entry.step) };
-};
 
 /** A resource and its surroundings. */
 export class AnyResource extends Generations {
@@ -103,23 +90,14 @@ export class AnyResource extends Generations {
     this.#memory = anything();
   }
 
-  /** Every variable with its sort; the states of a machine are a sort of their own. */
+  /** Every variable with its sort. */
   get variables(): Readonly<Record<string, string>> {
-    return {
-      ...(Object.assign(
-        {},
-        ...this.#tables.map(({ name, sorts: { context } }) => ({
-          [name]: `${name}.states`,
-          ...Object.fromEntries(Object.entries(context).map(([key, sort]) => [`${name}.${key}`, sort])),
-        })),
-      ) as object),
-      ...remembered,
-    };
+    return Object.assign({}, ...this.#tables.map(({ variables }) => variables), remembered) as Record<string, string>;
   }
 
   /** By machine, the names of its states. */
   get states(): Readonly<Record<string, readonly string[]>> {
-    return Object.fromEntries(this.#tables.map(({ name, sorts: { states } }) => [name, states]));
+    return Object.fromEntries(this.#tables.map(({ name, stateNames }) => [name, stateNames]));
   }
 
   /** The values of all variables once a resource is bound for the first time. */
@@ -137,48 +115,26 @@ export class AnyResource extends Generations {
 
   /** Everything that can happen, in every way. */
   *ways(): Generator<Way> {
-    for (const { label, cause, happen } of this.#happenings()) {
-      for (const { conditions, result } of this.#choices.everyWay(() => {
+    for (const [label, cause, happen] of [...this.#ofAny(), ...(this.#room === 'none' ? [] : this.#ofRoom())]) {
+      const ways = this.#choices.everyWay(() => {
         this.#start();
         happen();
         this.#count();
-        return { next: this.#now(), outputs: this.outputs, isFollowed: this.#isFollowed };
-      }))
-        yield {
-          label,
-          cause,
-          conditions,
-          next: Object.fromEntries(Object.entries(result.next).filter(([name, value]) => name !== value)),
-          outputs: result.outputs,
-          isFollowed: result.isFollowed,
-        };
+        const next = Object.fromEntries(Object.entries(this.#now()).filter(([name, value]) => name !== value));
+        return { next, outputs: this.outputs, isFollowed: this.#isFollowed };
+      });
+      for (const { conditions, result } of ways) yield { label, cause, conditions, ...result };
     }
-  }
-
-  #happenings(): readonly Happening[] {
-    return this.#room === 'none' ? this.#ofAny() : [...this.#ofAny(), ...this.#ofRoom()];
   }
 
   /** What happens whether or not a room is looked at. */
   #ofAny(): readonly Happening[] {
-    const stream = (label: string, event: Parameters<AnyResource['stream']>[0], cause: Cause = 'other'): Happening => ({
-      label,
-      cause,
-      happen: () => this.stream(event),
-    });
-    const session = (
-      label: string,
-      event: Parameters<AnyResource['session']>[0],
-      states: readonly string[],
-      cause: Cause = 'other',
-    ): Happening => ({
-      label,
-      cause,
-      happen: () => {
-        this.#require('session', this.at.session, states);
-        this.session(event);
-      },
-    });
+    const session = (event: Parameters<AnyResource['session']>[0], ...states: readonly string[]): (() => void) =>
+      this.#onlyIn('session', states, () => this.session(event));
+    const streamless = ['detached', 'returning'];
+    // By a join, or because the room shows the resource in: also while the stream is lost.
+    const owe = this.#onlyIn('session', ['connected', 'resumable', ...streamless], () => this.#other(1));
+    const stall = this.#onlyIn('stream', ['bound'], () => this.stream({ type: 'reader.stuck' }));
     const priority = new Formula('event.priority') as unknown as number;
     const probe = new Formula('event.probe') as unknown as boolean;
     return [
@@ -193,111 +149,56 @@ export class AnyResource extends Generations {
       this.#stanza('a request to acknowledge stanzas', () => this.session(events.acknowledging)),
       this.#stanza('a request to be able to resume', () => this.session(events.resumable)),
       this.#stanza('anything else', () => {}),
-      stream('the client closes its stream', events.streamEnded),
-      stream('the connection is lost', events.streamLost, 'lost'),
-      {
-        label: 'the client does not read',
-        cause: 'lost',
-        happen: () => {
-          this.#require('stream', this.at.stream, ['bound']);
-          this.stream({ type: 'reader.stuck' });
-        },
-      },
-      stream('the server ends the stream', events.streamFailed),
-      session('the server stops, and the client will come back', { type: 'session.suspended' }, ['resumable']),
-      {
-        label: 'another client takes the place of this one',
-        cause: 'replaced',
-        happen: () => this.route(events.replaced),
-      },
-      stream('the time to close is over', { type: 'xstate.after.closeTimeout.stream.closing' }),
-      session('another stream asks for the session', { type: 'session.claimed' }, [
-        'resumable',
-        'detached',
-        'returning',
-      ]),
-      session('the stream that asked for the session is lost', { type: 'stream.lost' }, ['returning']),
-      session('the time to come back is over', events.timeout, ['detached'], 'lost'),
-      session('nobody will come for the session', { type: 'session.abandoned' }, ['detached', 'returning'], 'lost'),
-      {
-        label: 'another stream gets the session',
-        cause: 'other',
-        happen: () => {
-          this.#require('session', this.at.session, ['returning']);
-          this.resume();
-        },
-      },
-      {
-        label: 'the drain times out',
-        cause: 'deadline',
-        happen: () => {
-          this.#choices.assume(this.#memory.timer);
-          this.expire();
-        },
-      },
-      { label: 'more routes drain than may', cause: 'deadline', happen: () => this.route({ type: 'route.displaced' }) },
-      {
-        label: 'another room comes to owe a goodbye',
-        cause: 'other',
-        happen: () => {
-          // By a join, or because it shows the resource in: also while the stream is lost.
-          this.#require('session', this.at.session, ['connected', 'resumable', 'detached', 'returning']);
-          this.#other(1);
-        },
-      },
-      { label: 'another room says goodbye', cause: 'other', happen: () => this.#other(-1) },
-      {
-        label: 'the full JID is bound anew',
-        cause: 'replaced',
-        happen: () => {
-          this.route(events.replaced);
-          this.#count();
-          const { visits, formerly } = this.#memory;
-          this.#become(this.bind(this.at));
-          Object.assign(this.#memory, {
-            others: 0,
-            visits: 0,
-            formerly: new Formula(`(+ ${textOf(formerly)} ${textOf(visits)})`),
-            there: false,
-          });
-        },
-      },
+      ['the client closes its stream', 'other', () => this.stream(events.streamEnded)],
+      ['the connection is lost', 'lost', () => this.stream(events.streamLost)],
+      ['the client does not read', 'lost', stall],
+      ['the server ends the stream', 'other', () => this.stream(events.streamFailed)],
+      ['the server stops, and the client will come back', 'other', session({ type: 'session.suspended' }, 'resumable')],
+      ['another client takes the place of this one', 'replaced', () => this.route(events.replaced)],
+      ['the time to close is over', 'other', () => this.stream({ type: 'xstate.after.closeTimeout.stream.closing' })],
+      ['another stream asks for the session', 'other', session(events.claimed, 'resumable', ...streamless)],
+      ['the stream that asked for the session is lost', 'other', session(events.streamLost, 'returning')],
+      ['the time to come back is over', 'lost', session(events.timeout, 'detached')],
+      ['nobody will come for the session', 'lost', session({ type: 'session.abandoned' }, ...streamless)],
+      ['another stream gets the session', 'other', this.#onlyIn('session', ['returning'], () => this.resume())],
+      ['the drain times out', 'deadline', () => this.expire()],
+      ['more routes drain than may', 'deadline', () => this.route({ type: 'route.displaced' })],
+      ['another room comes to owe a goodbye', 'other', owe],
+      ['another room says goodbye', 'other', () => this.#other(-1)],
+      ['the full JID is bound anew', 'replaced', () => this.#rebind()],
     ];
   }
 
   /** What happens between the resource and the room that is looked at. */
   #ofRoom(): readonly Happening[] {
+    const refuse = (): void => {
+      this.#end();
+      this.farewell(0, { type: 'room.refused' });
+    };
     return [
       this.#stanza('available presence to the room', () => this.directed(0, events.told)),
       this.#stanza('unavailable presence to the room', () => this.directed(0, events.untold)),
-      {
-        label: 'the room shows the resource in',
-        cause: 'other',
-        happen: () => this.#answer(false, true, () => this.hear(0, false)),
-      },
-      {
-        label: 'the room does not let the resource in',
-        cause: 'goodbye',
-        happen: () =>
-          this.#answer(false, false, () => {
-            this.#end();
-            this.farewell(0, { type: 'room.refused' });
-          }),
-      },
-      {
-        label: 'the room says goodbye',
-        cause: 'goodbye',
-        happen: () => this.#answer(true, false, () => this.hear(0, true)),
-      },
+      ['the room shows the resource in', 'other', () => this.#answer(false, true, () => this.hear(0, false))],
+      ['the room does not let the resource in', 'goodbye', () => this.#answer(false, false, refuse)],
+      ['the room says goodbye', 'goodbye', () => this.#answer(true, false, () => this.hear(0, true))],
     ];
   }
 
   #stanza(label: string, act: () => void, isPresence = false): Happening {
-    return {
-      label: `the client sends ${label}`,
-      cause: 'stanza',
-      happen: () => void (this.processes(isPresence) && act()),
-    };
+    return [`the client sends ${label}`, 'stanza', () => void (this.processes(isPresence) && act())];
+  }
+
+  #rebind(): void {
+    this.route(events.replaced);
+    this.#count();
+    const formerly = new Formula(`(+ ${textOf(this.#memory.formerly)} ${textOf(this.#memory.visits)})`);
+    this.#become(this.bind(this.at));
+    Object.assign(this.#memory, { others: 0, visits: 0, formerly, there: false });
+  }
+
+  override expire(): void {
+    this.#choices.assume(this.#memory.timer);
+    super.expire();
   }
 
   /** Only some wrong servers act upon it. */
@@ -444,17 +345,16 @@ export class AnyResource extends Generations {
     return Object.assign(
       {},
       ...this.#tables.map((table, index) => (numbers[index] === undefined ? {} : table.read(numbers[index]))),
-      Object.fromEntries(Object.entries(this.#memory).map(([name, value]) => [name, textOf(value)])),
+      mapValues(this.#memory, textOf),
     ) as Record<string, string>;
   }
 
-  #require(machine: string, number: number, states: readonly string[]): void {
-    if (!this.#tableOf(machine).isAmong(number, states)) this.#choices.assume(false);
+  /** An act that is possible only while a machine is in one of some states. */
+  #onlyIn(machine: 'stream' | 'session', states: readonly string[], act: () => void): () => void {
+    return () => (this.#tableOf(machine).isAmong(this.at[machine], states) ? act() : this.#choices.assume(false));
   }
 
-  #tableOf(machine: string): FormulaTable<never> {
-    const table = this.#tables.find(({ name }) => name === machine);
-    if (table === undefined) throw new RangeError(`no machine ${machine}`);
-    return table;
+  #tableOf(machine: keyof Tables): FormulaTable<never> {
+    return this.tables[machine] as unknown as FormulaTable<never>;
   }
 }

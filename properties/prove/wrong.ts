@@ -3,12 +3,11 @@
  *  finds it. @module */
 import { catalogue } from '../../machines/catalogue.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
-import { Composed } from '../checker/composed.ts';
-import { explore } from '../checker/explore.ts';
+import { findCounterexample } from '../checker/counterexample.ts';
 import { inboxCheck } from '../checker/machines/inbox.ts';
 import { statements } from '../checker/monitors.ts';
 import { composedCheck } from '../checker/scopes.ts';
-import { traceOf } from '../checker/trace.ts';
+import type { Walked } from '../checker/trace.ts';
 import { negativeControls } from '../checker/variants.ts';
 import { mutantNamed } from '../mutants/operators.ts';
 import type { Proved } from './induction.ts';
@@ -32,17 +31,9 @@ const LIMIT = 300_000;
 export function wrongServer(name: string): WrongServer {
   const control = negativeControls.find((each) => each.name === name);
   if (control !== undefined) {
-    const { about, variant, scope, refutes } = control;
-    return {
-      name,
-      about,
-      variant,
-      runTo: (theorem) =>
-        firstOf([...statementsOf(theorem), refutes], (broken) => {
-          const way = explore(new Composed(scope, variant), { until: broken, limit: LIMIT }).broken.get(broken);
-          return way && traceOf(composedCheck, '', way, { variant: name, broken });
-        }),
-    };
+    const { about, variant, refutes } = control;
+    const walked = [{ check: composedCheck.name, control: name }];
+    return { name, about, variant, runTo: (theorem) => firstRun([...statementsOf(theorem), refutes], walked) };
   }
   const entry = catalogue.find((each) => name.startsWith(`${each.name}: `));
   if (entry === undefined)
@@ -54,20 +45,13 @@ export function wrongServer(name: string): WrongServer {
   // The inbox is no part of the composed system.
   const isAlone = entry.name === 'inbox';
   const check = isAlone ? inboxCheck : composedCheck;
+  const scopes = check.scopes.filter(({ run }) => run === 'test');
+  const walked = scopes.map((scope) => ({ check: check.name, scope: scope.name, mutant: name }));
   return {
     name,
     about: `A wrong machine: ${name}.`,
     substitutes,
-    runTo: (theorem) =>
-      firstOf(isAlone ? Object.keys(check.statements) : statementsOf(theorem), (broken) =>
-        firstOf(
-          check.scopes.filter(({ run }) => run === 'test'),
-          (scope) => {
-            const way = explore(scope.system(substitutes), { until: broken, limit: LIMIT }).broken.get(broken);
-            return way && traceOf(check, scope.name, way, { mutant: name, broken });
-          },
-        ),
-      ),
+    runTo: (theorem) => firstRun(isAlone ? Object.keys(check.statements) : statementsOf(theorem), walked),
   };
 }
 
@@ -75,10 +59,12 @@ export function wrongServer(name: string): WrongServer {
 const statementsOf = (theorem: string): readonly string[] =>
   Object.keys(statements).filter((statement) => statement === theorem || statement.startsWith(`${theorem} `));
 
-function firstOf<T, R>(all: readonly T[], find: (each: T) => R | undefined): R | undefined {
-  for (const each of all) {
-    const found = find(each);
-    if (found !== undefined) return found;
+function firstRun(broken: readonly string[], systems: readonly Walked[]): Trace | undefined {
+  for (const statement of broken) {
+    for (const system of systems) {
+      const found = findCounterexample(system, statement, LIMIT);
+      if (found !== undefined) return found;
+    }
   }
   return undefined;
 }

@@ -114,7 +114,7 @@ describe('the formulas say what the machines do', () => {
     const { step, alphabet } = entry;
     const choices = new Choices();
     const table = new FormulaTable<never>(entry, choices);
-    const { states } = table.sorts;
+    const states = table.stateNames;
     const claims = alphabet.flatMap((event) => {
       const ways = [
         ...choices.everyWay(() => {

@@ -6,11 +6,12 @@
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
-import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { stepperOf } from '../check.ts';
 import type { Substitutes } from '../check.ts';
-import type { Move, System } from '../explore.ts';
+import type { Move } from '../explore.ts';
 import { MachineTable } from '../machine-table.ts';
+import { NAMES, SIDES, TwoSided, otherOf } from '../two-sided.ts';
+import type { Side } from '../two-sided.ts';
 import { honest } from './habits.ts';
 import type { Habits } from './habits.ts';
 
@@ -46,11 +47,6 @@ export const endsStatements = {
 /** What a statement is about, so that none holds for want of it. */
 export type Witness =
   'counts begin anew' | 'sent again' | 'thrown away' | 'handled without a stream' | 'answered early' | 'dealt out';
-
-const NAMES = ['u', 'v'] as const;
-type Side = 0 | 1;
-const SIDES: readonly Side[] = [0, 1];
-const otherOf = (side: Side): Side => (side === 0 ? 1 : 0);
 
 /** The largest modulus. */
 export const MOST = 8;
@@ -92,40 +88,28 @@ const textOf = (item: number): string =>
   item >= ANSWER ? `<a h="${item - ANSWER}"/>` : item >= ASKED ? '<r/>' : `stanza ${item - 1}`;
 
 /** The two of them. */
-export class Ends implements System {
-  readonly initial: Uint8Array;
-  /** How often each thing has happened. */
-  readonly seen = new Map<Witness, number>();
+export class Ends extends TwoSided<Witness> {
   readonly scope: EndsScope;
   readonly table: MachineTable<typeof stepAcknowledged.machine>;
   /** The number of the state in which both machines begin to count. */
   readonly first: number;
-  /** How much may be on its way from one end. */
-  readonly capacity: number;
   /** Of u; v is always as it should be. */
   readonly #habits: readonly [Habits, Habits];
-  readonly #state: Uint8Array;
-  #broken = new Set<string>();
-  #shown: string[] = [];
-  /** What the machines do, when somebody asks. */
-  #did: Transition[] | undefined;
 
   /** @param wrong what u does otherwise than it should */
   constructor(scope: EndsScope, substitutes?: Substitutes, wrong: Partial<Habits> = {}) {
+    // With each stanza a request and an answer, and a few answers more that were given early.
+    super(QUEUES, 3 * Math.max(...scope.unacknowledged) + 3);
     this.scope = scope;
     this.table = new MachineTable(stepperOf(substitutes, 'acknowledged', stepAcknowledged));
     this.#habits = [{ ...honest, ...wrong }, honest];
-    // With each stanza a request and an answer, and a few answers more that were given early.
-    this.capacity = 3 * Math.max(...scope.unacknowledged) + 3;
-    this.initial = new Uint8Array(QUEUES + 2 * (1 + this.capacity));
     this.first = this.table.step(0, { type: 'counting.begun', modulus: scope.modulus, window: WINDOW }).next;
     for (const side of SIDES) this.initial[ENDS + side * END + MACHINE] = this.first;
-    this.#state = this.initial.slice();
   }
 
   moves(state: Uint8Array, visit: (move: Move) => void): void {
     if (state[LINE] === OVER) return;
-    const attempt = (label: string, act: () => void): void => this.#attempt(state, visit, label, act);
+    const attempt = (label: string, act: () => void): void => this.attempt(state, visit, label, act);
     for (const side of SIDES) {
       const name = NAMES[side];
       const at = ENDS + side * END;
@@ -135,8 +119,8 @@ export class Ends implements System {
       if (state[LINE] === CUT) continue;
       if ((state[at + LEFT] ?? 0) < this.scope.unacknowledged[side])
         attempt(`${name} writes stanza ${this.#following(state[at + WRITTEN] ?? 0)}`, () => this.#write(side));
-      const [first] = this.#queued(state, otherOf(side));
-      if (first === undefined) continue;
+      const first = state[this.queueOf(otherOf(side)) + 1] ?? 0;
+      if (first === 0) continue;
       // An answer waits for nothing; a stanza and a request wait for the stanza before them.
       if (first >= ANSWER || read === 0) attempt(`${name} reads ${textOf(first)}`, () => this.#read(side));
       else if (first === ASKED && this.scope.answersEarly)
@@ -147,42 +131,17 @@ export class Ends implements System {
     attempt('the session is given up', () => this.#giveUp());
   }
 
-  did(before: Uint8Array, label: string): readonly Transition[] {
-    let did: readonly Transition[] = [];
-    this.#did = [];
-    this.moves(before, (move) => {
-      if (move.label === label) did = this.#did ?? [];
-      this.#did = [];
-    });
-    this.#did = undefined;
-    return did;
-  }
-
-  /** Nothing leaves the state in which the session is given up, and that was judged as it became so. */
-  atRest(): readonly string[] {
-    return [];
-  }
-
-  #attempt(before: Uint8Array, visit: (move: Move) => void, label: string, act: () => void): void {
-    this.#state.set(before.subarray(0, this.#state.length));
-    this.#broken = new Set();
-    this.#shown = [];
-    act();
-    if (this.#state[LINE] === 0) for (const side of SIDES) this.#judge(side);
-    visit({ label, state: this.#state, shown: this.#shown.join(', '), broken: [...this.#broken] });
-  }
-
   /** What must hold of an end while there is a stream. */
-  #judge(side: Side): void {
-    const isAsked = this.#queued(this.#state, side).some((item) => item === ASKED || item === ASKED_STILL);
-    const isAnswered = this.#queued(this.#state, otherOf(side)).some((item) => item >= ANSWER);
-    if (this.#get(side, LEFT) > 0 && this.#get(side, TIMER) === 0 && !isAsked && !isAnswered)
-      this.#broken.add('no silence');
+  protected judge(side: Side): void {
+    if (this.state[LINE] !== 0) return;
+    const isAsked = this.isQueued(side, (item) => item === ASKED || item === ASKED_STILL);
+    const isAnswered = this.isQueued(otherOf(side), (item) => item >= ANSWER);
+    if (this.#get(side, LEFT) > 0 && this.#get(side, TIMER) === 0 && !isAsked && !isAnswered) this.fail('no silence');
   }
 
   #write(side: Side): void {
     const number = this.#following(this.#get(side, WRITTEN));
-    if (number === 0) this.#count('counts begin anew');
+    if (number === 0) this.count('counts begin anew');
     this.#set(side, WRITTEN, number);
     this.#set(side, LEFT, this.#get(side, LEFT) + 1);
     this.#put(side, number + 1);
@@ -191,7 +150,7 @@ export class Ends implements System {
   }
 
   #read(side: Side): void {
-    const item = this.#shift(otherOf(side));
+    const item = this.shift(otherOf(side));
     if (item < ASKED) this.#set(side, READ, item);
     else if (item >= ANSWER) {
       this.#set(side, ASKS, 0);
@@ -203,19 +162,19 @@ export class Ends implements System {
   }
 
   #answerEarly(side: Side): void {
-    this.#state[this.#queueOf(otherOf(side)) + 1] = ASKED_STILL;
+    this.state[this.queueOf(otherOf(side)) + 1] = ASKED_STILL;
     this.#put(side, ANSWER + this.#counts(side).handled);
-    this.#count('answered early');
+    this.count('answered early');
   }
 
   #handle(side: Side): void {
     const number = this.#get(side, READ) - 1;
-    if (number !== this.#following(this.#get(side, HANDLED))) this.#broken.add('T9.b prefix');
-    this.#shown.push(`${NAMES[side]} has ${number}`);
+    if (number !== this.#following(this.#get(side, HANDLED))) this.fail('T9.b prefix');
+    this.show(`${NAMES[side]} has ${number}`);
     this.#set(side, HANDLED, number);
     this.#set(side, READ, 0);
     this.#step(side, events.handled);
-    if (this.#state[LINE] === CUT) this.#count('handled without a stream');
+    if (this.state[LINE] === CUT) this.count('handled without a stream');
   }
 
   #timeOut(side: Side): void {
@@ -224,8 +183,8 @@ export class Ends implements System {
   }
 
   #cut(): void {
-    this.#state[LINE] = CUT;
-    this.#state.fill(0, QUEUES);
+    this.state[LINE] = CUT;
+    this.state.fill(0, QUEUES);
     for (const side of SIDES) {
       this.#set(side, ASKS, 0);
       this.#step(side, events.lost);
@@ -234,17 +193,17 @@ export class Ends implements System {
 
   /** Each end is told what the other has handled. What it has read and not handled will come again. */
   #resume(): void {
-    this.#state[LINE] = 0;
+    this.state[LINE] = 0;
     for (const side of SIDES) {
       if (this.#get(side, READ) === 0) continue;
-      this.#count('thrown away');
+      this.count('thrown away');
       this.#set(side, READ, 0);
       if (this.#habits[side].countsThrownAway) this.#step(side, events.handled);
     }
     const told = SIDES.map((side) => this.#habits[side].tells(this.#counts(side)));
     for (const side of SIDES) {
       const h = told[otherOf(side)] ?? 0;
-      if (!this.#habits[side].admits(this.#counts(side), h)) this.#broken.add('T9.a honest');
+      if (!this.#habits[side].admits(this.#counts(side), h)) this.fail('T9.a honest');
       this.#step(side, resumed[h] ?? events.lost);
     }
   }
@@ -253,24 +212,16 @@ export class Ends implements System {
   #giveUp(): void {
     for (const side of SIDES) {
       this.#step(side, events.released);
-      if (this.#get(side, LEFT) > 0) this.#broken.add('T9.d dealt out');
+      if (this.#get(side, LEFT) > 0) this.fail('T9.d dealt out');
     }
-    this.#state.fill(0);
-    this.#state[LINE] = OVER;
+    this.state.fill(0);
+    this.state[LINE] = OVER;
   }
 
   #step(side: Side, event: Event): void {
     const before = this.#get(side, MACHINE) + 256 * this.#get(side, MACHINE + 1);
-    const { next, effects, ignored } = this.table.step(before, event);
-    this.#did?.push({
-      machine: 'acknowledged',
-      of: NAMES[side],
-      event,
-      from: this.table.state(before).value,
-      to: this.table.state(next).value,
-      effects,
-      ignored,
-    });
+    const { next, effects } = this.table.step(before, event);
+    this.transitions?.push(this.table.transition('acknowledged', NAMES[side], before, event));
     this.#set(side, MACHINE, next & 255);
     this.#set(side, MACHINE + 1, next >> 8);
     let had: readonly number[] = [];
@@ -286,11 +237,11 @@ export class Ends implements System {
           had = this.#forget(side, effect.params.count);
           break;
         case 'refuseCount':
-          this.#broken.add('T9.a honest');
+          this.fail('T9.a honest');
           break;
         case 'resend':
           for (const number of this.#habits[side].repeats(this.#left(side), had)) this.#put(side, number + 1);
-          this.#count('sent again');
+          this.count('sent again');
           break;
         case 'dealOut':
           this.#dealOut(side);
@@ -306,7 +257,7 @@ export class Ends implements System {
   }
 
   #ask(side: Side): void {
-    if (this.#get(side, ASKS) === 1) this.#broken.add('one question');
+    if (this.#get(side, ASKS) === 1) this.fail('one question');
     this.#set(side, ASKS, 1);
     this.#put(side, ASKED);
   }
@@ -316,19 +267,19 @@ export class Ends implements System {
     const left = this.#left(side);
     const isHandled =
       this.#distance(this.#get(otherOf(side), HANDLED), this.#get(side, WRITTEN)) <= left.length - count;
-    if (!isHandled) this.#broken.add('T9.a acknowledged');
+    if (!isHandled) this.fail('T9.a acknowledged');
     this.#set(side, LEFT, Math.max(0, left.length - count));
-    if (count > 0) this.#shown.push(`${NAMES[side]} forgets ${count}`);
+    if (count > 0) this.show(`${NAMES[side]} forgets ${count}`);
     return left.slice(0, count);
   }
 
   #dealOut(side: Side): void {
     const left = this.#left(side);
     const dealt = this.#habits[side].dealsOut(left);
-    if (dealt.join() !== left.join()) this.#broken.add('T9.d dealt out');
-    this.#shown.push(`${NAMES[side]} deals out ${dealt.join(' ')}`);
+    if (dealt.join() !== left.join()) this.fail('T9.d dealt out');
+    this.show(`${NAMES[side]} deals out ${dealt.join(' ')}`);
     this.#set(side, LEFT, 0);
-    if (left.length > 0) this.#count('dealt out');
+    if (left.length > 0) this.count('dealt out');
   }
 
   /** The numbers of what is not acknowledged, the oldest first. */
@@ -350,47 +301,16 @@ export class Ends implements System {
     return this.table.state(this.#get(side, MACHINE) + 256 * this.#get(side, MACHINE + 1)).context;
   }
 
-  #count(witness: Witness): void {
-    this.seen.set(witness, (this.seen.get(witness) ?? 0) + 1);
-  }
-
   #get(side: Side, field: number): number {
-    return this.#state[ENDS + side * END + field] ?? 0;
+    return this.state[ENDS + side * END + field] ?? 0;
   }
 
   #set(side: Side, field: number, value: number): void {
-    this.#state[ENDS + side * END + field] = value;
-  }
-
-  #queueOf(side: Side): number {
-    return QUEUES + side * (1 + this.capacity);
-  }
-
-  /** What an end has sent and the other has not read. */
-  #queued(state: Uint8Array, side: Side): Uint8Array {
-    const at = this.#queueOf(side);
-    return state.subarray(at + 1, at + 1 + (state[at] ?? 0));
+    this.state[ENDS + side * END + field] = value;
   }
 
   #put(side: Side, item: number): void {
-    const at = this.#queueOf(side);
-    const length = this.#state[at] ?? 0;
-    this.#shown.push(`${NAMES[side]}: ${textOf(item)}`);
-    if (length === this.capacity) {
-      this.#broken.add('one question');
-      return;
-    }
-    this.#state[at + 1 + length] = item;
-    this.#state[at] = length + 1;
-  }
-
-  #shift(side: Side): number {
-    const at = this.#queueOf(side);
-    const length = this.#state[at] ?? 0;
-    const first = this.#state[at + 1] ?? 0;
-    this.#state.copyWithin(at + 1, at + 2, at + 1 + length);
-    this.#state[at + length] = 0;
-    this.#state[at] = length - 1;
-    return first;
+    this.show(`${NAMES[side]}: ${textOf(item)}`);
+    this.push(side, item, 'one question');
   }
 }

@@ -4,8 +4,8 @@
  *  stream, and fewer stanzas wait than can be counted. @module */
 import { isWithin } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedContext } from '../../../machines/acknowledged.ts';
-import { checkAlone, nothing, timesOut } from './alone.ts';
-import type { Due, Memory, Occurrence, Setting } from './alone.ts';
+import { checkAlone, due, nothing, timesOut } from './alone.ts';
+import type { Due, Memory, Occurrence } from './alone.ts';
 
 /** `acked`: the last count that the other end has said; `left`: stanzas that were written behind it; `isNew`: one of
  *  them was written since the other end was last asked; `isAsked`: it has not answered yet. */
@@ -48,10 +48,10 @@ function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<key
   switch (occurrence.event.type) {
     case 'ack.received':
       return isTrue(before, h)
-        ? { statement: 'T9.a prefix', oneOf: [[`forget ${newlyHandled(before, h)}`]] }
-        : { statement: 'T9.a too high', oneOf: [[`refuseCount ${h} ${(before.acked + before.left) % MODULUS}`]] };
+        ? due('T9.a prefix', `forget ${newlyHandled(before, h)}`)
+        : due('T9.a too high', `refuseCount ${h} ${(before.acked + before.left) % MODULUS}`);
     case 'ack.requested':
-      return { statement: 'answers', oneOf: [[`sendAck ${before.handled}`]] };
+      return due('answers', `sendAck ${before.handled}`);
     case 'ack.wanted':
       return { statement: 'one question', oneOf: before.isAsked === 1 ? nothing : [['requestAck']] };
     case 'stanza.written':
@@ -60,11 +60,11 @@ function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<key
         oneOf: before.isNew === 1 && before.isAsked === 0 && before.left + 1 >= WINDOW ? [['requestAck']] : nothing,
       };
     case 'xstate.after.ackDelay.acknowledged.due':
-      return { statement: 'one question', oneOf: [['requestAck']] };
+      return due('one question', 'requestAck');
     case 'queue.released':
-      return { statement: 'T9.d dealt out', oneOf: [['dealOut']] };
+      return due('T9.d dealt out', 'dealOut');
     default:
-      return { statement: 'answers', oneOf: nothing };
+      return due('answers');
   }
 }
 
@@ -73,18 +73,16 @@ function waiting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<keyo
   const count = newlyHandled(before, hOf(occurrence));
   switch (occurrence.event.type) {
     case 'stream.resumed':
-      return {
-        statement: 'T9.b resumed',
-        oneOf: [[`forget ${count}`, ...(count < before.left ? ['resend', 'requestAck'] : [])]],
-      };
+      return due('T9.b resumed', `forget ${count}`, ...(count < before.left ? ['resend', 'requestAck'] : []));
     case 'queue.released':
-      return { statement: 'T9.d dealt out', oneOf: [['dealOut']] };
+      return due('T9.d dealt out', 'dealOut');
     default:
-      return { statement: 'T9.b resumed', oneOf: nothing };
+      return due('T9.b resumed');
   }
 }
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** The counts, alone. */
+export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'acknowledged',
   about:
     'The counts of two ends of a stream: stanzas written, handled and acknowledged, '
@@ -137,7 +135,7 @@ const setting: Setting<Field, keyof typeof statements> = {
     if (orders.includes('requestAck')) Object.assign(memory, { isAsked: 1, isNew: 0 });
   },
   due(occurrence, before) {
-    if (!isCounting(before)) return { statement: 'T9.d dealt out', oneOf: nothing };
+    if (!isCounting(before)) return due('T9.d dealt out');
     return before.isLost === 1 ? waiting(occurrence, before) : counting(occurrence, before);
   },
   always: {
@@ -155,10 +153,7 @@ const setting: Setting<Field, keyof typeof statements> = {
       isOver ? [] : counts.filter((h) => isWithin(context as AcknowledgedContext, h)),
     );
   },
-};
+});
 
 const readingOf = (isLost: boolean, handled: number, within: readonly number[]): string =>
   `${isLost ? 'lost' : 'there'}, ${handled} handled, may say ${within.join(' ')}`;
-
-/** The counts, alone. */
-export const acknowledgedCheck = checkAlone(setting);

@@ -7,7 +7,7 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import type { Stepper } from '../../../machines/step.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
-import type { Check } from '../check.ts';
+import type { Check, Substitutes } from '../check.ts';
 import type { Move, System } from '../explore.ts';
 import { MachineTable } from '../machine-table.ts';
 
@@ -48,6 +48,11 @@ export interface Due<S extends string> {
 /** That nothing must come of it. */
 export const nothing: readonly (readonly string[])[] = [[], [IGNORED]];
 
+/** That exactly these orders must come of it; without any, {@link nothing}. */
+export function due<S extends string>(statement: S, ...orders: string[]): Due<S> {
+  return { statement, oneOf: orders.length === 0 ? nothing : [orders] };
+}
+
 /** A machine, its surroundings and its observer. */
 export interface Setting<F extends string, S extends string> {
   /** The machine's name in the catalogue. */
@@ -76,12 +81,12 @@ export interface Setting<F extends string, S extends string> {
   isIgnoringSeen?(occurrence: Occurrence<F>, before: Memory<F>): boolean;
 }
 
-/** The entry of a machine in the catalogue.
+/** The entry of a machine in the catalogue, with its substitute where there is one.
  *  @throws RangeError when there is none */
-export function entryOf(name: string): CatalogueEntry {
+export function entryOf(name: string, substitutes?: Substitutes): CatalogueEntry {
   const entry = catalogue.find((each) => each.name === name);
   if (entry === undefined) throw new RangeError(`no machine ${name}`);
-  return entry;
+  return { ...entry, step: substitutes?.[name] ?? entry.step };
 }
 
 /** The occurrence of a timer's end; the timer must run.
@@ -108,7 +113,7 @@ export function checkAlone<F extends string, S extends string>(setting: Setting<
   const { machine, about, statements, bounds, pinned } = setting;
   return {
     name: `${machine} alone`, about, statements, machines: [machine],
-    scopes: [{ name: `${machine}, any order of events`, bounds, pinned, run: 'test', system: (substitutes) => new Alone(setting, substitutes?.[machine] ?? entryOf(machine).step) }],
+    scopes: [{ name: `${machine}, any order of events`, bounds, pinned, run: 'test', system: (substitutes) => new Alone(setting, entryOf(machine, substitutes).step) }],
   };
 }
 
@@ -135,8 +140,7 @@ export class Alone<F extends string, S extends string> implements System {
     const number = numberIn(before);
     const event = this.#setting.occurrences.find((occurrence) => occurrence.label === label)?.event;
     if (number === NOT_BEGUN || event === undefined) return [];
-    const { next, effects, ignored } = this.#table.step(number, event);
-    return [{ machine: this.#setting.machine, of: 'somebody', event, from: this.#table.state(number).value, to: this.#table.state(next).value, effects, ignored }];
+    return [this.#table.transition(this.#setting.machine, 'somebody', number, event)];
   }
 
   due(before: Uint8Array, label: string): { readonly statement: string; readonly words: string } | undefined {

@@ -1,8 +1,8 @@
 /** A BOSH session, alone: each request gets one answer, and output is released only when the client has it. Spec:
  *  XEP-0124 §8 to §14. Not here: the order of `rid`s and what the answers carry (properties/models/bosh). Taken for
  *  granted: no request follows one that terminates, and the stream closes behind all released output. @module */
-import { checkAlone, nothing, timesOut } from './alone.ts';
-import type { Due, Memory, Occurrence, Setting } from './alone.ts';
+import { checkAlone, due, timesOut } from './alone.ts';
+import type { Due, Memory, Occurrence } from './alone.ts';
 
 type Field =
   /** How many requests have no answer. */
@@ -83,10 +83,6 @@ function phaseOf(memory: Memory<Field>): string {
 const ending = ['answerLast', 'reportLoss'];
 
 function dutyOf({ label, event: { type } }: Occurrence<Field>, before: Memory<Field>): Due<Statement> {
-  const due = (statement: Statement, ...orders: string[]): Due<Statement> => ({
-    statement,
-    oneOf: orders.length > 0 ? [orders] : nothing,
-  });
   const { open, isOwed, isAbandoned, hasClosed, over } = before;
   if (type === 'answer.repeated') return due('output');
   if (over > 0) return type === 'session.failed' ? due('end') : due('forgotten', 'forget');
@@ -116,7 +112,8 @@ function dutyOf({ label, event: { type } }: Occurrence<Field>, before: Memory<Fi
   }
 }
 
-const setting: Setting<Field, Statement> = {
+/** A BOSH session, alone. */
+export const boshCheck = checkAlone<Field, Statement>({
   machine: 'bosh',
   about: 'One BOSH session, from its first request until it is forgotten.',
   statements,
@@ -162,7 +159,4 @@ const setting: Setting<Field, Statement> = {
     'what the connection reads': ({ after, reads }) => reads === phaseOf(after),
   },
   reads: ({ value }) => (typeof value === 'string' ? value : (value as { open: string }).open),
-};
-
-/** A BOSH session, alone. */
-export const boshCheck = checkAlone(setting);
+});

@@ -2,8 +2,8 @@
  *  any order. Spec: XEP-0114 §3, RFC 6120 §4. Not here: whose secret it is, and what an admitted component's stanzas
  *  lead to. Taken for granted: an element comes after the header. @module */
 import { checkAlone, nothing, timesOut } from './alone.ts';
-import type { Due, Memory, Occurrence, Setting } from './alone.ts';
-import { anywhere, disconnectComesLast, errorIsFollowed, failing, nothingFollowsTheClosingTag } from './endings.ts';
+import type { Due, Memory, Occurrence } from './alone.ts';
+import { anywhere, closing, endsInOrder, failing } from './endings.ts';
 
 type Field =
   /** The component's header was answered. */
@@ -52,7 +52,7 @@ const occurrences: readonly Occurrence<Field>[] = [
 /** What is due. */
 function dutyOf({ label, event: { type } }: Occurrence<Field>, { isOpen, isAdmitted, hasSaid, over }: Memory<Field>): Due<Statement> {
   if (over > 0) return { statement: 'over', oneOf: nothing };
-  if (hasSaid === 1) return { statement: 'closing', oneOf: type === 'stream.ended' || type === 'stream.failed' || type.startsWith('xstate.after.closeTimeout') ? [['disconnect']] : nothing };
+  if (hasSaid === 1) return closing(type);
   switch (type) {
     case 'header.received': return { statement: 'header', oneOf: isOpen === 0 ? [['openStream']] : nothing };
     case 'handshake.received': return { statement: 'handshake', oneOf: isAdmitted === 1 ? nothing : label.endsWith('good') ? anywhere('admit', ['sendHandshake']) : [failing('not-authorized')] };
@@ -64,7 +64,8 @@ function dutyOf({ label, event: { type } }: Occurrence<Field>, { isOpen, isAdmit
   }
 }
 
-const setting: Setting<Field, Statement> = {
+/** The stream of a component, alone. */
+export const componentCheck = checkAlone<Field, Statement>({
   machine: 'component',
   about: 'The stream of one component, from its connection to its end.',
   statements,
@@ -84,16 +85,11 @@ const setting: Setting<Field, Statement> = {
   always: {
     'header': ({ before, orders }) => before.isOpen === 1 || !orders.includes('sendHandshake'),
     'nobody without the secret': ({ before, occurrence, orders }) => orders.every((order) => order !== 'admit' || (before.isAdmitted === 0 && occurrence.label === 'component: handshake, good')) && orders.indexOf('admit') === orders.lastIndexOf('admit'),
-    'error, then the closing tag': ({ orders }) => errorIsFollowed(orders),
-    'nothing after the closing tag': ({ before, orders }) => nothingFollowsTheClosingTag(orders, before.hasSaid === 1),
-    'disconnect comes last': ({ before, orders }) => disconnectComesLast(orders, before.over > 0),
+    ...endsInOrder,
     'time to authenticate': ({ after }) => after.unauthenticatedTimeout === (after.isAdmitted + after.hasSaid + after.over === 0 ? 1 : 0),
     'time to close': ({ after }) => after.closeTimeout === (after.hasSaid === 1 && after.over === 0 ? 1 : 0),
     'what the core reads': ({ after, reads }) => reads === (after.over > 0 ? 'closed' : after.isAdmitted === 1 && after.hasSaid === 0 ? 'established' : 'other'),
   },
   reads: ({ value }) => (value === 'established' || value === 'closed' ? value : 'other'),
   partyOf: (order) => (order === 'admit' ? 'core' : 'component'),
-};
-
-/** The stream of a component, alone. */
-export const componentCheck = checkAlone(setting);
+});

@@ -2,7 +2,7 @@
  *  D8. Not here: the held stanzas themselves, which the schedules of the core follow. @module */
 import type { DeliveryEvent } from '../../../machines/delivery.ts';
 import { checkAlone, nothing } from './alone.ts';
-import type { Memory, Occurrence, Setting } from './alone.ts';
+import type { Memory, Occurrence } from './alone.ts';
 
 /** `isAsked`: the store owes a page. `isUnconfirmed`: a page is on its way. `isFull`: the socket takes no more. */
 type Field = 'isAsked' | 'isUnconfirmed' | 'isFull' | 'isClosed';
@@ -32,7 +32,8 @@ const occurs = (label: string, event: DeliveryEvent, may?: Occurrence<Field>['ma
 
 const [read, release] = [[['readPage']], [['releaseHeld']]];
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** The delivery to a resource, alone. */
+export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'delivery',
   about: 'The delivery to one resource, while its store is read and its socket fills and drains in any order.',
   statements,
@@ -86,7 +87,4 @@ const setting: Setting<Field, keyof typeof statements> = {
     'T3 nothing stranded': ({ after, reads }) => reads === (isPending(after) ? 'holds back' : 'holds nothing'),
   },
   reads: ({ value }) => (value === 'live' || value === 'closed' ? 'holds nothing' : 'holds back'),
-};
-
-/** The delivery to a resource, alone. */
-export const deliveryCheck = checkAlone(setting);
+});

@@ -1,7 +1,6 @@
 /** What one resource tells one entity directly, alone: T6 for an entity that was told. Spec: RFC 6121
  *  §4.6. Not here: broadcasts themselves (presence.ts). @module */
 import { checkAlone, nothing } from './alone.ts';
-import type { Setting } from './alone.ts';
 
 /** `said`: the last word to the entity that still counts: 1 available, 2 unavailable. */
 type Field = 'said';
@@ -14,7 +13,8 @@ const statements = {
   'withdrawn': 'A broadcast does not repeat what the entity was told directly, until the resource is available anew or gone (RFC 6121 §4.6.1, §4.6.3).',
 } as const;
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** What one entity is told, alone. */
+export const directedPresenceCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'directed-presence',
   about: 'One resource and one entity, subscribed or not, to which it sends directed presence as it likes.',
   statements,
@@ -44,7 +44,4 @@ const setting: Setting<Field, keyof typeof statements> = {
     'withdrawn': ({ after, reads }) => (reads === 'withdrawn') === (after.said === 2),
   },
   reads: ({ value }) => String(value),
-};
-
-/** What one entity is told, alone. */
-export const directedPresenceCheck = checkAlone(setting);
+});

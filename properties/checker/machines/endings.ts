@@ -1,7 +1,8 @@
 /** What the check of every stream says of its end: what goes with an error, with the closing tag and with the end of
  *  the connection, and how often a peer may try. Spec: RFC 6120 §4.4, §4.9.1.1, §6.4.5. Not here: when a stream ends
  *  (the file of its machine). @module */
-import { IGNORED } from './alone.ts';
+import { IGNORED, nothing } from './alone.ts';
+import type { Due, Seen } from './alone.ts';
 
 /** Orders of one step, as {@link Seen} has them. */
 export type Orders = readonly string[];
@@ -20,10 +21,19 @@ export function retried(orders: Orders, failures: number, { least, most }: { rea
   return [...again, ...end];
 }
 
-/** Whether a closing tag follows each error at once (RFC 6120 §4.9.1.1). */
-export function errorIsFollowed(orders: Orders): boolean {
-  return orders.every((order, index) => !order.startsWith('sendStreamError') || orders[index + 1] === 'closeStream');
+/** What is due once the server's closing tag has been sent (RFC 6120 §4.4). */
+export function closing(type: string): Due<'closing'> {
+  const isEnd = type === 'stream.ended' || type === 'stream.failed' || type.startsWith('xstate.after.closeTimeout.');
+  return { statement: 'closing', oneOf: isEnd ? [['disconnect']] : nothing };
 }
+
+/** What holds of each step of a stream that the server has accepted (RFC 6120 §4.4, §4.9.1.1). */
+export const endsInOrder = {
+  'error, then the closing tag': ({ orders }) =>
+    orders.every((order, index) => !order.startsWith('sendStreamError') || orders[index + 1] === 'closeStream'),
+  'nothing after the closing tag': ({ before, orders }) => nothingFollowsTheClosingTag(orders, before.hasSaid === 1),
+  'disconnect comes last': ({ before, orders }) => disconnectComesLast(orders, before.over > 0),
+} satisfies Record<string, (seen: Seen<'hasSaid' | 'over'>) => boolean>;
 
 /** Whether nothing is sent after the closing tag, not even another one (RFC 6120 §4.4 rule 2).
  *  @param hasSaid whether it was sent before */

@@ -4,7 +4,7 @@
  *  farewell (route.ts).
  *  Taken for granted: a client that the room has put out comes in anew only once it knows; and no request to enter is under way then. @module */
 import { checkAlone, nothing } from './alone.ts';
-import type { Memory, Setting } from './alone.ts';
+import type { Memory } from './alone.ts';
 
 /** `queue`: what is on its way to the room, the first in the lowest place; `occupant`: whose visit the
  *  room counts, 1 this session's, 2 a former one's; `hasJoined`: the client's last word to the room. */
@@ -30,7 +30,8 @@ const queueOf = (items: readonly number[]): number => items.reduceRight((queue, 
 /** The visits of this session that the room has not ended. */
 const visitsOf = ({ queue, occupant }: Memory<Field>): number => itemsOf(queue).filter((item) => item === JOIN).length + (occupant === 1 ? 1 : 0);
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** The farewell, alone with its room. */
+export const farewellCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'farewell',
   about: 'One full JID and one room: joins, leaves and late answers, over several sessions.',
   statements,
@@ -74,7 +75,4 @@ const setting: Setting<Field, keyof typeof statements> = {
     if (whose === FORMER_JOIN) return { statement: 'T2.f generation', oneOf: nothing };
     return { statement: 'T2.c settled', oneOf: visitsOf(before) === 1 ? [['settleAnswer']] : nothing };
   },
-};
-
-/** The farewell, alone with its room. */
-export const farewellCheck = checkAlone(setting);
+});

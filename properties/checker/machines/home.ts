@@ -1,7 +1,7 @@
 /** The home of a shard, alone: it serves only after recovery, hands its state over only at rest, and closes last.
  *  Spec: DESIGN D13. Not here: several homes and their failures (properties/cluster). @module */
 import { checkAlone, nothing } from './alone.ts';
-import type { Memory, Setting } from './alone.ts';
+import type { Memory } from './alone.ts';
 
 /** `awaited`: the work that was ordered last and is not done yet, one of {@link work}. */
 type Field = 'awaited' | 'isLeaving' | 'isMoving' | 'isClosing';
@@ -25,7 +25,8 @@ function stateOf({ awaited, isLeaving, isClosing }: Memory<Field>): string | und
   return isLeaving === 1 ? 'drained' : 'serving';
 }
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** The home of a shard, alone. */
+export const homeCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'home',
   about: "The home of one shard, its node's requests to stop, move and close, and the end of each piece of work.",
   statements,
@@ -63,7 +64,4 @@ const setting: Setting<Field, keyof typeof statements> = {
   },
   always: { 'what the node reads': ({ after, reads }) => reads === stateOf(after) },
   reads: ({ value }) => String(value),
-};
-
-/** The home of a shard, alone. */
-export const homeCheck = checkAlone(setting);
+});

@@ -2,7 +2,7 @@
  *  D11. Not here: the order of several messages, which the schedules of the core follow. @module */
 import type { InboxEvent } from '../../../machines/inbox.ts';
 import { checkAlone, nothing } from './alone.ts';
-import type { Memory, Occurrence, Setting } from './alone.ts';
+import type { Memory, Occurrence } from './alone.ts';
 
 /** `isNew`: it is being decided about. `isHeld`: it waits for its first turn. `isDue`: it waits for another.
  *  `isAsked`: the store owes a reply. `isSeen`: a client without presence has it. `end`: an index of `ends`. */
@@ -40,7 +40,8 @@ function endOf(type: string, { copies, isSeen }: Memory<Field>): string {
   return isSeen === 1 && copies === 0 ? 'aside' : 'owed';
 }
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** One message of an inbox, alone. */
+export const inboxCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'inbox',
   about: 'One message, while sessions get, receive and lose copies of it and the store answers, in any order.',
   statements,
@@ -84,7 +85,4 @@ const setting: Setting<Field, keyof typeof statements> = {
   },
   always: { 'T3 leaves by receipt or return': ({ after, reads }) => reads === ends[after.end] },
   reads: ({ value }) => ends.find((end) => end === value) ?? 'owed',
-};
-
-/** One message of an inbox, alone. */
-export const inboxCheck = checkAlone(setting);
+});

@@ -1,7 +1,6 @@
 /** A request of the server, alone: it comes to one end. Spec: RFC 6120 §8.2.3. Not here: what is
  *  requested (roster.ts). @module */
 import { checkAlone, nothing, timesOut } from './alone.ts';
-import type { Setting } from './alone.ts';
 
 type Field = 'isOver' | 'requestTimeout';
 
@@ -10,7 +9,8 @@ const statements = {
   'request timer': 'The time for an answer runs exactly while the answer is awaited (RFC 6120 §8.2.3).',
 } as const;
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** A request of the server, alone. */
+export const iqCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'iq',
   about: 'One request that the server has made of a client, its answer, its time, and the end of the session.',
   statements,
@@ -31,7 +31,4 @@ const setting: Setting<Field, keyof typeof statements> = {
   always: {
     'request timer': ({ after }) => after.requestTimeout === 1 - after.isOver,
   },
-};
-
-/** A request of the server, alone. */
-export const iqCheck = checkAlone(setting);
+});

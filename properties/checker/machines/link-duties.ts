@@ -2,7 +2,7 @@
  *  bounds of every wait. Not here: what may happen, and how an observer's memory is kept (link.ts). @module */
 import { nothing } from './alone.ts';
 import type { Due, Memory, Occurrence } from './alone.ts';
-import { anywhere } from './endings.ts';
+import { anywhere, closing } from './endings.ts';
 import type { Orders } from './endings.ts';
 
 /** What an observer remembers of a link. */
@@ -125,10 +125,4 @@ function carrying(type: string): Due<LinkStatement> {
     case 'stream.lost': return { statement: 'gone', oneOf: nothing };
     default: return { statement: 'not asked for', oneOf: nothing };
   }
-}
-
-/** Once this server's closing tag has been sent. */
-function closing(type: string): Due<LinkStatement> {
-  const isEnd = type === 'stream.ended' || type === 'stream.failed' || type === 'xstate.after.closeTimeout.link.closing';
-  return { statement: 'closing', oneOf: isEnd ? [['disconnect']] : nothing };
 }

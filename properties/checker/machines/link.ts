@@ -5,7 +5,7 @@
  *  Taken for granted: TLS is not next where it is there, and what concerns a former connection is not heard (core); amid
  *  a TLS handshake nothing is read (runtime). @module */
 import { checkAlone, timesOut } from './alone.ts';
-import type { Memory, Occurrence, Seen, Setting } from './alone.ts';
+import type { Memory, Occurrence, Seen } from './alone.ts';
 import { disconnectComesLast, nothingFollowsTheClosingTag } from './endings.ts';
 import { ADOPTED, NEXT, SUSPENDED, dutyOf, statements, toPeer } from './link-duties.ts';
 import type { LinkField, LinkStatement } from './link-duties.ts';
@@ -83,7 +83,8 @@ const isProof = ({ occurrence: { event: { type } }, before }: Seen<LinkField>): 
 /** Whether the other server is back. */
 const isReturn = ({ occurrence: { event: { type } }, before }: Seen<LinkField>): boolean => type === 'stream.adopted' && before.stream === SUSPENDED;
 
-const setting: Setting<LinkField, LinkStatement> = {
+/** The link to another server, alone. */
+export const linkCheck = checkAlone<LinkField, LinkStatement>({
   machine: 'link',
   about: 'The link from one domain to one of another server, attempt after attempt: connection, TLS, proof, what waits, and the close.',
   statements,
@@ -114,7 +115,4 @@ const setting: Setting<LinkField, LinkStatement> = {
   },
   reads: ({ value }) => (value === 'up' || value === 'idle' ? value : 'other'),
   partyOf: (order) => (order.startsWith('bounceQueue') ? 'senders' : 'other server'),
-};
-
-/** The link to another server, alone. */
-export const linkCheck = checkAlone(setting);
+});

@@ -2,7 +2,7 @@
  *  which the simulation judges. @module */
 import type { NotificationContext, NotificationEvent } from '../../../machines/notification.ts';
 import { checkAlone, nothing, timesOut } from './alone.ts';
-import type { Occurrence, Setting } from './alone.ts';
+import type { Occurrence } from './alone.ts';
 
 /** `due`: messages that are neither acknowledged nor notified. `isUnreviewed`: the session has been detached, or was
  *  sent a message while detached, since its queue was last reviewed. */
@@ -30,7 +30,8 @@ const occurs = (label: string, event: NotificationEvent, may: NonNullable<Occurr
 
 const notify = [['notify']];
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** The notifications of a session, alone. */
+export const notificationCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'notification',
   about: 'The notifications of one session, while messages come and its client acknowledges, freezes or goes.',
   statements,
@@ -82,7 +83,4 @@ const setting: Setting<Field, keyof typeof statements> = {
   },
   reads: ({ value, context }) =>
     `${value === 'ended' ? value : 'open'}, ${(context as NotificationContext).isOverflowed ? 'overflowed' : 'whole'}`,
-};
-
-/** The notifications of a session, alone. */
-export const notificationCheck = checkAlone(setting);
+});

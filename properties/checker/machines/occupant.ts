@@ -3,7 +3,7 @@
 import type { OccupantEvent } from '../../../machines/occupant.ts';
 import type { Affiliation } from '../../../machines/vocabulary.ts';
 import { checkAlone, entryOf, nothing } from './alone.ts';
-import type { Due, Setting } from './alone.ts';
+import type { Due } from './alone.ts';
 
 /** `role`: 0 none, 1 visitor, 2 participant, 3 moderator. */
 type Field = 'role';
@@ -89,7 +89,8 @@ function dueOf(event: OccupantEvent, role: number): Due<Statement> {
   }
 }
 
-const setting: Setting<Field, Statement> = {
+/** One occupant, alone. */
+export const occupantCheck = checkAlone<Field, Statement>({
   machine: 'occupant',
   about: 'One occupant with its sessions, those who administer the room, and the room itself.',
   statements,
@@ -105,7 +106,4 @@ const setting: Setting<Field, Statement> = {
     'role': ({ after, reads }) => reads === roles[after.role],
   },
   reads: ({ value }) => (typeof value === 'string' ? value : (value as { readonly present: string }).present),
-};
-
-/** One occupant, alone. */
-export const occupantCheck = checkAlone(setting);
+});

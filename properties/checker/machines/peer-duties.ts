@@ -2,7 +2,7 @@
  *  happen, and how an observer's memory is kept (peer.ts). @module */
 import { IGNORED, nothing } from './alone.ts';
 import type { Due, Memory, Occurrence } from './alone.ts';
-import { anywhere, failing, retried } from './endings.ts';
+import { anywhere, closing, failing, retried } from './endings.ts';
 import type { Orders } from './endings.ts';
 
 /** What an observer remembers of such a stream. */
@@ -78,9 +78,3 @@ export function dutyOf({ label, event: { type } }: Occurrence<PeerField>, before
 }
 
 const admitting = (orders: Orders, isAdmission: boolean): readonly Orders[] => (isAdmission ? anywhere('admit', orders) : [orders]);
-
-/** Once the server's closing tag has been sent. */
-function closing(type: string): Due<PeerStatement> {
-  const isEnd = type === 'stream.ended' || type === 'stream.failed' || type === 'xstate.after.closeTimeout.peer.closing';
-  return { statement: 'closing', oneOf: isEnd ? [['disconnect']] : nothing };
-}

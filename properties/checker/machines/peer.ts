@@ -4,8 +4,8 @@
  *  Taken for granted: an element comes after its header; amid a TLS handshake nothing is read, and whatever is written
  *  there cuts the connection (runtime); the keys of a stream are forgotten when it begins anew (core). @module */
 import { checkAlone, timesOut } from './alone.ts';
-import type { Memory, Occurrence, Setting } from './alone.ts';
-import { disconnectComesLast, errorIsFollowed, nothingFollowsTheClosingTag } from './endings.ts';
+import type { Memory, Occurrence } from './alone.ts';
+import { endsInOrder } from './endings.ts';
 import { dutyOf, statements } from './peer-duties.ts';
 import type { PeerField, PeerStatement } from './peer-duties.ts';
 
@@ -62,7 +62,8 @@ function happened(memory: Record<PeerField, number>, { label, event }: Occurrenc
 /** What is said over the stream, errors and the closing tag apart. */
 const said: readonly string[] = ['offerFeatures', 'proceedTls', 'refuseTls', 'sendSuccess', 'refuseSasl', 'confirmKey', 'refuseKey'];
 
-const setting: Setting<PeerField, PeerStatement> = {
+/** A stream that another server has opened, alone. */
+export const peerCheck = checkAlone<PeerField, PeerStatement>({
   machine: 'peer',
   about: 'The stream that another server has opened, from its connection to its end: headers, TLS, certificates, keys, errors, and the close.',
   statements,
@@ -87,9 +88,7 @@ const setting: Setting<PeerField, PeerStatement> = {
     },
     'nobody without a proof': ({ before, occurrence: { event: { type } }, orders }) => !orders.includes('admit')
       || (before.isAdmitted === 0 && orders.indexOf('admit') === orders.lastIndexOf('admit') && (type === 'key.accepted' || (type === 'header.received' && before.isCertified === 1))),
-    'error, then the closing tag': ({ orders }) => errorIsFollowed(orders),
-    'nothing after the closing tag': ({ before, orders }) => nothingFollowsTheClosingTag(orders, before.hasSaid === 1),
-    'disconnect comes last': ({ before, orders }) => disconnectComesLast(orders, before.over > 0),
+    ...endsInOrder,
     'time to prove': ({ after }) => after.unauthenticatedTimeout === (after.isAdmitted + after.hasSaid + after.over === 0 ? 1 : 0),
     'time to close': ({ after }) => after.closeTimeout === (after.hasSaid === 1 && after.over === 0 ? 1 : 0),
     'what the core reads': ({ after, reads }) => reads === (after.over > 0 ? 'closed' : after.hasSaid === 1 ? 'closing' : after.isAdmitted === 1 ? 'established' : 'other'),
@@ -97,7 +96,4 @@ const setting: Setting<PeerField, PeerStatement> = {
   reads: ({ value }) => (value === 'established' || value === 'closing' || value === 'closed' ? value : 'other'),
   partyOf: (order) => (order === 'admit' ? 'core' : 'peer'),
   isIgnoringSeen: ({ event: { type } }, { hasSaid }) => hasSaid === 0 && ['header.received', 'tls.requested', 'auth.requested', 'key.received'].includes(type),
-};
-
-/** A stream that another server has opened, alone. */
-export const peerCheck = checkAlone(setting);
+});

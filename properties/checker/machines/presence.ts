@@ -1,7 +1,7 @@
 /** The presence of one connected resource, alone. Spec: RFC 6121 §4, §3.1.3, XEP-0160, XEP-0186. Not here: what
  *  single entities are told (directed-presence.ts); the route, which presence doesn't touch. @module */
 import { checkAlone, nothing } from './alone.ts';
-import type { Memory, Setting } from './alone.ts';
+import type { Memory } from './alone.ts';
 
 /** `priority`: which of {@link priorities} the resource has said last; 0 while it is not available. */
 type Field = 'priority' | 'isInvisible' | 'hasEnded';
@@ -23,7 +23,8 @@ const saidBy = (label: string): number => priorities.findIndex((priority) => lab
 const isTold = ({ priority, isInvisible }: Memory<Field>): boolean => priority > 0 && isInvisible === 0;
 const isNegative = (priority: number): boolean => (priorities[priority] ?? 0) < 0;
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** The presence of one resource, alone. */
+export const presenceCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'presence',
   about: 'The presence of one resource that says whatever it likes, and whose session may end at any time.',
   statements,
@@ -74,7 +75,4 @@ const setting: Setting<Field, keyof typeof statements> = {
     if (value === 'connected' || value === 'hidden' || value === 'ended') return `not available${mode}`;
     return `available ${(context as { priority: number }).priority}${String(value).endsWith('Negative') ? ', opted out' : ''}${mode}`;
   },
-};
-
-/** The presence of one resource, alone. */
-export const presenceCheck = checkAlone(setting);
+});

@@ -1,7 +1,7 @@
 /** A room, alone: when it opens, when it ends, and what the store is told. Spec: XEP-0045 §10. Not here: its
  *  occupants (occupant.ts). @module */
 import { checkAlone, nothing } from './alone.ts';
-import type { Due, Occurrence, Setting } from './alone.ts';
+import type { Due, Occurrence } from './alone.ts';
 
 type Field = 'isConfigured' | 'isKept' | 'isOver';
 
@@ -29,7 +29,8 @@ const submitted = (persistent: boolean, occupied: boolean): Occurrence<Field> =>
   may: ({ isKept }) => occupied || isKept === 1,
 });
 
-const setting: Setting<Field, Statement> = {
+/** A room, alone. */
+export const roomCheck = checkAlone<Field, Statement>({
   machine: 'room',
   about: 'One room, its owner, and whoever enters and leaves.',
   statements,
@@ -71,7 +72,4 @@ const setting: Setting<Field, Statement> = {
     'over': ({ after, reads }) => (reads === 'destroyed') === (after.isOver === 1),
   },
   reads: ({ value }) => String(value),
-};
-
-/** A room, alone. */
-export const roomCheck = checkAlone(setting);
+});

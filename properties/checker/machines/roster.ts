@@ -1,7 +1,6 @@
 /** One resource's interest in the roster, alone. Spec: RFC 6121 §2.1.6, §2.2. Not here: what the roster
  *  holds, and the requests that carry pushes (iq.ts). @module */
 import { checkAlone, nothing } from './alone.ts';
-import type { Setting } from './alone.ts';
 
 type Field = 'isInterested' | 'awaited';
 
@@ -12,7 +11,8 @@ const statements = {
   'pushes are acknowledged': 'It is known whether a push still waits for its acknowledgement (RFC 6121 §2.1.6).',
 } as const;
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** One resource's interest in the roster, alone. */
+export const rosterCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'roster',
   about: 'One resource that may ask for the roster, the changes of the roster, and the answers to pushes.',
   statements,
@@ -38,7 +38,4 @@ const setting: Setting<Field, keyof typeof statements> = {
     'pushes are acknowledged': ({ after, reads }) => reads.endsWith('awaited') === after.awaited > 0,
   },
   reads: ({ value }) => (value === 'connected' ? 'connected' : value === 'pushOwed' ? 'interested, push awaited' : 'interested'),
-};
-
-/** One resource's interest in the roster, alone. */
-export const rosterCheck = checkAlone(setting);
+});

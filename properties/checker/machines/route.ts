@@ -1,7 +1,7 @@
 /** A route alone, from resource binding to its close: T2.e, T3 for its queue, T8. Spec: RFC 6120 §4.4,
  *  XEP-0198 §5, DESIGN D1, D5, D6. Not here: the session that orders it about (session.ts). @module */
 import { checkAlone, nothing, timesOut } from './alone.ts';
-import type { Memory, Setting } from './alone.ts';
+import type { Memory } from './alone.ts';
 
 /** `owed` counts answers; the others say what has been made of the route. */
 type Field = 'owed' | 'isDraining' | 'isDetached' | 'isRetired' | 'isReplaced' | 'isClosed' | 'drainTimeout';
@@ -21,7 +21,8 @@ const statements = {
 const isOpen = ({ isDraining, isDetached, isRetired, isClosed }: Memory<Field>): boolean => isDraining + isDetached + isRetired + isClosed === 0;
 const lasts = ({ isDraining, isRetired, isClosed }: Memory<Field>): boolean => isDraining + isRetired + isClosed === 0;
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** A route, alone. */
+export const routeCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'route',
   about: 'The route to one resource, detached, attached, retired, drained, replaced, displaced and abandoned in any order.',
   statements,
@@ -84,7 +85,4 @@ const setting: Setting<Field, keyof typeof statements> = {
     'T1 takes messages': ({ after, reads }) => reads === (lasts(after) ? 'takes messages' : 'takes none'),
   },
   reads: ({ value }) => (value === 'open' || value === 'detached' ? 'takes messages' : 'takes none'),
-};
-
-/** A route, alone. */
-export const routeCheck = checkAlone(setting);
+});

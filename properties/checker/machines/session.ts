@@ -2,7 +2,6 @@
  *  order it ends. Spec: RFC 6120 §7, RFC 6121 §4.5.2, XEP-0198 §5. Not here: acknowledgements and the
  *  queue itself; what the route does with it (route.ts). @module */
 import { checkAlone, nothing, timesOut } from './alone.ts';
-import type { Setting } from './alone.ts';
 
 /** `isClaimed`: another stream is to have the session, and has not got it yet. */
 type Field = 'hasStream' | 'isResumable' | 'isClaimed' | 'isAcknowledged' | 'isSuspended' | 'hasEnded' | 'resumptionTimeout';
@@ -24,7 +23,8 @@ const statements = {
 const end = ['endPresence', 'closeRoute'];
 const abandoned = ['retireRoute', ...end];
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** The session, alone. */
+export const sessionCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'session',
   about: 'The session of one connected resource, its stream lost, claimed, resumed, replaced and ended in any order.',
   statements,
@@ -79,7 +79,4 @@ const setting: Setting<Field, keyof typeof statements> = {
   always: {
     'T9 timer': ({ after }) => after.resumptionTimeout === 1 - Math.max(after.hasStream, after.isClaimed, after.hasEnded),
   },
-};
-
-/** The session, alone. */
-export const sessionCheck = checkAlone(setting);
+});

@@ -3,7 +3,7 @@
 import { hasClosedLinks } from '../../../machines/shutdown.ts';
 import type { stepShutdown } from '../../../machines/shutdown.ts';
 import { checkAlone, nothing } from './alone.ts';
-import type { Memory, Setting } from './alone.ts';
+import type { Memory } from './alone.ts';
 
 type Field = 'isStopping' | 'isMoving' | 'isClosing' | 'isClosed';
 
@@ -23,7 +23,8 @@ const orderOf: Readonly<Record<string, string>> = {
 
 const isServing = ({ isStopping, isMoving }: Memory<Field>): boolean => isStopping + isMoving === 0;
 
-const setting: Setting<Field, keyof typeof statements> = {
+/** The end of a core, alone. */
+export const shutdownCheck = checkAlone<Field, keyof typeof statements>({
   machine: 'shutdown',
   about: 'One core, the requests to stop, restart, move and close, and the moment at which no client is left.',
   statements,
@@ -58,7 +59,4 @@ const setting: Setting<Field, keyof typeof statements> = {
   },
   always: { 'what the core reads': ({ after, reads }) => reads === `${after.isMoving} ${after.isClosed}` },
   reads: (state: typeof stepShutdown.initial) => `${Number(state.matches('moving'))} ${Number(hasClosedLinks(state))}`,
-};
-
-/** The end of a core, alone. */
-export const shutdownCheck = checkAlone(setting);
+});

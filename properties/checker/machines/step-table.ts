@@ -3,6 +3,8 @@
  *  (machines/step.ts). @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { Stepper } from '../../../machines/step.ts';
+import { keyOf } from '../machine-table.ts';
+import { Numbering } from '../numbering.ts';
 
 /** Events, as the catalogue has them. */
 export type Alphabet = readonly { readonly type: string }[];
@@ -30,26 +32,21 @@ export function isFollowed(state: SnapshotFrom<AnyStateMachine>): boolean {
 
 /** Steps a machine through its alphabet, from every state that this leads to. */
 export function stepTableOf(step: Stepper<AnyStateMachine>, alphabet: Alphabet): StepTable {
-  const numbers = new Map<string, number>();
-  const states: SnapshotFrom<AnyStateMachine>[] = [];
+  const numbering = new Numbering<SnapshotFrom<AnyStateMachine>>();
   /** Many steps end in one and the same object. */
   const met = new Map<object, number>();
   const numberOf = (state: SnapshotFrom<AnyStateMachine>): number => {
-    const known = met.get(state);
-    if (known !== undefined) return known;
-    const key = JSON.stringify([state.value, state.context]);
-    const number = numbers.get(key) ?? states.push(state) - 1;
-    numbers.set(key, number);
+    const number = met.get(state) ?? numbering.numberOf(state, keyOf(state));
     met.set(state, number);
     return number;
   };
   numberOf(step.initial);
   const rows: Row[] = [];
-  for (let state = states[0]; state !== undefined; state = states[rows.length]) {
-    const [at, number] = [state, rows.length];
-    const cells = isFollowed(at) ? alphabet.map((event) => {
-      const { state: next, effects, ignored } = step(at, event as never);
-      return { next: next === at ? number : numberOf(next), shown: ignored ? 'ignored' : JSON.stringify(effects) };
+  // The list grows while it is read.
+  for (const [number, state] of numbering.states.entries()) {
+    const cells = isFollowed(state) ? alphabet.map((event) => {
+      const { state: next, effects, ignored } = step(state, event as never);
+      return { next: next === state ? number : numberOf(next), shown: ignored ? 'ignored' : JSON.stringify(effects) };
     }) : [];
     rows.push({ state, cells });
   }
@@ -69,12 +66,8 @@ export function classesOf({ rows }: StepTable): readonly number[] {
 
 /** The same number for the same text, in the order in which they come. */
 function numbered(texts: readonly string[]): readonly number[] {
-  const numbers = new Map<string, number>();
-  return texts.map((text) => {
-    const number = numbers.get(text) ?? numbers.size;
-    numbers.set(text, number);
-    return number;
-  });
+  const numbering = new Numbering<string>();
+  return texts.map((text) => numbering.numberOf(text, text));
 }
 
 /** A table in a form that is the same for tables that can't be told apart. */

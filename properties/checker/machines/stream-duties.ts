@@ -2,7 +2,7 @@
  *  what may happen, and how an observer's memory is kept (stream.ts). @module */
 import { IGNORED, nothing } from './alone.ts';
 import type { Due, Memory, Occurrence } from './alone.ts';
-import { SASL_RETRIES, failing, retried } from './endings.ts';
+import { SASL_RETRIES, closing, failing, retried } from './endings.ts';
 import type { Orders } from './endings.ts';
 
 /** What an observer remembers of a stream. */
@@ -80,7 +80,7 @@ const goingOn: Orders = [IGNORED];
 /** What is due. */
 export function dutyOf(occurrence: Occurrence<StreamField>, before: Memory<StreamField>): Due<Statement> {
   if (before.over > 0) return { statement: 'over', oneOf: nothing };
-  if (before.hasSaid === 1) return closing(occurrence);
+  if (before.hasSaid === 1) return closing(occurrence.event.type);
   if (before.session === 2) return draining(occurrence, before);
   return before.session === 1 ? bound(occurrence) : negotiating(occurrence, before);
 }
@@ -171,10 +171,4 @@ function draining({ event: { type } }: Occurrence<StreamField>, { owed }: Memory
     case 'stream.lost': return { statement: 'the transport is lost', oneOf: [['abandonRoute']] };
     default: return { statement: 'stanzas', oneOf: nothing };
   }
-}
-
-/** Once the server's closing tag has been sent. */
-function closing({ event: { type } }: Occurrence<StreamField>): Due<Statement> {
-  const isEnd = type === 'stream.ended' || type === 'stream.failed' || type === 'xstate.after.closeTimeout.stream.closing';
-  return { statement: 'closing', oneOf: isEnd ? [['disconnect']] : nothing };
 }

@@ -5,8 +5,8 @@
  *  before is answered, since the core takes them one by one; amid a TLS handshake nothing is read, and
  *  whatever is written there cuts the transport (runtime). @module */
 import { checkAlone, timesOut } from './alone.ts';
-import type { Memory, Occurrence, Setting } from './alone.ts';
-import { disconnectComesLast, errorIsFollowed, nothingFollowsTheClosingTag } from './endings.ts';
+import type { Memory, Occurrence } from './alone.ts';
+import { endsInOrder } from './endings.ts';
 import { dutyOf, owedAfter, statements } from './stream-duties.ts';
 import type { StreamField } from './stream-duties.ts';
 
@@ -90,7 +90,8 @@ function happened(memory: Record<StreamField, number>, { label, event }: Occurre
   if (event.type === 'route.closed') memory.hasRoute = 0;
 }
 
-const setting: Setting<StreamField, keyof typeof statements> = {
+/** The stream, alone. */
+export const streamCheck = checkAlone<StreamField, keyof typeof statements>({
   machine: 'stream',
   about: 'The stream of one client, from its transport to its end: headers, TLS, SASL, binding, errors, and the close.',
   statements,
@@ -109,9 +110,7 @@ const setting: Setting<StreamField, keyof typeof statements> = {
   always: {
     'nobody before SASL': ({ before, orders }) => before.sasl === 3 || !orders.some((order) => order === 'bindResource' || order === 'processStanza' || order === 'sendBindResult' || order === 'resumeSession' || order === 'sendResumed'),
     'success is earned': ({ before, orders }) => before.sasl === 1 || !orders.some((order) => order.startsWith('sendSuccess') || order === 'restartStream'),
-    'error, then the closing tag': ({ orders }) => errorIsFollowed(orders),
-    'nothing after the closing tag': ({ before, orders }) => nothingFollowsTheClosingTag(orders, before.hasSaid === 1),
-    'disconnect comes last': ({ before, orders }) => disconnectComesLast(orders, before.over > 0),
+    ...endsInOrder,
     'amid the handshake': ({ before, orders }) => before.isSecuring === 0 || orders.every((order) => order === 'ignored' || order === 'closeStream' || order === 'disconnect' || order.startsWith('sendStreamError')),
     'time to authenticate': ({ after }) => after.unauthenticatedTimeout === (after.session + after.hasSaid + after.over === 0 ? 1 : 0),
     'time to close': ({ after }) => after.closeTimeout === (after.hasSaid === 1 && after.over === 0 ? 1 : 0),
@@ -120,7 +119,4 @@ const setting: Setting<StreamField, keyof typeof statements> = {
   reads: ({ value }) => (value === 'bound' || value === 'closed' ? value : 'other'),
   partyOf: (order) => (/^(begin|continue|abandon)Sasl/.test(order) ? 'SASL' : order === 'bindResource' || order === 'resumeSession' ? 'binder' : 'client'),
   isIgnoringSeen: ({ label }, { session, hasSaid }) => label.startsWith('client: ') && session + hasSaid === 0,
-};
-
-/** The stream, alone. */
-export const streamCheck = checkAlone(setting);
+});

@@ -1,8 +1,8 @@
 /** The transport of one connection, alone: who is heard, and how it ends. Spec: RFC 6120 §4.4, §4.6, DESIGN D5. Not
  *  here: the stream on top of it (stream.ts). Taken for granted: input is finished only after that was
  *  ordered. @module */
-import { checkAlone, IGNORED, nothing, timesOut } from './alone.ts';
-import type { Due, Memory, Occurrence, Setting } from './alone.ts';
+import { checkAlone, due, IGNORED, nothing, timesOut } from './alone.ts';
+import type { Due, Memory, Occurrence } from './alone.ts';
 
 type Field =
   /** The peer has sent its closing tag or hung up; it was at fault. */
@@ -73,11 +73,6 @@ const occurrences: readonly Occurrence<Field>[] = [
   timer('closeTimeout', 'ending.lingering', isLeaving),
 ];
 
-const due = (statement: Statement, ...orders: string[]): Due<Statement> => ({
-  statement,
-  oneOf: orders.length === 0 ? nothing : [orders],
-});
-
 /** What is ordered when both sides turn out to be done. */
 function leavingOf(memory: Memory<Field>): string[] {
   if (memory.over > 0 || memory.isDiscarding === 1) return [];
@@ -117,7 +112,8 @@ function dutyOf({ event: { type } }: Occurrence<Field>, memory: Memory<Field>): 
   }
 }
 
-const setting: Setting<Field, Statement> = {
+/** The transport of one connection, alone. */
+export const transportCheck = checkAlone<Field, Statement>({
   machine: 'transport',
   about: 'The transport of one connection, from its first byte until the core has been told that it is gone.',
   statements,
@@ -172,7 +168,4 @@ const setting: Setting<Field, Statement> = {
     return `${phase} ${(context as { isListening: boolean }).isListening}`;
   },
   isIgnoringSeen: ({ event }) => event.type === 'peer.silent',
-};
-
-/** The transport of one connection, alone. */
-export const transportCheck = checkAlone(setting);
+});

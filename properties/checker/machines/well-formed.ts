@@ -3,8 +3,10 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
+import { nodesOf } from '../../../machines/interpreter.ts';
 import type { Stepper } from '../../../machines/step.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
+import { pathOf } from '../../../src/machine-formats/plain.ts';
 import type { Check, CheckScope } from '../check.ts';
 import type { Move, System } from '../explore.ts';
 import { classesOf, isFollowed, stepTableOf } from './step-table.ts';
@@ -102,7 +104,7 @@ function faultsOf({ name, alphabet }: CatalogueEntry, machine: AnyStateMachine, 
   const leaves = leavingRows(table);
   const twins = twinRows(name, table);
   table.rows.forEach(({ state, cells }, row) => {
-    const here = nameOf(state.value);
+    const here = pathOf(state.value);
     if (name in total && cells.some(({ shown }) => shown === 'ignored')) found(row, 'T12 total', `something is ignored in ${here}`);
     if (isFollowed(state) && !leaves.has(row) && !(name in unending)) found(row, 'T12 leaves', `nothing leads from ${here} to the end, or back to the beginning`);
     if (twins.has(row)) found(row, 'T12 distinct', `${here} behaves as ${twins.get(row)} does`);
@@ -132,21 +134,12 @@ function leavingRows({ rows }: StepTable): ReadonlySet<number> {
 /** Rows whose state behaves like another state with the same context, wherever both occur: with that state's name. */
 function twinRows(name: string, table: StepTable): ReadonlyMap<number, string> {
   const classes = classesOf(table);
-  const valueOf = (row: number): string => nameOf(table.rows[row]?.state.value);
+  const valueOf = (row: number): string => pathOf(table.rows[row]?.state.value);
   return new Map(table.rows.flatMap(({ state }, index) => {
     const pair = [valueOf(classes.indexOf(classes[index] ?? 0)), valueOf(index)] as const;
     const isListed = (alike[name] ?? []).some(({ states }) => pair.every((each) => states.includes(each)));
     return !isFollowed(state) || pair[0] === pair[1] || isListed ? [] : [[index, pair[0]] as const];
   }));
-}
-
-/** `negotiating.opened`. */
-function nameOf(value: unknown): string {
-  return typeof value === 'object' && value !== null ? Object.entries(value).map(([name, inner]) => `${name}.${nameOf(inner)}`).join() : String(value);
-}
-
-function nodesOf(node: AnyStateNode): readonly AnyStateNode[] {
-  return [node, ...Object.values(node.states).flatMap(nodesOf)];
 }
 
 function scopeOf(entry: CatalogueEntry, pinned: CheckScope['pinned']): CheckScope {

@@ -1,10 +1,10 @@
 /** Every move of the composed system, in Promela: clients within their budgets, rooms, links and failures.
  *  Written by hand, and apart from resource.ts, remote.ts and composed.ts. Not here: what the server does
  *  around its machines (world.ts), what must hold (judge.ts). @module */
-import { events } from '../generation.ts';
+import { events, expiry } from '../generation.ts';
 import type { Scope } from '../scope.ts';
 import { atRest, decide, judge } from './judge.ts';
-import { all, call, count, expiry, move, sizesOf, when } from './text.ts';
+import { all, call, count, move, sizesOf, when } from './text.ts';
 import type { Model } from './text.ts';
 import { acts, begin, bind, putBack, rebind, twin } from './world.ts';
 

@@ -6,9 +6,9 @@
 import { wires } from '../../../machines/wires.ts';
 import type { Composed } from '../composed.ts';
 import type { Variant } from '../generation.ts';
-import { events } from '../generation.ts';
+import { events, expiry } from '../generation.ts';
 import { movesOf } from './moves.ts';
-import { call, carry, expiry, identifierOf, some, toEveryRoom, when } from './text.ts';
+import { call, carry, count, identifierOf, some, toEveryRoom, when } from './text.ts';
 import type { Model } from './text.ts';
 import { declarations, surroundings } from './world.ts';
 
@@ -80,15 +80,14 @@ const nameOf = (effect: { readonly type: string; readonly params?: unknown }): s
 /** Questions to a state by its number. */
 function predicates(system: Composed): string[] {
   const { tables } = system.resources.generations;
-  const numbers = (size: number): number[] => Array.from({ length: size }, (_, number) => number);
   const named = Object.entries(values).flatMap(([machine, asked]) => asked.map((value) => {
     const table = tables[machine as MachineName];
-    const those = numbers(table.size).filter((number) => table.state(number).value === value).map((number) => `(s) == ${number}`);
+    const those = count(table.size).filter((number) => table.state(number).value === value).map((number) => `(s) == ${number}`);
     return `#define ${machine}_is_${value}(s) (${those.length === 0 ? 'false' : those.join(' || ')})`;
   }));
-  const priority = numbers(tables.presence.size).reduceRight((rest, number) => `((p) == ${number} -> ${tables.presence.state(number).context.priority} : ${rest})`, '0');
+  const priority = count(tables.presence.size).reduceRight((rest, number) => `((p) == ${number} -> ${tables.presence.state(number).context.priority} : ${rest})`, '0');
   const among = (size: number, holds: (number: number) => boolean): string =>
-    some(numbers(size).filter(holds).map((number) => `(s) == ${number}`));
+    some(count(size).filter(holds).map((number) => `(s) == ${number}`));
   const isAcknowledged = among(tables.session.size, (number) => tables.session.state(number).context.isAcknowledged === true);
   const hasVisit = among(tables.farewell.size, (number) => system.resources.generations.hasVisit(number));
   return [

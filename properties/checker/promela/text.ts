@@ -12,9 +12,6 @@ export interface Model {
   readonly bound: number;
 }
 
-/** The end of a drain, as the route's machine is told of it. */
-export const expiry = { type: 'xstate.after.drainTimeout.route.draining' } as const;
-
 /** An event as part of a name: its type, and what else it says. */
 export const identifierOf = (event: object): string => Object.values(event).join('_').replaceAll('-1', 'below').replaceAll(/\W/g, '_');
 

@@ -8,7 +8,7 @@ import { stepperOf } from '../check.ts';
 import type { Substitutes } from '../check.ts';
 import type { Move, System } from '../explore.ts';
 import { MachineTable } from '../machine-table.ts';
-import { shownOf, transitionOf } from './agreement.ts';
+import { shownOf } from './agreement.ts';
 import type { SubscriptionTable } from './agreement.ts';
 import { STANZAS, cellOf } from './appendix-a.ts';
 import type { Direction, SubscriptionStanza } from './appendix-a.ts';
@@ -41,7 +41,7 @@ export class Tables implements System {
 
   did([number = 0]: Uint8Array, label: string): readonly Transition[] {
     const event = events.find(([direction, stanza]) => `${direction} ${stanza}` === label)?.[2];
-    return event === undefined ? [] : [transitionOf(this.#table, number, event, 'a contact')];
+    return event === undefined ? [] : [this.#table.transition('subscription', 'a contact', number, event)];
   }
 
   due([number = 0]: Uint8Array, label: string): { readonly statement: string; readonly words: string } | undefined {

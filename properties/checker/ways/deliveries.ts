@@ -2,13 +2,13 @@
  *  its decision is the same. Not here: what becomes of the message then, which the schedules of the core show
  *  (checker/schedules). @module */
 import type { Decision } from '../../../src/core/kernel/observer.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
 import { decided } from '../composed.ts';
 import type { View } from '../view.ts';
 import type { Count, Follower, Refusal } from './follower.ts';
 
 type Route = View & { readonly jid: string };
 
-const bareOf = (jid: string): string => jid.split('/', 1)[0] ?? jid;
 const textOf = (view: View | undefined): string =>
   view === undefined
     ? 'no route'

@@ -6,8 +6,8 @@ import { viewOf } from '../view.ts';
 import type { View } from '../view.ts';
 import { Generations } from '../generation.ts';
 import type { Generation, Output, Taken } from '../generation.ts';
-import { acts } from './acts.ts';
-import type { Act, Seen } from './acts.ts';
+import { acts, take } from './acts.ts';
+import type { Seen } from './acts.ts';
 
 /** Something that a client was sent, and that the composed system knows. */
 export interface Said {
@@ -53,7 +53,7 @@ export interface Peer {
 
 /** One full JID, from its first binding on. */
 export class Follower {
-  readonly count: Count = { explored: 0, added: 0 };
+  readonly #count: Count;
   readonly #peers: readonly Peer[];
   readonly #generations: Generations;
   #at: Generation | undefined;
@@ -67,8 +67,10 @@ export class Follower {
   /** A resource that is bound in a step had no route when that step began. */
   #views: (View | undefined)[] = [undefined];
 
-  /** @param peers who is ever told of it, by their numbers */
-  constructor(peers: readonly Peer[]) {
+  /** @param peers who is ever told of it, by their numbers
+   *  @param count where its cascades are counted */
+  constructor(peers: readonly Peer[], count: Count) {
+    this.#count = count;
     this.#peers = peers;
     this.#generations = new Generations({ remote: peers.length, local: 0 }, {}, undefined, {
       rerouted: () => void this.#views.push(this.#view(this.#generations.at)),
@@ -102,15 +104,10 @@ export class Follower {
 
   /** The server has waited long enough for what rooms may still say. */
   forget(): void {
-    const { tables } = this.#generations;
     const at = this.#at;
     if (at === undefined) return;
-    this.#at = {
-      ...at,
-      farewell: at.farewell.map((state) =>
-        !at.isRouted || tables.farewell.state(state).context.visits === 0 ? 0 : state,
-      ),
-    };
+    const farewell = at.farewell.map((state) => (at.isRouted && this.#generations.hasVisit(state) ? state : 0));
+    this.#at = { ...at, farewell };
   }
 
   /** What a decision about a message may have known of the route at some moment since the step began; undefined while
@@ -180,11 +177,11 @@ export class Follower {
     for (const atOnce of [true, false]) {
       this.#views.length = views;
       this.#answersAtOnce = atOnce;
-      const rest = this.#try(at, act, first, left);
+      const rest = this.#try(at, first, left);
       if (rest === undefined) continue;
       this.#left = rest;
       this.#at = this.#generations.at;
-      this.count[act.isExplored ? 'explored' : 'added'] += 1;
+      this.#count[act.isExplored ? 'explored' : 'added'] += 1;
       this.#note();
       return undefined;
     }
@@ -199,11 +196,11 @@ export class Follower {
 
   /** Takes an act in the composed system.
    *  @returns what the core did beside it; undefined when the core did something else */
-  #try(at: Generation, act: Act, first: Seen, left: readonly Seen[]): Seen[] | undefined {
+  #try(at: Generation, first: Seen, left: readonly Seen[]): Seen[] | undefined {
     const generations = this.#generations;
     this.#left = [...left];
     generations.begin(at);
-    act.take(generations, first);
+    take(generations, first);
     const rest = [...left];
     for (const taken of generations.taken.filter((each) => this.#isTold(each))) {
       const index = rest.findIndex((seen) => this.#isTold(seen) && laneOf(seen) === laneOf(taken));
@@ -225,40 +222,33 @@ export class Follower {
     return room === undefined ? '' : ` of ${this.#peers[room]?.address ?? 'somebody'}`;
   }
 
-  #isTold({
-    machine,
-    room = -1,
-    ignored,
-  }: {
-    readonly machine: string;
-    readonly room?: number;
-    readonly ignored?: boolean;
-  }): boolean {
+  #isTold({ machine, room = -1, ignored }: Partial<Omit<Seen, 'event'>>): boolean {
     return ignored !== true && (machine !== 'directed-presence' || this.#peers[room]?.isRoom === false);
   }
 
   /** A room is known by what the client asks it, or by what it owes already. */
   #owes(room: number): boolean {
-    const { at, tables, taken } = this.#generations;
+    const { at, tables } = this.#generations;
     if (tables.farewell.state(at.farewell[room] ?? 0).value !== 'none') return true;
-    const asked = this.#left.filter((seen) => seen.machine === 'farewell' && seen.room === room && !seen.ignored);
-    return (
-      asked[taken.filter((each) => each.machine === 'farewell' && each.room === room).length]?.event.type.startsWith(
-        'directed.',
-      ) === true
-    );
+    return this.#nextFarewell(room)?.event.type.startsWith('directed.') === true;
+  }
+
+  /** The first step of a room's farewell that the core has taken, and the composed system has not. */
+  #nextFarewell(room: number): Seen | undefined {
+    const isOfRoom = (step: Seen | Taken): boolean => step.machine === 'farewell' && step.room === room;
+    const seen = this.#left.filter((step) => isOfRoom(step) && !step.ignored);
+    return seen[this.#generations.taken.filter(isOfRoom).length];
   }
 
   /** What a room says while it is being told something. */
   #answer(room: number): void {
     if (!this.#answersAtOnce) return;
     const { taken } = this.#generations;
-    const said = this.#left.filter((seen) => seen.machine === 'farewell' && seen.room === room && !seen.ignored);
     for (;;) {
-      const next = said[taken.filter((each) => each.machine === 'farewell' && each.room === room).length];
+      const next = this.#nextFarewell(room);
       if (next === undefined || !next.event.type.startsWith('room.')) return;
       const before = taken.length;
-      acts[`farewell ${next.event.type}`]?.take(this.#generations, next);
+      if (`farewell ${next.event.type}` in acts) take(this.#generations, next);
       if (taken.length === before) return;
     }
   }
@@ -286,7 +276,7 @@ export class Follower {
     return Object.entries(acts).flatMap(([name, act]) => {
       const [machine = '', type = ''] = name.split(' ');
       this.#generations.begin(at);
-      act.take(this.#generations, { machine, event: { type }, to: undefined, ignored: false, room: 0 });
+      take(this.#generations, { machine, event: { type }, to: undefined, ignored: false, room: 0 });
       return this.#generations.taken.length === 0 ? [] : [act.what];
     });
   }

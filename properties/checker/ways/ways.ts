@@ -4,6 +4,7 @@
  *  @module */
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
 import type { Seen } from './acts.ts';
 import { judge } from './deliveries.ts';
 import { Follower } from './follower.ts';
@@ -24,7 +25,6 @@ export interface Accepted {
 }
 
 const attributeOf = (xml: string, name: string): string => new RegExp(`^<[^>]* ${name}="([^"]*)"`).exec(xml)?.[1] ?? '';
-const bareOf = (jid: string): string => jid.split('/', 1)[0] ?? jid;
 
 /** Follows the steps of one core from its start.
  *  @example
@@ -45,6 +45,7 @@ class Run {
   readonly #rooms = new Set<string>();
   /** By stream, the full JID whose it is. */
   readonly #streams = new Map<string, string>();
+  readonly #cascades: Count = { explored: 0, added: 0 };
   readonly #decisions: Count = { explored: 0, added: 0 };
   readonly #outside = new Map<string, number>();
   /** What the machines of each full JID did in this step, as far as it is not explained. */
@@ -66,14 +67,10 @@ class Run {
   }
 
   outcome(): Accepted {
-    const cascades = [...this.#followers.values()].reduce(
-      (sum, { count }) => ({ explored: sum.explored + count.explored, added: sum.added + count.added }),
-      { explored: 0, added: 0 },
-    );
     const { step = 0, label = '' } = this.#last ?? {};
     return {
       resources: this.#followers.size,
-      cascades,
+      cascades: this.#cascades,
       decisions: this.#decisions,
       outside: this.#outside,
       ...(this.#refused && { refused: { ...this.#refused, step, label } }),
@@ -109,9 +106,8 @@ class Run {
     this.#leave('stream');
     if (jid === undefined) return;
     this.#explain(jid);
-    const follower =
-      this.#followers.get(jid)
-      ?? new Follower((this.#peers.get(jid) ?? []).map((address) => ({ address, isRoom: this.#rooms.has(address) })));
+    const peers = (this.#peers.get(jid) ?? []).map((address) => ({ address, isRoom: this.#rooms.has(address) }));
+    const follower = this.#followers.get(jid) ?? new Follower(peers, this.#cascades);
     this.#followers.set(jid, follower);
     for (const [stream, whose] of this.#streams) if (whose === jid) this.#streams.delete(stream);
     this.#streams.set(of, jid);
