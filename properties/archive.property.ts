@@ -1,13 +1,12 @@
 /** What holds of archives and of copies for all clients: T13 of THEOREMS. Not here: that the other theorems hold with
  *  them, too (message.property.ts, blocking.property.ts), archives of rooms. @module */
 import fc from 'fast-check';
+import { bareOf } from '../src/judges/presence.ts';
 import { conversations } from './arbitrary/history.ts';
 import type { Theorem } from './theorem.ts';
 import { messageIn, refusedIn } from './world/copies.ts';
 import type { Heard } from './world/copies.ts';
 import type { Run, SentMessage, Session } from './world/run.ts';
-
-const bareOf = (jid: string): string => jid.replace(/\/.*/s, '');
 
 /** Whether a message is for archives: it has words, and is for a person. */
 const isLasting = ({ type, isTyping }: SentMessage): boolean => isTyping !== true && type !== 'headline';
@@ -114,15 +113,10 @@ export const everyDevice: Theorem = {
           .map((heard) => [`${bareOf(reader.jid)} ${idOf(heard)}`, heard.archiveId]),
       ),
     );
-    for (const reader of readers) {
-      const fault = faultOfReader(reader, run);
-      if (fault !== undefined) return fault;
-    }
-    for (const session of run.sessions) {
-      const fault = faultOfSession(session, run, idsOf);
-      if (fault !== undefined) return fault;
-    }
-    return undefined;
+    return [
+      ...readers.map((reader) => faultOfReader(reader, run)),
+      ...run.sessions.map((session) => faultOfSession(session, run, idsOf)),
+    ].find((fault) => fault !== undefined);
   },
   premise: 'A client hears a message that is in its archive, by itself or as a copy.',
   witness: (run) =>

@@ -8,10 +8,11 @@ import type { Element } from 'ltx';
 import { amongFriends, conversations, deedOf, histories } from './arbitrary/history.ts';
 import type { Act, History } from './arbitrary/history.ts';
 import { publications } from './arbitrary/publications.ts';
+import { turnsOf } from './arbitrary/turns.ts';
 import type { Theorem } from './theorem.ts';
 import { messageIn } from './world/copies.ts';
 import type { Heard } from './world/copies.ts';
-import { parse } from './world/parse.ts';
+import { itemOf } from './world/parse.ts';
 import type { Run } from './world/run.ts';
 
 /** One act, and what the naive truth says of it. */
@@ -36,28 +37,22 @@ const pairOf = (one: string, other: string): string => [one, other].sort().join(
 
 /** The acts that the theorem speaks of, with what a filter would do. Whoever is not connected connects instead. */
 function stepsOf(history: History): readonly Step[] {
-  const connected = new Set<string>();
   /** Who blocks whom. */
   const blocks = new Set<string>();
   const isBlocked = (one: string, other: string): boolean => one !== other && (blocks.has(`${one} ${other}`) || blocks.has(`${other} ${one}`));
   const steps: Step[] = [];
-  for (const act of history) {
-    const { by: { name, resource }, deed } = act;
-    const who = `${name}/${resource}`;
-    const isConnected = connected.has(who);
-    connected.add(who);
-    const isEnd = isConnected && (deed.do === 'close' || deed.do === 'cut');
-    if (isEnd) connected.delete(who);
-    const peer = isConnected && 'to' in deed ? nameOf(deed.to) : name;
-    if (deed.do === 'directed' && isConnected) continue;
+  for (const { act, jid, deed, connected } of turnsOf(history)) {
+    const { name } = act.by;
+    const peer = 'to' in deed ? nameOf(deed.to) : name;
+    if (deed.do === 'directed') continue;
     const isStopped = isBlocked(name, peer);
     if (isStopped && deed.do !== 'message') continue;
-    const isChange = isConnected && (deed.do === 'block' || deed.do === 'unblock');
-    if (isChange && deed.do === 'block') blocks.add(`${name} ${nameOf(deed.jid)}`);
-    if (isChange && deed.do === 'unblock') blocks.delete(`${name} ${nameOf(deed.jid)}`);
+    const isChange = deed.do === 'block' || deed.do === 'unblock';
+    if (deed.do === 'block') blocks.add(`${name} ${nameOf(deed.jid)}`);
+    if (deed.do === 'unblock') blocks.delete(`${name} ${nameOf(deed.jid)}`);
     const refusal = isStopped && deed.do === 'message' ? refusalOf(blocks.has(`${name} ${peer}`), deed.type) : undefined;
     const filtered = isChange || refusal?.condition === 'not-acceptable' ? undefined : refusal === undefined || deed.do !== 'message' ? act : { ...act, deed: { ...deed, to: NOBODY } };
-    steps.push({ act, filtered, blocked: pairsOf(blocks), blocks: new Set(blocks), refusal, gone: isEnd ? `${name}@localhost/${resource}` : undefined });
+    steps.push({ act, filtered, blocked: pairsOf(blocks), blocks: new Set(blocks), refusal, gone: connected.has(jid) ? undefined : jid });
   }
   return steps;
 }
@@ -80,7 +75,7 @@ interface Shown {
 
 /** What is shown in each step of a run. What somebody reads in an archive is past, and T13 says what is there (archive.property.ts). */
 function shownIn({ steps }: Run): readonly (readonly Shown[])[] {
-  return steps.map((shown) => shown.map(({ to, what }): Shown => ({ to, stanza: what.startsWith('</') ? 'closed' : parse(what.replace(/^<(stream:\w+)/, '<$1 xmlns:stream="s"')) })).filter((each) => !isRead(each)));
+  return steps.map((shown) => shown.map(({ to, what }): Shown => ({ to, stanza: itemOf(what) })).filter((each) => !isRead(each)));
 }
 
 const isRead = ({ stanza }: Shown): boolean => stanza !== 'closed' && (stanza.getChild('result', 'urn:xmpp:mam:2') ?? stanza.getChild('fin', 'urn:xmpp:mam:2')) !== undefined;

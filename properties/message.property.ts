@@ -4,6 +4,7 @@ import { OrderJudge } from '../src/judges/order.ts';
 import { bareOf } from '../src/judges/presence.ts';
 import { NAMES, conversations, histories, usualHistories } from './arbitrary/history.ts';
 import type { Act, History } from './arbitrary/history.ts';
+import { turnsOf } from './arbitrary/turns.ts';
 import type { Theorem } from './theorem.ts';
 import { messageIn, refusedIn } from './world/copies.ts';
 import type { Run } from './world/run.ts';
@@ -52,15 +53,9 @@ const isPresence = ({ deed }: Act): boolean => deed.do === 'available' || deed.d
 /** A history in which one user sends no presence. */
 function withoutPresence(name: string, history: History): History {
   // Whoever is not connected connects instead of sending presence: that is kept.
-  const connected = new Set<string>();
-  return history.filter((act) => {
-    const who = `${act.by.name}/${act.by.resource}`;
-    const wasConnected = connected.has(who);
-    if (act.deed.do === 'hold' || act.deed.do === 'answer') return true;
-    if (!wasConnected) connected.add(who);
-    else if (act.deed.do === 'close' || act.deed.do === 'cut') connected.delete(who);
-    return act.by.name !== name || !isPresence(act) || !wasConnected;
-  });
+  return turnsOf(history)
+    .filter(({ act, deed }) => act.by.name !== name || !isPresence(act) || deed.do === 'connect')
+    .map(({ act }) => act);
 }
 
 function differenceOf(name: string, run: Run, without: Run | undefined): string | undefined {
@@ -93,20 +88,9 @@ export const reached: Theorem = {
 
 /** The messages to full JIDs that are connected, each with the session that it is for. */
 function toConnected({ sessions }: Run, history: History): readonly { readonly id: number; readonly to: string; readonly session: Run['sessions'][number] }[] {
-  const waiting = [...sessions];
-  const connected = new Map<string, Run['sessions'][number]>();
-  let id = 0;
-  return history.flatMap(({ by: { name, resource }, deed }) => {
-    const jid = `${name}@localhost/${resource}`;
-    if (!connected.has(jid)) {
-      const next = waiting.shift();
-      if (next !== undefined) connected.set(jid, next);
-      return [];
-    }
-    if (deed.do === 'close' || deed.do === 'cut') connected.delete(jid);
+  return turnsOf(history).flatMap(({ deed, connected, id }) => {
     if (deed.do !== 'message') return [];
-    id += 1;
-    const session = connected.get(deed.to);
+    const session = sessions[connected.get(deed.to) ?? -1];
     return session === undefined ? [] : [{ id, to: deed.to, session }];
   });
 }

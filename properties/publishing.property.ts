@@ -27,20 +27,14 @@ export const nothingHidden: Theorem = {
 
 /** Each interested client, each publication. */
 export const eachOnce: Theorem = {
+  ...nothingHidden,
   name: 'whoever wants to hear of a node hears each item once',
   statement:
     'A client that is there, and may read the node, hears each item as it is published, once, '
     + 'in the order of the node. One that comes later, or is shown its owner later, hears the newest, once.',
   formula: '□ ∀ e, n : interested(e, n) ∧ mayRead(e, n) ⇒ heard(e, n) = published(n)',
   spec: ['XEP-0163 §4.3', 'XEP-0163 §4.3.2'],
-  bounds:
-    '2 of 3 users see each other at the beginning, 2 resources each, '
-    + '40 steps more, 3 nodes each, a store that may be slow',
-  wanted: { pubsub: {} },
-  given: amongFriends(publications({ steps: 40 })),
   fault: ({ published }) => published?.misheard[0],
-  premise: 'A client is told of an item that was published.',
-  witness: ({ published }) => published?.notices ?? 0,
 };
 
 /** One who publishes, and one who is a stranger to her, whatever else happens. */

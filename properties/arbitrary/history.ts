@@ -103,6 +103,19 @@ export const actor = fc.record({ name: fc.constantFrom(...NAMES), resource: fc.c
 export const contact = fc.constantFrom(...NAMES).map((name) => `${name}@localhost`);
 const address = fc.oneof(contact, actor.map(({ name, resource }) => `${name}@localhost/${resource}`));
 
+/** The generators of the fields of a deed. */
+type Fields<Each> = Each extends unknown ? { readonly [Key in keyof Each]: fc.Arbitrary<Each[Key]> } : never;
+
+/** One kind of deed, for `fc.oneof`. */
+export const kind = (weight: number, fields: Fields<AnyDeed>): fc.WeightedArbitrary<AnyDeed> =>
+  ({ weight, arbitrary: fc.record<object>(fields) as fc.Arbitrary<AnyDeed> });
+
+export const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
+
+/** Histories of up to so many acts. `Act` has the deeds of the first release; who asks for others knows more. */
+export const actsOf = (by: fc.Arbitrary<Actor>, deed: fc.Arbitrary<AnyDeed>, steps: number): fc.Arbitrary<History> =>
+  fc.array(fc.record({ by, deed: deed as fc.Arbitrary<Deed> }), { minLength: 1, maxLength: steps, size: 'max' });
+
 export const slowness = [{ weight: 3, arbitrary: fc.oneof(fc.constant<Deed>({ do: 'hold' }), fc.record({ do: fc.constant('answer' as const), requests: fc.constantFrom<(number | 'all')[]>(1, 2, 'all') })) }];
 
 /** Makes histories.
@@ -124,7 +137,7 @@ export function histories({ steps, negative = true, slow = true, privacy }: Hist
     ...(privacy === undefined ? [] : privacyDeeds(privacy)),
     ...(slow ? slowness : []),
   );
-  return fc.array(fc.record({ by: actor, deed }), { minLength: 1, maxLength: steps, size: 'max' });
+  return actsOf(actor, deed, steps);
 }
 
 /** Two who see each other, which chance alone seldom brings about; it goes on as it may. */
@@ -171,8 +184,7 @@ export function conversations({ steps, negative = true, slow = true, returns = t
     ...(privacy === undefined ? [] : [{ weight: 3, arbitrary: fc.record({ do: fc.constantFrom('block' as const, 'unblock' as const), jid: fc.constantFrom(...names).map((name) => `${name}@localhost`) }) }]),
     ...(slow ? slowness : []),
   );
-  // What a history may have for those who know the first release; who asks for these knows more (`AnyDeed`).
-  return fc.array(fc.record({ by, deed: deed as fc.Arbitrary<Deed> }), { minLength: 1, maxLength: steps, size: 'max' });
+  return actsOf(by, deed, steps);
 }
 
 /** Makes histories of two users who go to rooms on another server, and write with somebody there.
@@ -240,7 +252,8 @@ export function labelsOf(history: History): readonly string[] {
   });
 }
 
-function wordsOf(deed: AnyDeed): string {
+/** A deed as a person reads it. */
+export function wordsOf(deed: AnyDeed): string {
   switch (deed.do) {
     case 'available': return `available, priority ${deed.priority}`;
     case 'directed': return `${deed.isAvailable ? 'available' : 'unavailable'} to ${deed.to}`;

@@ -1,12 +1,11 @@
 /** Histories that are about presence alone. Each history has some of the kinds of deed,
  *  since rare ones meet only where few compete. @module */
 import fc from 'fast-check';
+import { oneOf } from './history.ts';
 import type { Act, Actor, AnyDeed, Deed, History } from './history.ts';
 
 /** The numbers of the privacy lists that these histories activate; `none` declines the active one. */
 export const PRESENCE_LISTS = { out: 0, in: 1, all: 4, none: 5 } as const;
-
-const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
 
 const [juliet, romeo, nurse] = ['juliet@localhost', 'romeo@localhost', 'nurse@localhost'];
 const actors: readonly Actor[] = [

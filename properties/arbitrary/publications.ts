@@ -1,8 +1,9 @@
 /** Histories of users who publish, read what others have published, and come, go, block and approve each other
  *  meanwhile. Not here: histories without nodes (history.ts). @module */
 import fc from 'fast-check';
+import { TYPES } from '../presence/subscription.ts';
 import { MODELS, NODES } from './deeds-at-nodes.ts';
-import { actor, contact, slowness } from './history.ts';
+import { actor, actsOf, contact, kind, oneOf, slowness } from './history.ts';
 import type { AnyDeed, Deed, History } from './history.ts';
 
 /** What of it is in a history. */
@@ -32,67 +33,24 @@ export function publications({
   follow = true,
 }: PublicationOptions): fc.Arbitrary<History> {
   const deed: fc.Arbitrary<AnyDeed> = fc.oneof(
-    { weight: 9, arbitrary: fc.record({ do: fc.constant('publish' as const), node }) },
-    {
-      weight: 6,
-      arbitrary: fc.record({
-        do: fc.constant('interested' as const),
-        nodes,
-        priority: fc.integer({ min: -1, max: 0 }),
-      }),
-    },
-    { weight: 2, arbitrary: fc.record({ do: fc.constant('retract' as const), node }) },
-    { weight: 1, arbitrary: fc.record({ do: fc.constant('delete' as const), node }) },
-    { weight: 3, arbitrary: fc.record({ do: fc.constant('items' as const), to: contact, node }) },
-    { weight: 1, arbitrary: fc.record({ do: fc.constant('discover' as const), to: contact, node }) },
-    { weight: 1, arbitrary: fc.record({ do: fc.constant('vcard' as const), to: contact }) },
+    kind(9, { do: oneOf('publish'), node }),
+    kind(6, { do: oneOf('interested'), nodes, priority: fc.integer({ min: -1, max: 0 }) }),
+    kind(2, { do: oneOf('retract'), node }),
+    kind(1, { do: oneOf('delete'), node }),
+    kind(3, { do: oneOf('items'), to: contact, node }),
+    kind(1, { do: oneOf('discover'), to: contact, node }),
+    kind(1, { do: oneOf('vcard'), to: contact }),
     { weight: 1, arbitrary: fc.constantFrom<Deed>({ do: 'close' }, { do: 'cut' }) },
     { weight: 1, arbitrary: fc.constant<Deed>({ do: 'unavailable' }) },
-    { weight: 1, arbitrary: fc.record({ do: fc.constant('available' as const), priority: fc.constant(0) }) },
-    {
-      weight: 1,
-      arbitrary: fc.record({ do: fc.constant('directed' as const), to: contact, isAvailable: fc.boolean() }),
-    },
-    {
-      weight: 3,
-      arbitrary: fc.record({
-        do: fc.constant('subscription' as const),
-        to: contact,
-        type: fc.constantFrom('subscribe', 'subscribed', 'unsubscribe', 'unsubscribed'),
-      }),
-    },
-    { weight: 1, arbitrary: fc.record({ do: fc.constant('remove' as const), to: contact }) },
-    { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('block' as const, 'unblock' as const), jid: contact }) },
-    ...(access
-      ? [
-          {
-            weight: 4,
-            arbitrary: fc.record({ do: fc.constant('access' as const), node, model: fc.constantFrom(...MODELS) }),
-          },
-          {
-            weight: 1,
-            arbitrary: fc.record({ do: fc.constant('group' as const), to: contact, isMember: fc.boolean() }),
-          },
-        ]
-      : []),
-    ...(follow
-      ? [
-          {
-            weight: 2,
-            arbitrary: fc.record({
-              do: fc.constantFrom('follow' as const, 'follow' as const, 'unfollow' as const),
-              to: contact,
-              node,
-            }),
-          },
-        ]
-      : []),
+    kind(1, { do: oneOf('available'), priority: oneOf(0) }),
+    kind(1, { do: oneOf('directed'), to: contact, isAvailable: fc.boolean() }),
+    kind(3, { do: oneOf('subscription'), to: contact, type: oneOf(...TYPES) }),
+    kind(1, { do: oneOf('remove'), to: contact }),
+    kind(3, { do: oneOf('block', 'unblock'), jid: contact }),
+    ...(access ? [kind(4, { do: oneOf('access'), node, model: oneOf(...MODELS) })] : []),
+    ...(access ? [kind(1, { do: oneOf('group'), to: contact, isMember: fc.boolean() })] : []),
+    ...(follow ? [kind(2, { do: oneOf('follow', 'follow', 'unfollow'), to: contact, node })] : []),
     ...(slow ? slowness : []),
   );
-  // As in `conversations`: who asks for these knows more than those who know the first release.
-  return fc.array(fc.record({ by: actor, deed: deed as fc.Arbitrary<Deed> }), {
-    minLength: 1,
-    maxLength: steps,
-    size: 'max',
-  });
+  return actsOf(actor, deed, steps);
 }

@@ -8,7 +8,7 @@ import { goodbyeFirst, noGhosts, noLeak } from '../presence.property.ts';
 import { list, shrinkAsync } from '../shrink.ts';
 import type { Theorem, Verdict } from '../theorem.ts';
 import type { Run } from '../world/run.ts';
-import { playOn } from './play.ts';
+import { ending, playOn } from './play.ts';
 import type { Awaitable, TestedServer } from './tested-server.ts';
 
 /** What every server of RFC 6121 must hold. Those about blocking (XEP-0191) and lists (XEP-0016) are in `theorems`.
@@ -50,11 +50,9 @@ export async function checkServer(theorem: Theorem, makeServer: () => Awaitable<
   if (found === undefined) return { theorem, runs: outcome.numRuns, premises, failure: undefined };
   const history = await shrinkAsync(found, list(), async (smaller) => (await faultOf(smaller)) !== undefined);
   const fault = (await judgeOn(makeServer, theorem, history)).fault ?? 'the history has another outcome each time';
-  return { theorem, runs: outcome.numRuns, premises, failure: { fault, history, dialogue: [...(history.length > 0 ? [dialogueOf(history)] : []), ending].join('\n'), seed: outcome.seed, path: outcome.counterexamplePath ?? '' } };
+  const dialogue = [...(history.length > 0 ? [dialogueOf(history)] : []), `   then  ${ending}`].join('\n');
+  return { theorem, runs: outcome.numRuns, premises, failure: { fault, history, dialogue, seed: outcome.seed, path: outcome.counterexamplePath ?? '' } };
 }
-
-/** What every history ends with (play.ts). */
-const ending = '   then  each account connects as collector and sends presence; then every stream is closed, one after the other';
 
 async function judgeOn(makeServer: () => Awaitable<TestedServer>, theorem: Theorem, history: History): Promise<{ readonly run?: Run; readonly fault?: string }> {
   let run: Run | undefined;

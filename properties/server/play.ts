@@ -5,6 +5,7 @@
 import type { Element } from 'ltx';
 import { deedOf, jidOf, NAMES } from '../arbitrary/history.ts';
 import type { Act, AnyDeed, History } from '../arbitrary/history.ts';
+import { turnsOf } from '../arbitrary/turns.ts';
 import { itemOf } from '../world/parse.ts';
 import type { MessageFate, Run, SentMessage, Session, Shown } from '../world/run.ts';
 import { stanzaOf } from '../world/stanza.ts';
@@ -14,6 +15,9 @@ import type { TestedClient, TestedServer } from './tested-server.ts';
 const settleMs = 100;
 /** The resource of those who log in at the end to see what was stored. */
 const collector = 'collector';
+/** What every history ends with. */
+export const ending =
+  'each account connects as collector and sends presence; then every stream is closed, one after the other';
 
 interface LiveSession extends Session {
   readonly heard: (Element | 'closed')[];
@@ -23,14 +27,7 @@ interface LiveSession extends Session {
 
 /** The accounts that have a part in a history: they connect, or something is sent to them. At the end each logs in once more. */
 export function partakersOf(history: History): readonly string[] {
-  const connected = new Set<string>();
-  const accounts = history.flatMap(({ by, deed }) => {
-    // Whoever is not connected connects instead.
-    const isDone = connected.has(jidOf(by));
-    connected.add(jidOf(by));
-    if (isDone && (deed.do === 'close' || deed.do === 'cut')) connected.delete(jidOf(by));
-    return [by.name, ...(isDone && 'to' in deed ? [deed.to.replace(/@.*/s, '')] : [])];
-  });
+  const accounts = turnsOf(history).flatMap(({ act, deed }) => [act.by.name, 'to' in deed && deed.to.split('@')[0]]);
   return NAMES.filter((name) => accounts.includes(name));
 }
 

@@ -2,12 +2,13 @@
  *  it to that, beside every "MUST"; `strict` is the reading of this project, in which presence never decides whether a
  *  message is delivered. Not here: how histories are played. @module */
 import fc from 'fast-check';
-import { NAMES, amongFriends, histories } from '../arbitrary/history.ts';
-import type { Act, Actor, Deed, History } from '../arbitrary/history.ts';
+import type { Element } from 'ltx';
+import { NAMES, actsOf, amongFriends, contact, histories, kind, oneOf } from '../arbitrary/history.ts';
+import type { Actor, Deed, History } from '../arbitrary/history.ts';
 import { inOrder, oneFate } from '../message.property.ts';
 import { goodbyeFirst, noGhosts, noLeak } from '../presence.property.ts';
 import type { Theorem } from '../theorem.ts';
-import type { Run } from '../world/run.ts';
+import type { Run, Session } from '../world/run.ts';
 import { isElsewhere, historiesElsewhere, theoremsElsewhere } from './elsewhere.ts';
 import type { ProfileName, ServerTheorem } from './server-theorem.ts';
 import { courseOf } from './situation.ts';
@@ -81,22 +82,13 @@ export function choicesInWords(choices: Choices): readonly string[] {
 }
 
 /** People who write to each other and come and go, so that much is stored. */
-const letters: fc.Arbitrary<History> = fc.array(
-  fc.record<Act>({
-    by: fc.record({ name: fc.constantFrom(...NAMES), resource: fc.constant('a') }),
-    deed: fc.oneof(
-      {
-        weight: 8,
-        arbitrary: fc.record({
-          do: fc.constant('message' as const),
-          to: fc.constantFrom(...NAMES.map((name) => `${name}@localhost`)),
-          type: fc.constantFrom('chat' as const, 'normal' as const),
-        }),
-      },
-      { weight: 3, arbitrary: fc.constantFrom<Deed>({ do: 'close' }, { do: 'cut' }, { do: 'available', priority: 0 }) },
-    ),
+const letters = actsOf(
+  fc.record({ name: oneOf(...NAMES), resource: oneOf('a') }),
+  fc.oneof(kind(8, { do: oneOf('message'), to: contact, type: oneOf('chat', 'normal') }), {
+    weight: 3,
+    arbitrary: oneOf<Deed>({ do: 'close' }, { do: 'cut' }, { do: 'available', priority: 0 }),
   }),
-  { minLength: 1, maxLength: 16, size: 'max' },
+  16,
 );
 
 const given = fc.oneof(
@@ -105,25 +97,29 @@ const given = fc.oneof(
   amongFriends(histories({ steps: 12, slow: false, negative: false })),
   letters,
 );
-const bounds = '3 users, 2 resources each, 20 acts';
 const hasWords = ({ type }: Addressed): boolean => type === 'chat' || type === 'normal';
 const wordsOf = ({ id, type, by, to }: Addressed): string => `message ${id} (${type} from ${by} to ${to})`;
 
-/** A theorem about messages, each by itself. */
+/** A run in which the sessions have heard only some of the stanzas. */
+function hearingOnly(run: Run, isKept: (stanza: Element, by: Session) => boolean): Run {
+  const heardBy = (by: Session): Session['heard'] => by.heard.filter((item) => item === 'closed' || isKept(item, by));
+  return { ...run, sessions: run.sessions.map((session) => ({ ...session, heard: heardBy(session) })) };
+}
+
+/** A theorem about messages, each by itself.
+ *  @param dueOf what must become of a message, and the end of the sentence that says why */
 function ofMessages(
   theorem: Pick<Theorem, 'name' | 'statement' | 'formula' | 'spec' | 'premise'>,
   speaksOf: (message: Addressed) => boolean,
-  faultOf: (message: Addressed, outcome: Outcome) => string | undefined,
+  dueOf: (message: Addressed) => readonly [due: Outcome, why: string],
 ): ServerTheorem {
   const spoken = (run: Run, history: History): readonly Addressed[] => courseOf(run, history).messages.filter(speaksOf);
   return {
     ...theorem,
-    given,
-    bounds,
-    fault: (run, history) =>
-      spoken(run, history)
-        .map((message) => faultOf(message, outcomeOf(run, message.id)))
-        .find((fault) => fault !== undefined),
+    fault: (run, history) => {
+      const wrong = spoken(run, history).find((message) => outcomeOf(run, message.id) !== dueOf(message)[0]);
+      return wrong && `${wordsOf(wrong)} is ${outcomeOf(run, wrong.id)}${dueOf(wrong)[1]}`;
+    },
     witness: (run, history) => spoken(run, history).length,
   };
 }
@@ -136,8 +132,6 @@ export const answers: ServerTheorem = {
     + 'and a result reaches the client that it is for.',
   formula: '□ (ask(r) ⇒ ◇ answer(r))',
   spec: ['RFC 6120 §8.2.3', 'RFC 6121 §8.5.3.1'],
-  bounds,
-  given,
   fault: () => undefined,
   premise: 'A client logs in.',
   witness: ({ sessions }) => sessions.length,
@@ -155,8 +149,7 @@ const atOnce = ofMessages(
     premise: 'Two clients are connected, and one sends a message to the full JID of the other.',
   },
   ({ isMatched }) => isMatched,
-  (message, outcome) =>
-    outcome === 'delivered' ? undefined : `${wordsOf(message)} is ${outcome} although ${message.to} is connected`,
+  ({ to }) => ['delivered', ` although ${to} is connected`],
 );
 
 const availableReached = ofMessages(
@@ -169,8 +162,7 @@ const availableReached = ofMessages(
   },
   (message) =>
     !message.isDirect && message.situation === 'available' && (hasWords(message) || message.type === 'headline'),
-  (message, outcome) =>
-    outcome === 'delivered' ? undefined : `${wordsOf(message)} is ${outcome} although ${message.to} is available`,
+  ({ to }) => ['delivered', ` although ${to} is available`],
 );
 
 /** T1, where most servers differ. */
@@ -185,10 +177,7 @@ const connectedReached = ofMessages(
     premise: 'A client is connected and not available, and somebody sends a message to its bare JID.',
   },
   (message) => !message.isDirect && isConnectedOnly(message.situation) && hasWords(message),
-  (message, outcome) =>
-    outcome === 'delivered'
-      ? undefined
-      : `${wordsOf(message)} is ${outcome} although connected: ${message.to} has a connected resource`,
+  ({ to }) => ['delivered', ` although connected: ${to} has a connected resource`],
 );
 
 const isConnectedOnly = (situation: Situation): boolean => situation === 'silent' || situation === 'unavailable';
@@ -204,20 +193,16 @@ const sameChoice = (choices: Choices): ServerTheorem =>
     },
     (message) =>
       !message.isDirect && hasWords(message) && (isConnectedOnly(message.situation) || message.situation === 'absent'),
-    (message, outcome) => {
-      const chosen = choices[`${message.type} to ${message.situation}` as ChoiceName];
-      return outcome === chosen
-        ? undefined
-        : `${wordsOf(message)} is ${outcome}; otherwise a ${message.type} message to `
-            + `an account ${places[message.situation as keyof typeof places]} is ${chosen}`;
+    ({ type, situation }) => {
+      const chosen = choices[`${type} to ${situation}` as ChoiceName];
+      const place = places[situation as keyof typeof places];
+      return [chosen, `; otherwise a ${type} message to an account ${place} is ${chosen}`];
     },
   );
 
 /** T3, with what a server may pass over in silence (RFC 6121 §8.5.3.2.1). */
 const oneFateOrSilence: ServerTheorem = {
   ...oneFate,
-  given,
-  bounds,
   statement:
     'A message is delivered, stored or returned; one of these, and once. '
     + 'Only what is not a chat message may vanish, if its full JID is not connected.',
@@ -245,37 +230,20 @@ const isPatient = (history: History): boolean =>
  *  delivered and what is stored. */
 const inOrderEach: ServerTheorem = {
   ...inOrder,
-  given,
-  bounds,
   speaksOf: isPatient,
   statement:
     'What one stream sends to one account comes out of each of its streams in that order: '
     + 'what is delivered at once, and what is stored.',
   fault: (run, history) =>
     (['delivered', 'stored'] as const)
-      .map((outcome) =>
-        inOrder.fault(
-          {
-            ...run,
-            sessions: run.sessions.map((session) => ({
-              ...session,
-              heard: session.heard.filter(
-                (item) => item === 'closed' || outcomeOf(run, Number(item.attrs.id)) === outcome,
-              ),
-            })),
-          },
-          history,
-          [],
-        ),
-      )
+      .map((outcome) => hearingOnly(run, ({ attrs }) => outcomeOf(run, Number(attrs.id)) === outcome))
+      .map((part) => inOrder.fault(part, history, []))
       .find((fault) => fault !== undefined),
 };
 
 /** Nobody speaks in the name of another. */
 const trueSender: ServerTheorem = {
   name: 'a message comes from the one who sent it',
-  given,
-  bounds,
   statement:
     'The server says of each message from which full JID it was sent, and leaves the bare JID that it was sent to.',
   formula: '□ (out(e, m) ⇒ from(m) = sender(m) ∧ (bare(addressee(m)) ⇒ to(m) = addressee(m)))',
@@ -302,8 +270,6 @@ const trueSender: ServerTheorem = {
 /** T2.b, as far as RFC 6121 says "MUST": whoever says that it is unavailable hears it. */
 const echo: ServerTheorem = {
   ...goodbyeFirst,
-  given,
-  bounds,
   name: 'a client that becomes unavailable hears its own goodbye',
   statement:
     'A resource that was available and sends unavailable presence hears that presence, '
@@ -311,18 +277,8 @@ const echo: ServerTheorem = {
   spec: ['RFC 6121 §4.5.2', 'RFC 6120 §4.4'],
   fault: (run, history) => {
     const { withdrawn } = courseOf(run, history);
-    return goodbyeFirst.fault(
-      {
-        ...run,
-        sessions: run.sessions.map((session) =>
-          withdrawn.includes(session)
-            ? session
-            : { ...session, heard: session.heard.filter((item) => item === 'closed' || item.name !== 'presence') },
-        ),
-      },
-      history,
-      [],
-    );
+    const part = hearingOnly(run, ({ name }, by) => name !== 'presence' || withdrawn.includes(by));
+    return goodbyeFirst.fault(part, history, []);
   },
   premise: 'A client sends available presence, then unavailable presence, and closes its stream.',
   witness: (run, history) => courseOf(run, history).withdrawn.filter(({ heard }) => heard.at(-1) === 'closed').length,
@@ -336,45 +292,32 @@ export const isSame = (one: ServerTheorem, other: ServerTheorem): boolean =>
  *  @param choices what it does where it may choose
  *  @param elsewhere whether there is another server, too */
 export function theoremsOf(profile: ProfileName, choices: Choices, elsewhere = false): readonly ServerTheorem[] {
-  const ofBoth: readonly ServerTheorem[] = [
-    atOnce,
-    availableReached,
-    trueSender,
-    { ...noGhosts, given, bounds },
-    { ...noLeak, given, bounds },
-  ];
+  const ofBoth: readonly ServerTheorem[] = [atOnce, availableReached, trueSender, noGhosts, noLeak];
   const strict: readonly ServerTheorem[] = [
     connectedReached,
     ...ofBoth,
-    { ...inOrder, given, bounds, speaksOf: isPatient },
-    { ...oneFate, given, bounds },
-    { ...goodbyeFirst, given, bounds },
+    { ...inOrder, speaksOf: isPatient },
+    oneFate,
+    goodbyeFirst,
   ];
   const theorems =
     profile === 'strict' ? strict : [...ofBoth, sameChoice(choices), inOrderEach, oneFateOrSilence, echo];
+  const across = elsewhere ? theoremsElsewhere(profile, { oneFate: oneFateOrSilence, inOrder: inOrderEach }) : [];
   return [
     answers,
     ...theorems.map((theorem) => ({
       ...theorem,
       speaksOf: (history: History) => !isElsewhere(history) && theorem.speaksOf?.(history) !== false,
     })),
-    ...(elsewhere ? theoremsElsewhere(profile, { oneFate: oneFateOrSilence, inOrder: inOrderEach }) : []),
+    ...across.map((theorem) => ({ ...theorem, speaksOf: isElsewhere })),
   ];
 }
 
 /** The histories that are played, each for all theorems that speak of it.
  *  @param elsewhere whether there is another server: then as many again go there
  *  @example
- *  historiesFor({ runs: 3, seed: 1 }).length; // 3 */
-export const historiesFor = ({
-  runs,
-  seed,
-  elsewhere = false,
-}: {
-  readonly runs: number;
-  readonly seed: number;
-  readonly elsewhere?: boolean;
-}): readonly History[] => [
+ *  historiesFor(3, 1, false).length; // 3 */
+export const historiesFor = (runs: number, seed: number, elsewhere: boolean): readonly History[] => [
   ...fc.sample(given, { numRuns: runs, seed }),
-  ...(elsewhere ? historiesElsewhere({ runs, seed }) : []),
+  ...(elsewhere ? historiesElsewhere(runs, seed) : []),
 ];

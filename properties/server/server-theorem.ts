@@ -6,8 +6,8 @@ import type { Theorem } from '../theorem.ts';
 /** The name of a profile. */
 export type ProfileName = 'rfc6121' | 'strict';
 
-/** A theorem as it is put to a server. */
-export interface ServerTheorem extends Theorem {
+/** A theorem as it is put to a server. It has no histories of its own: each one is played for all. */
+export interface ServerTheorem extends Omit<Theorem, 'given' | 'bounds'> {
   /** Whether a history is one that it speaks of; all are unless given. */
   readonly speaksOf?: (history: History) => boolean;
 }

@@ -1,7 +1,8 @@
 /** Where a message finds its recipient: what the rules of RFC 6121 §8.5 ask for. It is told by what clients have done,
  *  not by what a server says. Not here: what must become of the message then (profile.ts). @module */
-import { jidOf } from '../arbitrary/history.ts';
+import { bareOf } from '../../src/judges/presence.ts';
 import type { History } from '../arbitrary/history.ts';
+import { turnsOf } from '../arbitrary/turns.ts';
 import type { Run, Session } from '../world/run.ts';
 
 /** How an account, or a resource, is there for a message.
@@ -27,13 +28,8 @@ export interface Addressed {
   readonly situation: Situation;
 }
 
-/** A resource that is connected. */
-interface Connected {
-  readonly jid: string;
-  readonly session: Session | undefined;
-  priority: number | undefined;
-  hasLeft: boolean;
-}
+/** An account is in the first of these that one of its connected resources is in. */
+const precedence = ['negative', 'available', 'unavailable', 'silent'] as const;
 
 /** What a history comes to, as far as its clients know. */
 export interface Course {
@@ -44,43 +40,17 @@ export interface Course {
 
 /** Follows a history that was played. */
 export function courseOf(run: Run, history: History): Course {
-  const waiting = [...run.sessions];
-  const connected = new Map<string, Connected>();
+  const bySession: Situation[] = [];
   const messages: Addressed[] = [];
-  const withdrawn: Session[] = [];
-  const leave = (jid: string): void => {
-    const { session, hasLeft } = connected.get(jid) ?? {};
-    if (hasLeft === true && session !== undefined) withdrawn.push(session);
-    connected.delete(jid);
-  };
-  for (const { by, deed } of history) {
-    if (deed.do === 'hold' || deed.do === 'answer') continue;
-    const jid = jidOf(by);
-    const own = connected.get(jid);
-    if (own === undefined) connected.set(jid, { jid, session: waiting.shift(), priority: undefined, hasLeft: false });
-    else if (deed.do === 'close' || deed.do === 'cut') leave(jid);
-    else if (deed.do === 'available') Object.assign(own, { priority: deed.priority, hasLeft: false });
-    else if (deed.do === 'unavailable')
-      Object.assign(own, { priority: undefined, hasLeft: own.hasLeft || own.priority !== undefined });
-    else if (deed.do === 'message')
-      messages.push({
-        id: messages.length + 1,
-        by: jid,
-        to: deed.to,
-        type: deed.type,
-        isDirect: deed.to.includes('/'),
-        isMatched: connected.has(deed.to),
-        situation: situationOf([...connected.values()], deed.to),
-      });
+  for (const { jid, deed, session, connected, id } of turnsOf(history)) {
+    if (deed.do === 'connect') bySession[session] = 'silent';
+    if (deed.do === 'available') bySession[session] = deed.priority < 0 ? 'negative' : 'available';
+    if (deed.do === 'unavailable' && bySession[session] !== 'silent') bySession[session] = 'unavailable';
+    if (deed.do !== 'message') continue;
+    const { to, type } = deed;
+    const own = [...connected].filter(([other]) => bareOf(other) === bareOf(to)).map(([, place]) => bySession[place]);
+    const situation = precedence.find((each) => own.includes(each)) ?? 'absent';
+    messages.push({ id, by: jid, to, type, isDirect: to.includes('/'), isMatched: connected.has(to), situation });
   }
-  for (const jid of connected.keys()) leave(jid);
-  return { messages, withdrawn };
-}
-
-function situationOf(connected: readonly Connected[], to: string): Situation {
-  const own = connected.filter(({ jid }) => jid.split('/')[0] === to.split('/')[0]);
-  if (own.some(({ priority }) => priority !== undefined && priority < 0)) return 'negative';
-  if (own.some(({ priority }) => priority !== undefined)) return 'available';
-  if (own.some(({ hasLeft }) => hasLeft)) return 'unavailable';
-  return own.length > 0 ? 'silent' : 'absent';
+  return { messages, withdrawn: run.sessions.filter((_, place) => bySession[place] === 'unavailable') };
 }

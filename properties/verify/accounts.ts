@@ -94,17 +94,9 @@ export async function contactsOf(access: Access, account: VerifyAccount): Promis
 export async function forgetEachOther(access: Access, cast: AccountsByName): Promise<void> {
   const accounts = NAMES.map((name) => cast[name]);
   const jids = accounts.map(({ username }) => `${username}@${access.domain}`);
+  const othersOf = (index: number): readonly string[] => jids.toSpliced(index, 1);
   const onEach = (act: (stream: ClientStream, others: readonly string[]) => Promise<void>): Promise<unknown> =>
-    Promise.all(
-      accounts.map((account, index) =>
-        during(access, account, (stream) =>
-          act(
-            stream,
-            jids.filter((_, other) => other !== index),
-          ),
-        ),
-      ),
-    );
+    Promise.all(accounts.map((account, index) => during(access, account, (stream) => act(stream, othersOf(index)))));
   await onEach(async (stream, others) => {
     // A request that nobody has answered is in no roster, and would come again.
     for (const jid of others)

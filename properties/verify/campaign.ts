@@ -84,26 +84,18 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
   const choices: Record<string, string> = {};
   for (const { choice, history } of questions) {
     const { run, failure } = await player.play(history);
-    choices[choice] = run === undefined ? 'lost' : outcomeOf(run, 1);
-    if (run === undefined)
-      return {
-        choices: undefined,
-        played: 1,
-        judgements: [
-          {
-            theorem: answers,
-            seen: 1,
-            finding: { fault: failure ?? '', history, run, again: { failed: 1, played: 1 } },
-          },
-        ],
-      };
+    if (run === undefined) {
+      const finding = { fault: failure ?? '', history, run, again: { failed: 1, played: 1 } };
+      return { choices: undefined, played: 1, judgements: [{ theorem: answers, seen: 1, finding }] };
+    }
+    choices[choice] = outcomeOf(run, 1);
   }
   const elsewhere = campaign.options.other !== undefined;
   const theorems = distinct(campaign.profiles.flatMap((profile) => theoremsOf(profile, choices as Choices, elsewhere)));
   const seen = new Map<ServerTheorem, number>();
   const findings = new Map<ServerTheorem, Finding>();
   let played = 0;
-  for (const history of historiesFor({ ...campaign, elsewhere })) {
+  for (const history of historiesFor(campaign.runs, campaign.seed, elsewhere)) {
     if (campaign.isOver?.() === true) break;
     const outcome = await player.play(history);
     played += 1;
@@ -114,10 +106,7 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
       const fault = faultOf(theorem, outcome, history);
       if (fault === undefined) continue;
       campaign.found?.(theorem);
-      findings.set(
-        theorem,
-        await player.smallest(theorem, { fault, history, run: outcome.run, again: { failed: 0, played: 0 } }),
-      );
+      findings.set(theorem, await player.smallest(theorem, { fault, history, run: outcome.run }));
     }
   }
   return {
@@ -170,7 +159,7 @@ class Player {
   }
 
   /** Shrinks a history that fails again, as far as the budget of the search allows. */
-  async smallest(theorem: ServerTheorem, found: Finding): Promise<Finding> {
+  async smallest(theorem: ServerTheorem, found: Omit<Finding, 'again'>): Promise<Finding> {
     const again = { failed: 0, played: 0 };
     const judge = async (history: History, timeouts: Timeouts): Promise<Finding | undefined> => {
       if (theorem.speaksOf?.(history) === false) return undefined;
@@ -178,7 +167,7 @@ class Player {
       const fault = faultOf(theorem, outcome, history);
       return fault === undefined ? undefined : { fault, history, run: outcome.run, again };
     };
-    let best = found;
+    let best: Finding = { ...found, again };
     while (again.played < 3) {
       const repeated = await judge(found.history, patient);
       again.played += 1;
@@ -188,7 +177,7 @@ class Player {
       }
       if (again.failed === again.played) break;
     }
-    if (again.failed === 0) return { ...found, again };
+    if (again.failed === 0) return best;
     const whole = best;
     const until = this.#played + (this.#campaign.search ?? 100);
     await shrinkAsync(whole.history, list(), async (history) => {

@@ -1,9 +1,9 @@
 /** A relay between two servers on their way to each other: its connections can be broken. Not here: who is at either
  *  end (other-server.ts). @module */
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { lookUpHere } from './stream.ts';
+import { dial } from './stream.ts';
 
 /** A host and a port. */
 export interface Place {
@@ -21,11 +21,7 @@ export class Relay {
   private constructor(target: Place) {
     this.#server = createServer({ noDelay: true }, (near) => {
       this.count.come += 1;
-      const far = connect({
-        ...target,
-        noDelay: true,
-        ...(target.host.toLowerCase() === 'localhost' && { lookup: lookUpHere }),
-      });
+      const far = dial(target);
       let isThere = false;
       far.once('connect', () => (isThere = true));
       far.once('close', () => void (isThere || (this.count.lost += 1)));

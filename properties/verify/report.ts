@@ -1,16 +1,12 @@
 /** The report of a check, for people, for CI and for the inspector. Not here: how it is found (campaign.ts). @module */
 import { escapeXML } from 'ltx';
 import { dialogueOf, labelsOf } from '../arbitrary/history.ts';
-import { partakersOf } from '../server/play.ts';
+import { ending, partakersOf } from '../server/play.ts';
 import { choicesInWords } from '../server/profile.ts';
 import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
 import { printable } from '../../src/printable.ts';
 import type { Finding, Judgement, Outcomes } from './campaign.ts';
-
-/** The last step of every history (properties/server/play.ts). */
-const ending =
-  'each account connects as collector and sends presence; then every stream is closed, one after the other';
 
 /** The dialogue of a fault, as a person reads it. */
 export const dialogueIn = ({ history }: Finding): string =>
@@ -20,13 +16,12 @@ export const dialogueIn = ({ history }: Finding): string =>
 export const verdictOf = ({ finding, seen }: Judgement): 'holds' | 'fails' | 'not seen' =>
   finding !== undefined ? 'fails' : seen > 0 ? 'holds' : 'not seen';
 
+const countOf = (judgements: readonly Judgement[], verdict: ReturnType<typeof verdictOf>): number =>
+  judgements.filter((each) => verdictOf(each) === verdict).length;
+
 /** The report as text. */
 export function textOf({ choices, judgements, played }: Outcomes): string {
-  const counts = (['holds', 'fails', 'not seen'] as const).map(
-    (verdict) =>
-      `${judgements.filter((each) => verdictOf(each) === verdict).length} `
-      + `${verdict === 'holds' ? 'hold' : verdict === 'fails' ? 'fail' : 'not seen'}`,
-  );
+  const [hold, fail, unseen] = (['holds', 'fails', 'not seen'] as const).map((each) => countOf(judgements, each));
   return [
     ...(choices === undefined
       ? []
@@ -37,7 +32,7 @@ export function textOf({ choices, judgements, played }: Outcomes): string {
         ]),
     ...judgements.flatMap((judgement) => paragraphOf(judgement)),
     '',
-    `${played} ${played === 1 ? 'history' : 'histories'}: ${counts.join(', ')}`,
+    `${played} ${played === 1 ? 'history' : 'histories'}: ${hold} hold, ${fail} fail, ${unseen} not seen`,
   ].join('\n');
 }
 
@@ -87,11 +82,10 @@ export function junitOf({ judgements }: Outcomes, server: string): string {
           : '';
     return `  <testcase classname="${escaped(spec.join(', '))}" name="${escaped(name)}">${inside}</testcase>`;
   });
-  const count = (verdict: string): number => judgements.filter((each) => verdictOf(each) === verdict).length;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuite name="${escaped(`waystate verify ${server}`)}" tests="${judgements.length}" `
-      + `failures="${count('fails')}" skipped="${count('not seen')}">`,
+      + `failures="${countOf(judgements, 'fails')}" skipped="${countOf(judgements, 'not seen')}">`,
     ...cases,
     '</testsuite>',
     '',

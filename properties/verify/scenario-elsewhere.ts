@@ -2,7 +2,6 @@
  *  known by rule: the histories that are left are short. Not here: scenarios of one server (scenario.ts). @module */
 import { deedOf, ELSEWHERE, jidOf, VISITED } from '../arbitrary/history.ts';
 import type { AnyDeed, History } from '../arbitrary/history.ts';
-import type { Theorem } from '../theorem.ts';
 import { stanzaOf } from '../world/stanza.ts';
 
 /** A client of the scenario. */
@@ -13,15 +12,10 @@ interface Client {
   isAvailable: boolean;
 }
 
-/** Writes a fault as a scenario.
- *  @param fault what the other server does
+/** The accounts and the dialogue of a history in which every stream ends.
  *  @returns undefined for what a scenario has no line for: a room that is silent or dies, a message to somebody who is
  *  away, two clients of one user */
-export function scenarioElsewhere(
-  { statement, spec }: Pick<Theorem, 'statement' | 'spec'>,
-  fault: string,
-  history: History,
-): string | undefined {
+export function linesElsewhere(history: History): readonly string[] | undefined {
   const clients = new Map<string, Client>();
   const lines: string[] = [];
   let messages = 0;
@@ -41,17 +35,10 @@ export function scenarioElsewhere(
     lines.push(...said);
     if (deed.do === 'close' || deed.do === 'cut') clients.delete(jid);
   }
-  for (const client of clients.values()) lines.push(...(linesOf(client, { do: 'close' }) ?? []));
   const accounts = [...new Set(history.map(({ by: { name } }) => name))].map(
     (name) => `account ${name} at ${name === VISITED ? 'there' : 'here'}`,
   );
-  return [
-    `# ${statement} (${spec.join(', ')})`,
-    `# The server that was checked differs: ${fault}`,
-    ...accounts,
-    ...lines,
-    '',
-  ].join('\n');
+  return [...accounts, ...lines];
 }
 
 /** What a client hears when it becomes unavailable.

@@ -3,56 +3,42 @@
  *  differs. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { labelsOf } from '../arbitrary/history.ts';
-import type { Act, History } from '../arbitrary/history.ts';
+import type { History } from '../arbitrary/history.ts';
+import { turnsOf, withClosing } from '../arbitrary/turns.ts';
+import { isElsewhere } from '../server/elsewhere.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Shown } from '../world/run.ts';
 import { stanzaOf } from '../world/stanza.ts';
 import { play } from '../world/world.ts';
+import { linesElsewhere } from './scenario-elsewhere.ts';
 
-const nameOf = ({ by: { name, resource } }: Act): string => `${name}/${resource}`;
-
-/** Writes a fault as a scenario.
- *  @param fault what the other server does */
+/** Writes a fault as a scenario, of one server or of two.
+ *  @param fault what the other server does
+ *  @returns undefined for what a scenario of two servers has no line for */
 export function scenarioOf(
   { statement, spec }: Pick<Theorem, 'statement' | 'spec'>,
   fault: string,
   found: History,
-): string {
-  const history = [...found, ...closing(found)];
+): string | undefined {
+  const lines = (isElsewhere(found) ? linesElsewhere : linesHere)(withClosing(found));
+  const head = [`# ${statement} (${spec.join(', ')})`, `# The server that was checked differs: ${fault}`];
+  return lines && [...head, ...lines, ''].join('\n');
+}
+
+function linesHere(history: History): readonly string[] {
   const { steps } = play(history);
-  const labels = labelsOf(history);
-  let messages = 0;
-  const lines = history.flatMap((act, index) => {
-    const who = nameOf(act);
-    const { deed: deed } = act;
+  const lines = turnsOf(history).flatMap(({ act: { by }, deed, id }, index) => {
+    const who = `${by.name}/${by.resource}`;
     const shown = steps[index] ?? [];
-    if (labels[index] === `${who} connects`) return [`${who} connects`, ...heard(shown)];
+    if (deed.do === 'connect') return [`${who} connects`, ...heard(shown)];
     if (deed.do === 'close') return [`${who} closes`, ...heard(shown)];
     if (deed.do === 'cut') return [`${who} is cut off`, ...heard(shown)];
-    if (deed.do === 'message') messages += 1;
-    return [`${who} sends`, ...stanzaOf(deed, messages).map((xml) => `  ${xml}`), ...heard(shown)];
+    return [`${who} sends`, ...stanzaOf(deed, id).map((xml) => `  ${xml}`), ...heard(shown)];
   });
   const accounts = [
     ...new Set(history.flatMap((act) => [act.by.name, ...('to' in act.deed ? [act.deed.to.replace(/@.*/s, '')] : [])])),
   ];
-  return [
-    `# ${statement} (${spec.join(', ')})`,
-    `# The server that was checked differs: ${fault}`,
-    ...accounts.map((name) => `account ${name}`),
-    ...lines,
-    '',
-  ].join('\n');
-}
-
-/** Whoever is connected at the end closes its stream. */
-function closing(history: History): History {
-  const connected = new Map<string, Act>();
-  for (const act of history) {
-    if (!connected.has(nameOf(act))) connected.set(nameOf(act), act);
-    else if (act.deed.do === 'close' || act.deed.do === 'cut') connected.delete(nameOf(act));
-  }
-  return [...connected.values()].map(({ by }) => ({ by, deed: { do: 'close' } }));
+  return [...accounts.map((name) => `account ${name}`), ...lines];
 }
 
 /** The stanzas that follow one act, by recipient. */

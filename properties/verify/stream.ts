@@ -35,13 +35,17 @@ const patienceMs = 10_000;
 const limits = { maxStanzaBytes: 4_000_000, maxDepth: 200, maxAttributes: 200 };
 
 /** `localhost` is this machine, whatever the resolver says. */
-export const lookUpHere: LookupFunction = (_host, { all }, done) =>
+const lookUpHere: LookupFunction = (_host, { all }, done) =>
   all === true
     ? done(null, [
         { address: '127.0.0.1', family: 4 },
         { address: '::1', family: 6 },
       ])
     : done(null, '127.0.0.1', 4);
+
+/** Opens a TCP connection. */
+export const dial = ({ host, port }: Pick<VerifyTarget, 'host' | 'port'>): Socket =>
+  connect({ host, port, noDelay: true, ...(host.toLowerCase() === 'localhost' && { lookup: lookUpHere }) });
 
 /** An error that tells a server's operator what has gone wrong. */
 export class ServerFault extends Error {
@@ -60,7 +64,7 @@ export class ClientStream {
   #socket: Socket;
   #reader = new StreamReader(limits);
   readonly #waiting: Element[] = [];
-  #wake: ((error?: Error) => void) | undefined;
+  #wake: (() => void) | undefined;
   #end = (): void => {};
   #fault: string | undefined;
 
@@ -75,12 +79,7 @@ export class ClientStream {
    *  @throws (rejects) ServerFault when nobody answers, or the connection can't be trusted with a password */
   static async open(access: Access): Promise<ClientStream> {
     const { host, port } = access.target;
-    const socket = connect({
-      host,
-      port,
-      noDelay: true,
-      ...(host.toLowerCase() === 'localhost' && { lookup: lookUpHere }),
-    });
+    const socket = dial(access.target);
     await arrival(socket, 'connect', `can't connect to ${host}:${port}`);
     const stream = new ClientStream(access, socket);
     try {
@@ -214,25 +213,15 @@ export class ClientStream {
     this.#socket.destroy();
   }
 
-  #next(question: string): Promise<Element> {
+  async #next(question: string): Promise<Element> {
+    if (this.#waiting.length === 0 && this.#fault === undefined)
+      await within(new Promise<void>((resolve) => (this.#wake = resolve)), patienceMs);
     const next = this.#waiting.shift();
-    if (next !== undefined) return Promise.resolve(next);
+    if (next !== undefined) return next;
     // The element's content may be a password.
     const asked = nameIn(question);
-    if (this.#fault !== undefined) return Promise.reject(new ServerFault(`${this.#fault}, asked for <${asked}>`));
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(
-        () => this.#wake?.(new ServerFault(`the server does not answer <${asked}>`)),
-        patienceMs,
-      );
-      this.#wake = (error) => {
-        clearTimeout(timer);
-        this.#wake = undefined;
-        const element = this.#waiting.shift();
-        if (element !== undefined) resolve(element);
-        else reject(error ?? new ServerFault(`${this.#fault ?? 'the server says nothing'}, asked for <${asked}>`));
-      };
-    });
+    if (this.#fault === undefined) throw new ServerFault(`the server does not answer <${asked}>`);
+    throw new ServerFault(`${this.#fault}, asked for <${asked}>`);
   }
 
   async #secure(): Promise<void> {

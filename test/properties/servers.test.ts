@@ -1,7 +1,9 @@
 /** The theorems as a library: through the adapter our own core holds them, and a naive server with Openfire's faults is
  *  refuted by dialogues that a person reads at a glance. @module */
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkServer, serverTheorems } from '../../properties/index.ts';
+import type { Deed } from '../../properties/index.ts';
 import { naiveServer } from './naive-server.ts';
 import { testedCore } from './tested-core.ts';
 
@@ -16,6 +18,13 @@ describe('our own core, through the adapter', () => {
     const { failure, premises } = await checkServer(each, testedCore, { runs: 60, seed: 6121 });
     expect(failure).toBeUndefined();
     expect(premises).toBeGreaterThan(0);
+  });
+
+  test('a turn of the store connects nobody, so what is sent after it is collected at the end', async () => {
+    const deeds: Deed[] = [{ do: 'hold' }, { do: 'close' }, { do: 'message', to: 'romeo@localhost', type: 'chat' }];
+    const given = fc.constant(deeds.map((deed) => ({ by: { name: 'juliet', resource: 'a' }, deed })));
+    const oneFate = { ...theorem('every message has one fate'), given };
+    expect(await checkServer(oneFate, testedCore, { runs: 1, seed: 1 })).toMatchObject({ failure: undefined });
   });
 });
 

@@ -6,7 +6,6 @@ import type { EventEmitter } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { isElsewhere } from '../../../properties/server/elsewhere.ts';
 import type { ProfileName } from '../../../properties/server/profile.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 import { loadCertificate } from '../../runtime/tls/certificate.ts';
@@ -25,7 +24,6 @@ import type { Campaign, Outcomes } from '../../../properties/verify/campaign.ts'
 import { OtherServer } from '../../../properties/verify/other-server.ts';
 import type { OtherServerOptions } from '../../../properties/verify/other-server.ts';
 import { junitOf, textOf, traceOf } from '../../../properties/verify/report.ts';
-import { scenarioElsewhere } from '../../../properties/verify/scenario-elsewhere.ts';
 import { scenarioOf } from '../../../properties/verify/scenario.ts';
 import { ServerFault } from '../../../properties/verify/stream.ts';
 import type { Access } from '../../../properties/verify/stream.ts';
@@ -208,11 +206,7 @@ function save(
       mkdirSync(traces, { recursive: true });
       writeFileSync(`${path}.jsonl`, encodeTrace(traceOf(judgement, finding, server)));
       print(`trace: ${path}.jsonl (waystate inspect shows it)`);
-      const scenario = (isElsewhere(finding.history) ? scenarioElsewhere : scenarioOf)(
-        theorem,
-        finding.fault,
-        finding.history,
-      );
+      const scenario = scenarioOf(theorem, finding.fault, finding.history);
       if (scenario === undefined) continue;
       writeFileSync(`${path}.txt`, scenario);
       print(`scenario: ${path}.txt`);
