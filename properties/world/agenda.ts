@@ -16,11 +16,6 @@ export class Agenda {
   readonly #heap: Entry[] = [];
   #order = 0;
 
-  /** Whether nothing is to happen any more. */
-  get isEmpty(): boolean {
-    return this.#heap.length === 0;
-  }
-
   /** Has a task done later; one of no delay comes after what is to happen now. */
   after(delayMs: number, task: () => void): void {
     this.#order += 1;

@@ -36,7 +36,7 @@ interface Notice {
 
 const bareOf = ({ jid }: Pick<App, 'jid'>): BareJid => jid.replace(/\/.*/s, '') as BareJid;
 const keyOf = ({ owner, node }: Pick<Publication, 'owner' | 'node'>): string => `${owner} ${node}`;
-const numbersOf = ({ items }: KeptNode): readonly number[] => items.flatMap(({ id }) => itemsIn(id));
+const numbersOf = (node?: KeptNode): readonly number[] => node?.items.flatMap(({ id }) => itemsIn(id)) ?? [];
 
 /** After these a client may be told once more what is newest. */
 const comings: readonly AnyDeed['do'][] = [
@@ -141,13 +141,7 @@ export class NodeWatch implements Published {
   #note(client: App, item: Publication | undefined): void {
     if (item === undefined) return;
     this.notices += 1;
-    const all = numbersOf(
-      this.#contents.nodes().find((node) => keyOf(node) === keyOf(item)) ?? {
-        ...item,
-        record: { options: {} },
-        items: [],
-      },
-    );
+    const all = numbersOf(this.#nodeOf(item));
     const last = this.#told.findLast((notice) => notice.client === client && keyOf(notice.item) === keyOf(item))?.item
       .number;
     if (last !== undefined && all.indexOf(item.number) < all.indexOf(last))
@@ -187,8 +181,12 @@ export class NodeWatch implements Published {
     );
   }
 
+  #nodeOf(item: Publication): KeptNode | undefined {
+    return this.#contents.nodes().find((each) => keyOf(each) === keyOf(item));
+  }
+
   #isRight({ client, item, isGone }: Doubt): boolean {
-    const node = this.#contents.nodes().find((each) => keyOf(each) === keyOf(item));
+    const node = this.#nodeOf(item);
     return (
       node !== undefined && this.#mayRead(bareOf(client), node) && (isGone || numbersOf(node).includes(item.number))
     );

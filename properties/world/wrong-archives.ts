@@ -4,15 +4,11 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { ArchiveEntry, ArchiveOutcome, ArchivingRequest } from '../../src/core/store/archive-operations.ts';
 import type { StoreReply, StoreRequest } from '../../src/core/store/store.ts';
-import { replacing, stepping, without } from './tamper.ts';
+import { replacing, rewriting, stepping, without } from './tamper.ts';
 import type { CoreMaker } from './world.ts';
 import type { WrongCore } from './wrong-core.ts';
 
 const bareOf = (jid: string): BareJid => jid.replace(/\/.*/s, '') as BareJid;
-
-/** What is sent, changed by a pattern. */
-const rewriting = (pattern: RegExp): CoreMaker =>
-  replacing((effect) => [effect.type === 'send' ? { ...effect, xml: effect.xml.replace(pattern, '') } : effect]);
 
 /** The entries of a request to archive something; undefined for any other effect. */
 function entriesOf(effect: Effect): readonly ArchiveEntry[] | undefined {
@@ -43,7 +39,7 @@ function unasked([own, theirs]: readonly ArchiveEntry[]): readonly ArchiveEntry[
 }
 
 /** Has each copy that a client gets archived as if it were a message of its own. */
-const archivesCopies: CoreMaker = replacing((effect, at) => {
+const archivesCopies: CoreMaker = replacing((effect, _, { at }) => {
   const copied =
     effect.type === 'send'
       ? /^<message[^>]* to="([^"]*)".*<received .*?<forwarded[^>]*>(.*)<\/forwarded>/.exec(effect.xml)
@@ -99,7 +95,7 @@ export const wrongArchives: readonly WrongCore[] = [
   {
     name: 'stored-without-identifier',
     about: 'sends what was stored without its identifier',
-    make: rewriting(/<stanza-id [^>]*>(?=.*<delay )/),
+    make: rewriting(/<stanza-id .*<delay /, (xml) => xml.replace(/<stanza-id [^>]*>/, '')),
     refutes,
   },
   {

@@ -2,54 +2,34 @@
  *  with. `npm run properties -- --core NAME` shows how a failure looks. Not here: wrong machines
  *  (checker/). @module */
 import type { Effect } from '../../src/core/effect.ts';
-import { droppingByPresence, isSend, stepping, tampered } from './tamper.ts';
+import { attributeOf, dropping, goodbye, isSend, tampered, without } from './tamper.ts';
 import type { CoreMaker } from './world.ts';
 import { wrongArchives } from './wrong-archives.ts';
 import type { WrongCore } from './wrong-core.ts';
 import { wrongPublishers } from './wrong-publishers.ts';
 
-const isGoodbye = (effect: Effect): boolean => effect.type === 'send' && /^<presence[^>]*type="unavailable"/.test(effect.xml);
+const isGoodbye = (effect: Effect): boolean => isSend(effect, goodbye);
 
 /** What Openfire 4.6.0 did (OF-2012): initial presence made a route, and unavailable presence ended it. */
-const deafAfterUnavailable = droppingByPresence(
-  (effect, isAvailable) => isSend(effect, /^<(message|presence)/) && isAvailable.get(effect.stream) === false,
+const deafAfterUnavailable = dropping(
+  (effect, _, { isAvailable }) => isSend(effect, /^<(message|presence)/) && isAvailable.get(effect.stream) === false,
 );
 
 /** What changes the lists of an account is asked of the store in the step that tells whom it concerns. */
 const isChangingLists = (effects: readonly Effect[]): boolean => effects.some((effect) => effect.type === 'store' && effect.operation.op === 'privacy.write');
 
-const attributeOf = (xml: string, name: string): string => new RegExp(`^<[^>]* ${name}="([^"]*)"`).exec(xml)?.[1] ?? '';
-
 /** The end of a session goes to everybody who was ever told of it, whatever its lists say by then. */
-const leaksAtTheEnd: CoreMaker = stepping((core) => {
-  const resources = new Map<string, string>();
-  const told = new Map<string, Map<string, string>>();
-  return (input, at) => {
-    const effects = [...core.step(input, at)];
-    for (const effect of effects) {
-      if (effect.type !== 'send') continue;
-      const bound = /<jid>([^<]*)<\/jid>/.exec(effect.xml)?.[1];
-      if (bound !== undefined) resources.set(effect.stream, bound);
-      if (!effect.xml.startsWith('<presence') || attributeOf(effect.xml, 'type') !== '') continue;
-      const from = attributeOf(effect.xml, 'from');
-      told.set(from, (told.get(from) ?? new Map<string, string>()).set(effect.stream, attributeOf(effect.xml, 'to')));
-    }
-    if (input.type !== 'stream.ended' && input.type !== 'stream.lost') return effects;
-    const gone = resources.get(input.stream);
-    resources.delete(input.stream);
-    for (const [stream, to] of told.get(gone ?? '') ?? []) {
-      const isTold = effects.some((effect) => effect.type === 'send' && effect.stream === stream && isGoodbye(effect) && attributeOf(effect.xml, 'from') === gone);
-      if (stream !== input.stream && resources.has(stream) && !isTold) effects.unshift({ type: 'send', stream, xml: `<presence from="${gone}" to="${to}" type="unavailable"/>` });
-    }
-    told.delete(gone ?? '');
-    return effects;
-  };
+const leaksAtTheEnd: CoreMaker = tampered(() => (effects, _, { goodbyes, addresses }) => {
+  const said = effects.filter((effect) => isSend(effect, goodbye));
+  const leaks = goodbyes.filter(({ stream, xml }) => addresses.has(stream)
+    && !said.some((each) => each.stream === stream && attributeOf(each.xml, 'from') === attributeOf(xml, 'from')));
+  return [...leaks.toReversed(), ...effects];
 });
 
 /** All of them. */
 export const wrongCores: readonly WrongCore[] = [
   {
-    name: 'no-goodbye', about: 'tells nobody, not even itself, that a resource is gone', make: tampered(() => (effects) => effects.filter((effect) => !isGoodbye(effect))),
+    name: 'no-goodbye', about: 'tells nobody, not even itself, that a resource is gone', make: without(goodbye),
     refutes: ['a stream ends with the resource\'s own goodbye', 'nobody goes on believing in a resource that is gone'],
   },
   {
@@ -69,7 +49,7 @@ export const wrongCores: readonly WrongCore[] = [
     refutes: ['a block is a filter between two users'], longest: 10,
   },
   {
-    name: 'silent-requests', about: 'tells nobody of a request to subscribe', make: tampered(() => (effects) => effects.filter((effect) => effect.type !== 'send' || attributeOf(effect.xml, 'type') !== 'subscribe')),
+    name: 'silent-requests', about: 'tells nobody of a request to subscribe', make: without(/^<[^>]* type="subscribe"/),
     refutes: ['each client reads the presence that it is owed, and no other'], within: 40,
   },
   ...wrongArchives,

@@ -1,79 +1,20 @@
 /** Cores that are wrong about what people publish: the real core, with a memory of its own for what was published, and
  *  effects that are tampered with. Not here: other wrong cores (wrong-cores.ts). @module */
 import type { Effect } from '../../src/core/effect.ts';
-import type { Input, StreamId } from '../../src/core/input.ts';
-import { tampered } from './tamper.ts';
+import type { StreamId } from '../../src/core/input.ts';
+import { attributeOf, available, doubling, dropping, isSend, replacing, rewriting, tampered } from './tamper.ts';
 import type { Send } from './tamper.ts';
 import type { CoreMaker } from './world.ts';
 import type { WrongCore } from './wrong-core.ts';
 
-const attributeOf = (xml: string, name: string): string => new RegExp(`^<[^>]* ${name}="([^"]*)"`).exec(xml)?.[1] ?? '';
-const isNotice = (effect: Effect): effect is Send =>
-  effect.type === 'send' && effect.xml.startsWith('<message') && effect.xml.includes('<event ');
+const notification = /^<message.*<event /;
+const isNotice = (effect: Effect): effect is Send => isSend(effect, notification);
 const nodeIn = (xml: string): string => `${attributeOf(xml, 'from')} ${/ node="([^"]*)"/.exec(xml)?.[1] ?? ''}`;
 
-/** What a wrong core knows beside the right one. */
-class Memory {
-  readonly #accounts = new Map<StreamId, string>();
-  /** Full JIDs by their streams, while these are open. */
-  readonly addresses = new Map<StreamId, string>();
-  /** What was published last, by owner and node. */
-  readonly newest = new Map<string, string>();
-  /** What is being done. */
-  input: Input | undefined;
-
-  take(input: Input): void {
-    this.input = input;
-    if (input.type === 'sasl.succeeded') this.#accounts.set(input.stream, input.account);
-    if (input.type === 'stream.ended' || input.type === 'stream.lost') this.addresses.delete(input.stream);
-    if (input.type !== 'stream.element') return;
-    const publish = input.element.getChild('pubsub')?.getChild('publish');
-    const item = publish?.getChild('item');
-    if (publish !== undefined && item !== undefined)
-      this.newest.set(`${this.#accounts.get(input.stream) ?? ''} ${publish.attrs.node}`, String(item));
-  }
-
-  hear(effects: readonly Effect[]): void {
-    for (const effect of effects) {
-      const bound = effect.type === 'send' ? /<jid>([^<]*)<\/jid>/.exec(effect.xml)?.[1] : undefined;
-      if (bound !== undefined && effect.type === 'send') this.addresses.set(effect.stream, bound);
-    }
-  }
-
-  /** The newest items of all nodes, as a client is told of them. */
-  noticesFor(stream: StreamId): readonly Effect[] {
-    return [...this.newest].map(([name, item]) => {
-      const [owner = '', node = ''] = name.split(' ');
-      return {
-        type: 'send',
-        stream,
-        xml:
-          `<message from="${owner}" to="${this.addresses.get(stream) ?? ''}" type="headline"><event `
-          + `xmlns="http://jabber.org/protocol/pubsub#event"><items node="${node}">${item}</items></event></message>`,
-      };
-    });
-  }
-}
-
-/** The real core with its effects changed by what it remembers; each core has a memory of its own. */
-const remembering = (make: () => (effects: readonly Effect[], memory: Memory) => readonly Effect[]): CoreMaker =>
-  tampered(() => {
-    const memory = new Memory();
-    const tamper = make();
-    return (effects, input) => {
-      memory.take(input);
-      memory.hear(effects);
-      return tamper(effects, memory);
-    };
-  });
-
-const replacing = (replace: (effect: Effect, memory: Memory) => readonly Effect[]): CoreMaker =>
-  remembering(() => (effects, memory) => effects.flatMap((effect) => replace(effect, memory)));
-
 /** Whoever has heard of a node once goes on hearing of it. */
-const asksOnce: CoreMaker = remembering(() => {
+const asksOnce: CoreMaker = tampered(() => {
   const hearers = new Map<string, Set<StreamId>>();
-  return (effects, { addresses }) => {
+  return (effects, _, { addresses }) => {
     const notices = effects.filter(isNotice);
     const more: Effect[] = [];
     for (const notice of notices) {
@@ -93,28 +34,28 @@ const asksOnce: CoreMaker = remembering(() => {
 });
 
 /** Whoever is there hears what anybody hears. */
-const telling: CoreMaker = remembering(
-  () =>
-    (effects, { addresses }) =>
-      effects.flatMap((effect): readonly Effect[] => {
-        if (!isNotice(effect) || effect.xml.includes('<delay ')) return [effect];
-        return [
-          effect,
-          ...[...addresses.keys()]
-            .filter((stream) => stream !== effect.stream)
-            .map((stream) => ({ ...effect, stream })),
-        ];
-      }),
-);
+const telling: CoreMaker = replacing((effect, _, { addresses }) => {
+  if (!isNotice(effect) || effect.xml.includes('<delay ')) return [effect];
+  return [...new Set([effect.stream, ...addresses.keys()])].map((stream) => ({ ...effect, stream }));
+});
 
-/** Has said what it can do, and with that what it wants to hear of. */
-const isAnnouncing = ({ input }: Memory): boolean =>
-  input?.type === 'stream.element'
-  && input.element.attrs.type === 'result'
-  && input.element.getChild('query') !== undefined;
+/** Whoever has said what it can do, and with that what it wants to hear of, is told the newest items of all nodes. */
+const tellingNewest: CoreMaker = tampered(() => (effects, input, { addresses, newest }) => {
+  if (input.type !== 'stream.element') return effects;
+  const { stream, element } = input;
+  if (element.attrs.type !== 'result' || element.getChild('query') === undefined) return effects;
+  const notices = [...newest].map(([name, item]): Effect => {
+    const [owner = '', node = ''] = name.split(' ');
+    const xml =
+      `<message from="${owner}" to="${addresses.get(stream) ?? ''}" type="headline"><event `
+      + `xmlns="http://jabber.org/protocol/pubsub#event"><items node="${node}">${item}</items></event></message>`;
+    return { type: 'send', stream, xml };
+  });
+  return [...effects, ...notices];
+});
 
 /** Each notice waits until there is another one for the same client. */
-const overtaking: CoreMaker = remembering(() => {
+const overtaking: CoreMaker = tampered(() => {
   const waiting = new Map<StreamId, Effect>();
   return (effects) =>
     effects.flatMap((effect): readonly Effect[] => {
@@ -127,60 +68,47 @@ const overtaking: CoreMaker = remembering(() => {
 });
 
 /** Once somebody has blocked anybody, nobody hears of others any more. */
-const silencing: CoreMaker = remembering(() => {
+const silencing: CoreMaker = tampered(() => {
   let isSilent = false;
-  return (effects, { input }) => {
-    isSilent ||= input?.type === 'stream.element' && input.element.getChild('block') !== undefined;
+  return (effects, input) => {
+    isSilent ||= input.type === 'stream.element' && input.element.getChild('block') !== undefined;
     return effects.filter((effect) => !isSilent || !isNotice(effect));
   };
 });
 
 /** What was told to nobody while there was a block is told to nobody afterwards either. */
-const forgetful: CoreMaker = remembering(() => {
+const forgetful: CoreMaker = tampered(() => {
   let isUnblocking = false;
-  return (effects, { input }) => {
-    if (input?.type === 'stream.element') isUnblocking = input.element.getChild('unblock') !== undefined;
+  return (effects, input) => {
+    if (input.type === 'stream.element') isUnblocking = input.element.getChild('unblock') !== undefined;
     return effects.filter((effect) => !isUnblocking || !isNotice(effect));
   };
 });
 
-const isRefusal = (effect: Effect): effect is Send =>
-  effect.type === 'send' && effect.xml.includes('<presence-subscription-required ');
+/** Changes the refusal of a node whose owner has published an item. */
+const refusing = (rewrite: (xml: string, item: string) => string): CoreMaker =>
+  rewriting(/<presence-subscription-required /, (xml, _, { newest }) => {
+    const item = [...newest].find(([name]) => name.startsWith(`${attributeOf(xml, 'from')} `))?.[1];
+    return item === undefined ? xml : rewrite(xml, item);
+  });
 
 /** The right refusal, in other words where there is such a node. */
-const openly: CoreMaker = replacing((effect, { newest }) => {
-  const isThere =
-    isRefusal(effect) && [...newest.keys()].some((name) => name.startsWith(`${attributeOf(effect.xml, 'from')} `));
-  return [isThere ? { ...effect, xml: effect.xml.replace('presence-subscription-required', 'closed-node') } : effect];
-});
+const openly: CoreMaker = refusing((xml) => xml.replace('presence-subscription-required', 'closed-node'));
 
 /** Who may not read a node reads it. */
-const obliging: CoreMaker = replacing((effect, { newest }) => {
-  const item = isRefusal(effect)
-    ? [...newest].find(([name]) => name.startsWith(`${attributeOf(effect.xml, 'from')} `))?.[1]
-    : undefined;
-  if (item === undefined || !isRefusal(effect)) return [effect];
-  const head = effect.xml.slice(0, effect.xml.indexOf('>') + 1).replace('type="error"', 'type="result"');
-  return [
-    { ...effect, xml: `${head}<pubsub xmlns="http://jabber.org/protocol/pubsub"><items>${item}</items></pubsub></iq>` },
-  ];
+const obliging: CoreMaker = refusing((xml, item) => {
+  const head = xml.slice(0, xml.indexOf('>') + 1).replace('type="error"', 'type="result"');
+  return `${head}<pubsub xmlns="http://jabber.org/protocol/pubsub"><items>${item}</items></pubsub></iq>`;
 });
 
 /** Presence has the picture in it, whoever may hear it. */
-const showing: CoreMaker = replacing((effect, { newest }) => {
-  if (effect.type !== 'send' || !effect.xml.startsWith('<presence') || attributeOf(effect.xml, 'type') !== '')
-    return [effect];
-  const item = newest.get(`${attributeOf(effect.xml, 'from').replace(/\/.*/s, '')} urn:xmpp:avatar:metadata`);
-  if (item === undefined || effect.xml.includes('vcard-temp:x:update')) return [effect];
-  return [
-    {
-      ...effect,
-      xml: effect.xml.replace(
-        /^(<presence[^>]*?)(?:\/>|>(.*)<\/presence>)$/,
-        `$1><x xmlns="vcard-temp:x:update"><photo>${attributeOf(item, 'id')}</photo></x>$2</presence>`,
-      ),
-    },
-  ];
+const showing: CoreMaker = rewriting(available, (xml, _, { newest }) => {
+  const item = newest.get(`${attributeOf(xml, 'from').replace(/\/.*/s, '')} urn:xmpp:avatar:metadata`);
+  if (item === undefined || xml.includes('vcard-temp:x:update')) return xml;
+  return xml.replace(
+    /^(<presence[^>]*?)(?:\/>|>(.*)<\/presence>)$/,
+    `$1><x xmlns="vcard-temp:x:update"><photo>${attributeOf(item, 'id')}</photo></x>$2</presence>`,
+  );
 });
 
 const hidden = 'nobody learns of an item who may not read it';
@@ -202,12 +130,7 @@ export const wrongPublishers: readonly WrongCore[] = [
     about: 'sends the newest items to whoever comes, also to who is blocked',
     refutes: [hidden, strangers, heard, blocked],
     longest: 10,
-    make: remembering(
-      () => (effects, memory) =>
-        isAnnouncing(memory) && memory.input?.type === 'stream.element'
-          ? [...effects, ...memory.noticesFor(memory.input.stream)]
-          : effects,
-    ),
+    make: tellingNewest,
   },
   {
     name: 'told-to-all',
@@ -220,17 +143,15 @@ export const wrongPublishers: readonly WrongCore[] = [
     name: 'deaf-publisher',
     about: 'tells the clients of a user nothing of what he publishes',
     refutes: [heard],
-    make: replacing((effect) =>
-      isNotice(effect) && attributeOf(effect.xml, 'to').startsWith(`${attributeOf(effect.xml, 'from')}/`)
-        ? []
-        : [effect],
+    make: dropping(
+      (effect) => isNotice(effect) && attributeOf(effect.xml, 'to').startsWith(`${attributeOf(effect.xml, 'from')}/`),
     ),
   },
   { name: 'overtaking', about: 'lets one item overtake another', make: overtaking, refutes: [heard] },
   {
     name: 'told-twice',
     about: 'tells of each item twice',
-    make: replacing((effect) => (isNotice(effect) ? [effect, effect] : [effect])),
+    make: doubling(notification),
     refutes: [heard],
   },
   {

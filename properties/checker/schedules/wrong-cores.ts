@@ -1,12 +1,13 @@
 /** Negative controls: cores that do something wrong, each of which a theorem must refute in a programme. A
  *  theorem that no wrong core refutes might hold for want of sight. @module */
 import type { Effect } from '../../../src/core/effect.ts';
-import { doubling, droppingByPresence, isOfClient, isSend, reading, tampered, without } from '../../world/tamper.ts';
+import {
+  doubling, dropping, goodbye, isOfClient, isSend, puttingFirst, reading, rewriting, tampered, without,
+} from '../../world/tamper.ts';
 import type { CoreMaker } from '../../world/world.ts';
 import type { WrongCore } from './check.ts';
 import { wrongReturns } from './wrong-returns.ts';
 
-const goodbye = /^<presence[^>]*type="unavailable"/;
 export const ownGoodbye = /^<presence to="([^"/]+)"(?=[^>]* from="\1\/)[^>]*type="unavailable"/;
 const othersGoodbye = /^<presence to="([^"/]+)"(?![^>]* from="\1\/)[^>]*type="unavailable"/;
 const othersPresence = /^<presence to="([^"/]+)"(?![^>]* from="\1\/)(?![^>]* type=)/;
@@ -16,17 +17,15 @@ const isFlushed = (effect: Effect): boolean => isSend(effect, /^<message.*<delay
 const isLive = (effect: Effect): boolean => isSend(effect, /^<message/) && !isFlushed(effect);
 
 /** Drops what matches on its way to a client that is not available. */
-export const onlyToAvailable = (pattern: RegExp): CoreMaker => droppingByPresence(
-  (effect, isAvailable) => isSend(effect, pattern) && isOfClient(effect.stream) && !isAvailable.get(effect.stream),
+export const onlyToAvailable = (pattern: RegExp): CoreMaker => dropping((effect, _, { isAvailable }) =>
+  isSend(effect, pattern) && isOfClient(effect.stream) && !isAvailable.get(effect.stream),
 );
 
 /** Closes a stream before it sends anything else of that step. */
-export const closesFirst = tampered(
-  () => (effects) => effects.toSorted((a, b) => Number(b.type === 'close') - Number(a.type === 'close')),
-);
+export const closesFirst = puttingFirst(({ type }) => type === 'close');
 
 /** Delivers presence of others in the step in which it comes, or never. */
-const losesAwaited: CoreMaker = tampered(() => (effects, input) => (input.type === 'store.replied' ? effects.filter((effect) => !isSend(effect, othersPresence)) : effects));
+const losesAwaited = dropping((effect, input) => input.type === 'store.replied' && isSend(effect, othersPresence));
 
 /** Shows available presence to whoever has a stream. */
 const showsToAll: CoreMaker = tampered(() => {
@@ -38,8 +37,8 @@ const showsToAll: CoreMaker = tampered(() => {
 });
 
 /** Answers no request to a full JID while anybody is available. */
-const silentWhileAvailable = droppingByPresence(
-  (effect, isAvailable) => isSend(effect, /^<iq[^>]*type="error"/) && [...isAvailable.values()].includes(true),
+const silentWhileAvailable = dropping(
+  (effect, _, { isAvailable }) => isSend(effect, /^<iq[^>]*type="error"/) && [...isAvailable.values()].includes(true),
 );
 
 /** Has the store forget what it is asked to set aside: whoever connects first takes it away from everybody else. */
@@ -51,7 +50,7 @@ const forgetful: CoreMaker = tampered(() => (effects) => effects.map((effect) =>
 
 /** All of them. */
 export const wrongCores: readonly WrongCore[] = [
-  { name: 'delivers live before what was stored', refutes: ['T4'], programme: 'a flush races live delivery', makeCore: tampered(() => (effects) => [...effects.filter(isLive), ...effects.filter((effect) => !isLive(effect))]) },
+  { name: 'delivers live before what was stored', refutes: ['T4'], programme: 'a flush races live delivery', makeCore: puttingFirst(isLive) },
   { name: 'loses what was held back for a flush', refutes: ['T1.a', 'T3'], programme: 'a flush races live delivery', makeCore: tampered(() => (effects) => (effects.some(isFlushed) ? effects.filter((effect) => !isLive(effect)) : effects)) },
   { name: 'delivers a held message twice', refutes: ['T3'], programme: 'a flush races live delivery', makeCore: tampered(() => (effects) => (effects.some(isFlushed) ? twice(effects, isLive) : effects)) },
   { name: 'forgets what it has not flushed', refutes: ['T3'], programme: 'a flush races live delivery', makeCore: without(/^<message.*<delay/) },
@@ -69,7 +68,7 @@ export const wrongCores: readonly WrongCore[] = [
   { name: 'takes a failure of the store for an answer', refutes: ['T12'], programme: 'the store fails to read what is kept', makeCore: reading((input) => (input.type === 'store.failed' ? { type: 'store.replied', request: input.request, reply: null } : input)) },
   {
     name: 'sends a copy without its identifier', refutes: ['T13'], programme: 'what is archived, and what is not',
-    makeCore: tampered(() => (effects) => effects.map((effect) => (isSend(effect, /<received /) ? { ...effect, xml: effect.xml.replace(/<stanza-id [^>]*>/, '') } : effect))),
+    makeCore: rewriting(/<received /, (xml) => xml.replace(/<stanza-id [^>]*>/, '')),
   },
   ...wrongReturns,
 ];

@@ -4,7 +4,18 @@ import { parse } from 'ltx';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input } from '../../../src/core/input.ts';
 import { enableXml, isStanza } from '../../world/acknowledging.ts';
-import { isSend, reading, stepping, tampered } from '../../world/tamper.ts';
+import {
+  attributeOf,
+  dropping,
+  goodbye,
+  isSend,
+  puttingFirst,
+  reading,
+  replacing,
+  rewriting,
+  stepping,
+  tampered,
+} from '../../world/tamper.ts';
 import type { CoreMaker } from '../../world/world.ts';
 import type { WrongCore } from './check.ts';
 
@@ -31,47 +42,25 @@ const sendingAgain = (change: (stanzas: readonly Effect[]) => readonly Effect[])
 
 /** Whatever a stream hears of stanzas, the streams hear too that were bound or resumed under its name before. */
 const manyOwners: CoreMaker = tampered(() => {
-  const names = new Map<string, string>();
-  const streams = new Map<string, string[]>();
+  /** By stream, and by the id of a session. */
+  const [owners, names] = [new Map<string, string>(), new Map<string, string | undefined>()];
   return (effects) =>
     effects.flatMap((effect): readonly Effect[] => {
       if (effect.type !== 'send') return [effect];
-      const name = /<jid>([^<]*)<|^<resumed[^>]* previd="([^"]*)"/.exec(effect.xml);
-      if (isSend(effect, /^<enabled/))
-        names.set(
-          / id="([^"]*)"/.exec(effect.xml)?.[1] ?? '',
-          [...streams].find(([, all]) => all.includes(effect.stream))?.[0] ?? '',
-        );
-      const jid = name?.[1] ?? names.get(name?.[2] ?? '');
-      if (jid !== undefined) streams.set(jid, [...(streams.get(jid) ?? []), effect.stream]);
-      const former = [...streams.values()].find((all) => all.at(-1) === effect.stream)?.slice(0, -1) ?? [];
-      return jid === undefined && isStanza(nameOf(effect.xml))
-        ? [effect, ...former.map((stream) => ({ ...effect, stream }))]
-        : [effect];
+      const { stream, xml } = effect;
+      if (nameOf(xml) === 'enabled') names.set(attributeOf(xml, 'id'), owners.get(stream));
+      const jid = nameOf(xml) === 'resumed' ? names.get(attributeOf(xml, 'previd')) : /<jid>([^<]*)</.exec(xml)?.[1];
+      if (jid !== undefined) owners.set(stream, jid);
+      const former = [...owners.keys()].filter((each) => owners.get(each) === owners.get(stream));
+      if (former.pop() !== stream || jid !== undefined || !isStanza(nameOf(xml))) return [effect];
+      return [effect, ...former.map((each) => ({ ...effect, stream: each }))];
     });
 });
 
 /** Tells everybody who has seen a resource that it is gone, as soon as its stream is lost. */
-const impatient: CoreMaker = tampered(() => {
-  const shown = new Map<string, { readonly stream: string; readonly xml: string }[]>();
-  const names = new Map<string, string>();
-  return (effects, input) => {
-    for (const effect of effects) {
-      if (effect.type !== 'send') continue;
-      const bound = /<jid>([^<]*)</.exec(effect.xml)?.[1];
-      if (bound !== undefined) names.set(effect.stream, bound);
-      const from = isSend(effect, /^<presence(?![^>]* type=)/) ? / from="([^"]*)"/.exec(effect.xml)?.[1] : undefined;
-      if (from !== undefined) shown.set(from, [...(shown.get(from) ?? []), effect]);
-    }
-    const lost = input.type === 'stream.lost' ? names.get(input.stream) : undefined;
-    const goodbyes = (shown.get(lost ?? '') ?? []).map(({ stream, xml }): Effect => ({
-      type: 'send',
-      stream,
-      xml: xml.replace('<presence', '<presence type="unavailable"'),
-    }));
-    return [...effects, ...goodbyes];
-  };
-});
+const impatient: CoreMaker = tampered(
+  () => (effects, input, memory) => (input.type === 'stream.lost' ? [...effects, ...memory.goodbyes] : effects),
+);
 
 /** A core that is told something more after each step. */
 const toldMore = (more: () => (effects: readonly Effect[], input: Input) => Input | undefined): CoreMaker =>
@@ -138,8 +127,6 @@ const keepsInbox: CoreMaker = toldMore(() => {
   };
 });
 
-const isGoodbye = (effect: Effect): boolean => isSend(effect, /^<presence[^>]* type="unavailable"/);
-
 /** All of them. */
 export const wrongReturns: readonly WrongCore[] = [
   {
@@ -158,12 +145,7 @@ export const wrongReturns: readonly WrongCore[] = [
     name: 'tells a client that comes back what the client has heard instead of what it has handled itself',
     refutes: ['T9.a'],
     programme: 'a client comes back three times',
-    makeCore: tampered(
-      () => (effects) =>
-        effects.map((effect) =>
-          isSend(effect, /^<resumed/) ? { ...effect, xml: withCount(effect.xml, (h) => h + 1) } : effect,
-        ),
-    ),
+    makeCore: rewriting(/^<resumed/, (xml) => withCount(xml, (h) => h + 1)),
   },
   {
     name: 'forgets the first stanza that is missing',
@@ -213,26 +195,16 @@ export const wrongReturns: readonly WrongCore[] = [
     name: 'tells others that a client is gone, and then deals out what it had',
     refutes: ['T9.d'],
     programme: 'a client comes back, or its time runs out',
-    makeCore: tampered(
-      () => (effects, input) =>
-        input.type === 'timer.fired'
-          ? [...effects.filter(isGoodbye), ...effects.filter((effect) => !isGoodbye(effect))]
-          : effects,
-    ),
+    makeCore: puttingFirst((effect, input) => input.type === 'timer.fired' && isSend(effect, goodbye)),
   },
   {
     name: 'stores what it deals out for each who had it',
     refutes: ['T3'],
     programme: 'three resources are away, and none comes back',
-    makeCore: tampered(
-      () => (effects, input) =>
-        input.type === 'timer.fired'
-          ? effects.flatMap((effect) =>
-              effect.type === 'store' && effect.operation.op === 'offline.append'
-                ? [effect, { ...effect, request: -effect.request }]
-                : [effect],
-            )
-          : effects,
+    makeCore: replacing((effect, input) =>
+      input.type === 'timer.fired' && effect.type === 'store' && effect.operation.op === 'offline.append'
+        ? [effect, { ...effect, request: -effect.request }]
+        : [effect],
     ),
   },
   {
@@ -251,9 +223,6 @@ export const wrongReturns: readonly WrongCore[] = [
     name: 'waits for ever for who is away',
     refutes: ['T8'],
     programme: 'three resources are away, and none comes back',
-    makeCore: tampered(
-      () => (effects) =>
-        effects.filter((effect) => effect.type !== 'startTimer' || !effect.timer.startsWith('session ')),
-    ),
+    makeCore: dropping((effect) => effect.type === 'startTimer' && effect.timer.startsWith('session ')),
   },
 ];

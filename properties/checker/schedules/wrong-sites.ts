@@ -3,7 +3,7 @@
 import { Element } from 'ltx';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input, StreamId } from '../../../src/core/input.ts';
-import { doubling, isOfClient, isSend, reading, tampered, without } from '../../world/tamper.ts';
+import { doubling, isOfClient, isSend, reading, replacing, tampered, without } from '../../world/tamper.ts';
 import type { Send, Tamper } from '../../world/tamper.ts';
 import { realCore } from '../../world/world.ts';
 import type { CoreMaker } from '../../world/world.ts';
@@ -89,14 +89,11 @@ const bouncesWhatIsGone: SiteMaker = tamperedHere(() => {
 });
 
 /** Shows a stranger who asks that somebody is there. */
-const showsToStrangers: SiteMaker = tamperedHere(() => {
-  const available = new Set<StreamId>();
-  return (effects, input) => {
-    if (input.type === 'stream.element' && input.element.name === 'presence' && isOfClient(input.stream)) available.add(input.stream);
-    const shown = '<presence from="juliet@verona.test/balcony" to="nurse@mantua.test/hall"/>';
-    return effects.map((effect) => (available.size > 0 && isSend(effect, /^<presence(?=[^>]*type="unsubscribed")/) && isLine(effect.stream) ? { ...effect, xml: shown } : effect));
-  };
-});
+const showsToStrangers: SiteMaker = at(here, replacing((effect, _, { isAvailable }) => {
+  const isRefusal = isSend(effect, /^<presence(?=[^>]*type="unsubscribed")/) && isLine(effect.stream);
+  const shown = '<presence from="juliet@verona.test/balcony" to="nurse@mantua.test/hall"/>';
+  return [isRefusal && isAvailable.size > 0 ? { ...effect, xml: shown } : effect];
+}));
 
 /** Another server says what it has had of a stream that was lost (XEP-0198 §5). */
 const isResumed = (input: Input): input is Extract<Input, { type: 'stream.element' }> => input.type === 'stream.element' && input.element.name === 'resumed';
