@@ -70,14 +70,9 @@ export class Network {
     return line !== undefined;
   }
 
-  /** Whether a server waits for a connection. */
-  isAttempted(site: Site, stream: StreamId): boolean {
-    return this.#attempts.some((each) => each.site === site.domain && each.stream === stream);
-  }
-
   /** Answers a server that waits for a connection: it is there, unless nobody serves the domain. */
   connect(site: Site, stream: StreamId): void {
-    const attempt = this.#take(site, stream);
+    const attempt = this.take(site, stream);
     if (attempt === undefined) return;
     const taker = this.#sites.find(({ domain }) => attempt.domain === domain || attempt.domain.endsWith(`.${domain}`));
     if (taker === undefined || taker === site)
@@ -92,13 +87,8 @@ export class Network {
     site.driver.step({ type: 'stream.opened', stream, channel: this.#channelTo(taker) });
   }
 
-  /** Answers it that there is none. */
-  refuse(site: Site, stream: StreamId): void {
-    if (this.#take(site, stream) !== undefined)
-      site.driver.step({ type: 'connect.failed', stream, condition: 'remote-server-timeout' });
-  }
-
-  #take(site: Site, stream: StreamId): Attempt | undefined {
+  /** Ends an attempt, if the server still waits for it. */
+  take(site: Site, stream: StreamId): Attempt | undefined {
     const place = this.#attempts.findIndex((each) => each.site === site.domain && each.stream === stream);
     return place < 0 ? undefined : this.#attempts.splice(place, 1)[0];
   }

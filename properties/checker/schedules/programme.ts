@@ -2,6 +2,8 @@
  *  In what order the clients and the store get their turns is not part of it: every order is tried. Not
  *  here: the orders (schedules.ts), the programmes themselves (programmes/). @module */
 import type { StoreOperation } from '../../../src/core/store/store.ts';
+import { wordsOf } from '../../arbitrary/history.ts';
+import type { Deed as DeedOfHistory } from '../../arbitrary/history.ts';
 import { stanzaOf } from '../../world/stanza.ts';
 
 /** One thing that a client does. */
@@ -15,16 +17,11 @@ export type Deed =
   | { readonly do: 'vanish' }
   /** Has the server acknowledge, and acknowledges itself, so that it can come back (XEP-0198 §3). */
   | { readonly do: 'enable' }
-  /** Says what it has heard; asks what the server has handled (XEP-0198 §4). */
-  | { readonly do: 'acknowledge' | 'request' }
+  /** Asks what the server has handled (XEP-0198 §4). */
+  | { readonly do: 'request' }
   /** Comes back to its session over another stream (XEP-0198 §5). */
   | { readonly do: 'resume' }
-  | { readonly do: 'available'; readonly priority: number }
-  | { readonly do: 'unavailable' }
-  | { readonly do: 'directed'; readonly to: string; readonly isAvailable: boolean }
-  | { readonly do: 'subscription'; readonly to: string; readonly type: 'subscribe' | 'subscribed' | 'unsubscribe' | 'unsubscribed' }
-  /** `isTyping`: it has no words, and is kept nowhere (XEP-0085). */
-  | { readonly do: 'message'; readonly to: string; readonly type: 'chat' | 'normal' | 'headline' | 'groupchat'; readonly isTyping?: true }
+  | Extract<DeedOfHistory, { do: 'available' | 'unavailable' | 'directed' | 'subscription' | 'message' }>
   /** Wants copies of what its user sends and gets elsewhere (XEP-0280); reads its archive (XEP-0313). */
   | { readonly do: 'carbons' | 'read' }
   | { readonly do: 'probe'; readonly to: string }
@@ -120,8 +117,6 @@ export const cut: Deed = { do: 'cut' };
 export const vanish: Deed = { do: 'vanish' };
 /** Asks for acknowledgements. */
 export const enable: Deed = { do: 'enable' };
-/** Acknowledges. */
-export const acknowledge: Deed = { do: 'acknowledge' };
 /** Asks what was handled. */
 export const request: Deed = { do: 'request' };
 /** Comes back. */
@@ -168,8 +163,7 @@ export const conceal = (of: string): Deed => ({ do: 'conceal', of });
 /** Several deeds in one write. */
 export const together = (...deeds: Deed[]): Deed => ({ do: 'together', deeds });
 
-/** The bare JID of a JID. */
-export const bareOf = (jid: string): string => (jid.includes('/') ? jid.slice(0, jid.indexOf('/')) : jid);
+export { bareOf } from '../../../src/judges/presence.ts';
 
 /** The stanzas that a client sends for a deed, in order.
  *  @param id names a message or an iq, and no other of the programme */
@@ -203,10 +197,10 @@ export function lineOf(client: Script, deed: Deed): string {
   const { jid, device } = client;
   const who = device === undefined ? jid : `${jid} (${device})`;
   switch (deed.do) {
-    case 'available': return `${who}: available, priority ${deed.priority}`;
-    case 'directed': return `${who}: ${deed.isAvailable ? 'available' : 'unavailable'} to ${deed.to}`;
-    case 'subscription': return `${who}: ${deed.type} to ${deed.to}`;
-    case 'message': return deed.isTyping === true ? `${who}: types a message to ${deed.to}` : `${who}: ${deed.type} message to ${deed.to}`;
+    case 'available':
+    case 'directed':
+    case 'subscription':
+    case 'message': return `${who}: ${wordsOf(deed)}`;
     case 'carbons': return `${who}: wants copies`;
     case 'read': return `${who}: reads its archive`;
     case 'probe': return `${who}: probes ${deed.to}`;

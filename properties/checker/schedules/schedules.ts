@@ -17,46 +17,24 @@ export interface Played {
   readonly run: Run;
 }
 
-interface Choice {
-  /** The moves to be tried, and which of them is. */
-  readonly awake: readonly Move[];
-  readonly chosen: number;
-  /** The moves that have been tried before something that they commute with. */
-  readonly asleep: readonly Move[];
-}
-
 /** Plays every schedule of a world, in a fixed order.
  *  @param commutes by default no two moves do */
 export function* schedulesOf(begin: () => World, commutes: Commuting = () => false): Generator<Played> {
-  let path: Choice[] = [];
-  for (;;) {
-    const world = begin();
-    const moves = path.map(({ awake, chosen }) => awake[chosen] as Move);
-    for (const move of moves) world.make(move);
-    let isComplete = true;
-    for (let possible = world.moves(); possible.length > 0; possible = world.moves()) {
-      const choice = choiceAfter(path.at(-1), possible, commutes);
-      const move = choice.awake[choice.chosen];
-      isComplete = move !== undefined;
-      if (move === undefined) break;
-      path.push(choice);
-      moves.push(move);
-      world.make(move);
+  /** @param asleep the moves that have been tried before something that they commute with */
+  function* from(world: World, moves: readonly Move[], asleep: readonly Move[]): Generator<Played> {
+    const possible = world.moves();
+    if (possible.length === 0) yield { moves, run: world.finish() };
+    const names = new Set(asleep.map((move) => JSON.stringify(move)));
+    // Without a move that is awake, every schedule that goes on from here is another one in a different order.
+    const awake = possible.filter((move) => !names.has(JSON.stringify(move)));
+    for (const [place, move] of awake.entries()) {
+      // The first move uses the world up.
+      const next = place === 0 ? world : begin();
+      if (place > 0) for (const earlier of moves) next.make(earlier);
+      next.make(move);
+      const tried = [...asleep, ...awake.slice(0, place)];
+      yield* from(next, [...moves, move], tried.filter((other) => commutes(other, move)));
     }
-    if (isComplete) yield { moves, run: world.finish() };
-    while (path.length > 0 && isLast(path.at(-1))) path.pop();
-    const last = path.at(-1);
-    if (last === undefined) return;
-    path = [...path.slice(0, -1), { ...last, chosen: last.chosen + 1 }];
   }
+  yield* from(begin(), [], []);
 }
-
-/** Without a move that is awake, every schedule that goes on from here is another one in a different order. */
-function choiceAfter(before: Choice | undefined, possible: readonly Move[], commutes: Commuting): Choice {
-  const made = before?.awake[before.chosen];
-  const asleep = before === undefined || made === undefined ? [] : [...before.asleep, ...before.awake.slice(0, before.chosen)].filter((move) => commutes(move, made));
-  const names = new Set(asleep.map((move) => JSON.stringify(move)));
-  return { awake: possible.filter((move) => !names.has(JSON.stringify(move))), chosen: 0, asleep };
-}
-
-const isLast = (choice: Choice | undefined): boolean => choice !== undefined && choice.chosen + 1 >= choice.awake.length;

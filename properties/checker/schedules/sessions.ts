@@ -46,7 +46,7 @@ export class Sessions {
   say(session: LiveSession, deed: Deed, id: string): void {
     session.said.push({ at: this.#driver.clock.now + 1, deed, id });
     if (deed.do === 'close' || deed.do === 'cut') session.end(deed.do);
-    else if (deed.do === 'vanish' || deed.do === 'enable' || deed.do === 'acknowledge') session[deed.do]();
+    else if (deed.do === 'vanish' || deed.do === 'enable') session[deed.do]();
     else if (deed.do === 'request') this.#driver.write(session.stream, requestXml);
     else for (const stanza of stanzasOf(deed, id)) session.send(stanza);
   }

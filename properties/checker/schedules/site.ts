@@ -1,5 +1,6 @@
 /** One server in the hands of a schedule: its core, its store and its sessions. Not here: what is between two of them
  *  (network.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaultConfig, defaultFederation } from '../../../src/core/config.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
@@ -29,7 +30,7 @@ export interface Surroundings {
 /** A server and what belongs to it alone. */
 export class Site {
   readonly domain: string;
-  readonly accounts: readonly string[];
+  readonly accounts: readonly BareJid[];
   readonly driver: Driver;
   readonly sessions: Sessions;
   readonly store: SlowStore;
@@ -43,7 +44,7 @@ export class Site {
     const core = makeCore(configOf(domain, programme));
     this.domain = domain;
     this.#surroundings = surroundings;
-    this.accounts = [...new Set(scripts.map(({ jid }) => bareOf(jid)))];
+    this.accounts = [...new Set(scripts.map(({ jid }) => bareOf(jid) as BareJid))];
     this.driver = new Driver(core, { carryOut: (effects) => this.#carryOut(effects) }, surroundings.clock);
     this.sessions = new Sessions(this.driver);
     this.store = new SlowStore(this.accounts, mayFail, (stream) => this.sessions.leavingOf(stream), setsAside);

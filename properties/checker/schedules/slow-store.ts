@@ -5,7 +5,6 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input, StreamId } from '../../../src/core/input.ts';
-import type { ArchivedMessage } from '../../../src/core/store/archive-operations.ts';
 import type { StoreOperation } from '../../../src/core/store/store.ts';
 import { accountsOf, contentsOf } from '../../world/contents.ts';
 import type { Contents } from '../../world/contents.ts';
@@ -33,7 +32,7 @@ interface Waiting {
 
 /** The requests that wait, and the store itself. */
 export class SlowStore {
-  readonly #contents: Contents;
+  readonly contents: Contents;
   readonly #mayFail: StoreOperation | undefined;
   readonly #leaving: (stream: StreamId) => Leaving;
   readonly #times = new Map<string, number>();
@@ -41,8 +40,8 @@ export class SlowStore {
   /** Requests that failed: never made, or refused. */
   readonly failures = { unsent: 0, store: 0 };
 
-  constructor(accounts: Iterable<string>, mayFail: StoreOperation | undefined, leaving: (stream: StreamId) => Leaving, setsAside = false) {
-    this.#contents = contentsOf([...accounts] as BareJid[], setsAside);
+  constructor(accounts: readonly BareJid[], mayFail: StoreOperation | undefined, leaving: (stream: StreamId) => Leaving, setsAside = false) {
+    this.contents = contentsOf(accounts, setsAside);
     this.#mayFail = mayFail;
     this.#leaving = leaving;
   }
@@ -83,7 +82,7 @@ export class SlowStore {
       this.#waiting.push({ ...waiting, isBehind: false });
       return undefined;
     }
-    if (turn === 'answer') return { type: 'store.replied', request: asked.request, reply: this.#contents.perform(asked.operation) };
+    if (turn === 'answer') return { type: 'store.replied', request: asked.request, reply: this.contents.perform(asked.operation) };
     this.failures[waiting.isBehind ? 'unsent' : 'store'] += 1;
     return { type: 'store.failed', request: asked.request };
   }
@@ -91,26 +90,12 @@ export class SlowStore {
   /** Answers what nobody waits for, in its order and at no time of its own: a message that is set aside is delivered already.
    *  @returns what the core is told; undefined when there is no such request */
   answerInPassing(): Input | undefined {
-    const served = new Set<string>();
-    for (const waiting of this.#waiting.filter(({ isBehind }) => !isBehind)) {
-      const { asked: { request, operation }, accounts } = waiting;
-      if (!accounts.some((account) => served.has(account)) && operation.op === 'offline.append' && operation.aside !== undefined) {
-        this.#waiting = this.#waiting.filter((other) => other !== waiting);
-        return { type: 'store.replied', request, reply: this.#contents.perform(operation) };
-      }
-      for (const account of accounts) served.add(account);
+    for (const { name, asked: { operation } } of this.#waiting) {
+      const isAside = operation.op === 'offline.append' && operation.aside !== undefined;
+      const answer = isAside ? this.make({ turn: 'answer', request: name }) : undefined;
+      if (answer !== undefined) return answer;
     }
     return undefined;
-  }
-
-  /** The messages in the archive of an account. */
-  archivedFor(account: string): readonly ArchivedMessage[] {
-    return this.#contents.archive(account as BareJid);
-  }
-
-  /** The messages that are kept for an account, as they were written. */
-  keptFor(account: string): readonly string[] {
-    return this.#contents.offline(account as BareJid).map(({ xml }) => xml);
   }
 }
 

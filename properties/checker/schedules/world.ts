@@ -1,7 +1,9 @@
 /** The servers of a programme in the hands of a schedule: at each moment there are some moves, somebody chooses one,
  *  and a core takes a step. A single server is the case in which the network stays empty. Not here: who chooses
  *  (schedules.ts), what a move is (moves.ts), what is between two servers (network.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../../src/core/effect.ts';
+import type { Contents } from '../../world/contents.ts';
 import type { Driver, StepClock } from '../../world/driver.ts';
 import { heardIn } from '../../world/transcript.ts';
 import { realCore } from '../../world/world.ts';
@@ -13,7 +15,8 @@ import type { Deed, Erasure, Programme, Script } from './programme.ts';
 import type { Arrived, Mishap, Run, Waiting } from './run.ts';
 import { Site } from './site.ts';
 import type { SiteMaker, Surroundings } from './site.ts';
-import type { SlowStore } from './slow-store.ts';
+
+const timeout = 'remote-server-timeout';
 
 /** One run under way. */
 export class World {
@@ -70,8 +73,9 @@ export class World {
       case 'connect':
         return this.#network.connect(this.#site(move.site), move.stream);
       case 'refuse':
-        if (this.#network.isAttempted(this.#site(move.site), move.stream)) this.#note('refused', move.site);
-        return this.#network.refuse(this.#site(move.site), move.stream);
+        if (this.#network.take(this.#site(move.site), move.stream) === undefined) return undefined;
+        this.#note('refused', move.site);
+        return this.#site(move.site).driver.step({ type: 'connect.failed', stream: move.stream, condition: timeout });
       case 'cut':
         if (this.#network.cut(move.line)) this.#note('cut');
         return undefined;
@@ -269,8 +273,8 @@ export class World {
     const sites = this.#sites;
     const fates = sites.flatMap((site) => site.fates);
     const census = sumOf(sites.map(({ driver }) => driver.core.census()));
-    const byAccount = <T>(read: (store: SlowStore, account: string) => T): Map<string, T> =>
-      new Map(sites.flatMap(({ accounts, store }) => accounts.map((account) => [account, read(store, account)])));
+    const byAccount = <T>(read: (contents: Contents, account: BareJid) => T): Map<string, T> =>
+      new Map(sites.flatMap(({ accounts, store }) => accounts.map((each) => [each, read(store.contents, each)])));
     return {
       sessions: sites.flatMap(({ sessions }) => sessions.all),
       fates: fates.filter(({ fate }) => fate !== 'routed'),
@@ -280,9 +284,9 @@ export class World {
       waiting: this.#waiting,
       ranOutAt: this.#ranOutAt,
       restedAt: this.#restedAt,
-      kept: byAccount((store, account) => store.keptFor(account).map((xml) => heardIn(xml, 0).id)),
-      archived: byAccount((store, account) =>
-        store.archivedFor(account).map(({ id, xml }) => ({ id: heardIn(xml, 0).id, number: id })),
+      kept: byAccount((contents, account) => contents.offline(account).map(({ xml }) => heardIn(xml, 0).id)),
+      archived: byAccount((contents, account) =>
+        contents.archive(account).map(({ id, xml }) => ({ id: heardIn(xml, 0).id, number: id })),
       ),
       failures: sumOf(sites.map(({ store }) => store.failures)),
       reports: sites.flatMap(({ reports }) => reports),

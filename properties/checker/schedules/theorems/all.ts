@@ -14,7 +14,7 @@ import {
   reachesWhoComes,
 } from './presence.ts';
 import { blockedIsSilent } from './privacy.ts';
-import { returnTheorems } from './returns.ts';
+import { acknowledgedIsReceived, goesOn, nobodyIsTold, fatesFirst, oneOwner } from './returns.ts';
 import type { ScheduleTheorem } from './theorem.ts';
 
 /** What is judged of each schedule of one server. */
@@ -33,7 +33,11 @@ export const localTheorems: readonly ScheduleTheorem[] = [
   nothingLeft,
   nothingBroken,
   everyDevice,
-  ...returnTheorems,
+  acknowledgedIsReceived,
+  goesOn,
+  nobodyIsTold,
+  fatesFirst,
+  oneOwner,
 ];
 
 /** What is judged of each schedule of two servers. */

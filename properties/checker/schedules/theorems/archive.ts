@@ -1,7 +1,7 @@
 /** What must hold of archives and copies in every schedule: T13. Not here: longer histories (archive.property.ts).
  *  @module */
 import { messageIn } from '../../../world/copies.ts';
-import { parse } from '../../../world/parse.ts';
+import { peek } from '../../../world/parse.ts';
 import type { Heard } from '../../../world/transcript.ts';
 import { bareOf } from '../programme.ts';
 import type { Run, Session } from '../run.ts';
@@ -13,26 +13,13 @@ interface Hearing {
   readonly id: string;
   /** Its number in the archive, if it says so. */
   readonly number: number | undefined;
-  readonly isError: boolean;
 }
 
-const known = new Map<string, Hearing | undefined>();
-
-/** Schedules repeat each other, so each stanza is read once. */
+/** Undefined for an error, and for what is no message. */
 function hearingOf({ name, to, xml }: Heard): Hearing | undefined {
-  if (name !== 'message') return undefined;
-  if (!known.has(xml)) {
-    const heard = messageIn(parse(xml), bareOf(to));
-    known.set(
-      xml,
-      heard && {
-        id: heard.message.attrs.id ?? '',
-        number: heard.archiveId === undefined ? undefined : Number.parseInt(heard.archiveId, 36),
-        isError: heard.message.attrs.type === 'error',
-      },
-    );
-  }
-  return known.get(xml);
+  const { message, archiveId } = (name === 'message' ? messageIn(peek(xml), bareOf(to)) : undefined) ?? {};
+  if (message === undefined || message.attrs.type === 'error') return undefined;
+  return { id: message.attrs.id ?? '', number: archiveId === undefined ? undefined : Number.parseInt(archiveId, 36) };
 }
 
 /** Whether a client wants copies and has read its archive since, and was there to the end. */
@@ -49,7 +36,7 @@ const isUpToDate = ({ said }: Session): boolean => {
 function faultOfSession(session: Session, run: Run, lasting: ReadonlySet<string>): string | undefined {
   const { jid, heard, said } = session;
   const archive = run.archived.get(bareOf(jid)) ?? [];
-  const hearings = heard.flatMap((each) => hearingOf(each) ?? []).filter(({ isError }) => !isError);
+  const hearings = heard.flatMap((each) => hearingOf(each) ?? []);
   const wrong = hearings.find(
     ({ id, number }) => lasting.has(id) && !archive.some((message) => message.id === id && message.number === number),
   );

@@ -1,5 +1,6 @@
 /** What the judges of two servers ask of a run. @module */
-import { parse } from '../../../world/parse.ts';
+import { presenceOf } from '../../../../src/judges/presence.ts';
+import { peek } from '../../../world/parse.ts';
 import type { Heard } from '../../../world/transcript.ts';
 import { bareOf, siteOf } from '../programme.ts';
 import type { Deed } from '../programme.ts';
@@ -59,18 +60,11 @@ export interface RoomWord {
   readonly isSpokenFor: boolean;
 }
 
-const words = new Map<string, RoomWord | undefined>();
-
 /** What a stanza of a room says to an occupant; undefined when it comes from no room, or says nothing. */
 export function roomWordOf({ name, xml, from }: { readonly name: string; readonly xml: string; readonly from: string }): RoomWord | undefined {
   if (name !== 'presence' || !from.includes('@rooms.')) return undefined;
-  if (!words.has(xml)) words.set(xml, readWord(xml, from));
-  return words.get(xml);
-}
-
-function readWord(xml: string, from: string): RoomWord | undefined {
-  const { attrs: { type }, ...element } = parse(xml);
-  const codes = element.children.flatMap((child) => (typeof child === 'string' || child.name !== 'x' ? [] : child.getChildren('status').map(({ attrs }) => String(attrs.code))));
+  const element = peek(xml);
+  const { type, codes = [] } = presenceOf(element);
   if (type !== undefined && type !== 'unavailable' && type !== 'error') return undefined;
   const says = type === undefined ? 'in' : type === 'error' ? 'refused' : 'out';
   // Of a room that is blocked the user's own server says that it is heard no more, and nothing else.

@@ -8,10 +8,11 @@ import type { Run, Session } from '../run.ts';
 import type { ScheduleTheorem } from './theorem.ts';
 
 /** The sessions whose clients acknowledge. */
-function* acknowledgedIn({ sessions }: Run): Generator<Session & { readonly acknowledged: Acknowledged }> {
-  for (const session of sessions)
-    if (session.acknowledged !== undefined) yield session as Session & { readonly acknowledged: Acknowledged };
-}
+const acknowledgedIn = ({ sessions }: Run): (Session & Acknowledged)[] =>
+  sessions.flatMap((session) => (session.acknowledged === undefined ? [] : { ...session, ...session.acknowledged }));
+
+const isGoodbyeOf = (jid: string, { name, from, type }: Heard): boolean =>
+  name === 'presence' && from === jid && type === 'unavailable';
 
 const hasHeard = ({ heard }: Session, id: string | undefined, until: number): boolean =>
   heard.some((each) => each.name === 'message' && each.id === id && each.at <= until);
@@ -25,7 +26,7 @@ export const acknowledgedIsReceived: ScheduleTheorem = {
   formula: '□ (acked(s) ⇒ O heard(s)) ∧ □ (h(a) ≤ |said|)',
   spec: ['XEP-0198 §4', 'XEP-0198 §6'],
   fault: ({ run }, premise) => {
-    const acknowledging = new Map([...acknowledgedIn(run)].map((session) => [session.jid, session]));
+    const acknowledging = new Map(acknowledgedIn(run).map((session) => [session.jid, session]));
     for (const { id, fate, routes = [], at } of run.fates) {
       const holders = run.sessions.filter(({ jid }) => routes.includes(jid));
       if (fate !== 'delivered' || !holders.every(({ jid }) => acknowledging.has(jid))) continue;
@@ -33,11 +34,7 @@ export const acknowledgedIsReceived: ScheduleTheorem = {
       if (!holders.some((session) => hasHeard(session, id, at)))
         return `message ${id} counts as delivered, and none of ${routes.join()} has heard it`;
     }
-    for (const {
-      jid,
-      heard,
-      acknowledged: { fault, told },
-    } of acknowledging.values()) {
+    for (const { jid, heard, fault, told } of acknowledging.values()) {
       if (fault !== undefined) return `${jid}: ${fault}`;
       for (const { at, handled } of told) {
         const early = run.fates.find(
@@ -70,10 +67,7 @@ export const goesOn: ScheduleTheorem = {
   formula: '□ (resumed(h) ⇒ out = out[0, h) · again(out[h, n)) · new)',
   spec: ['XEP-0198 §5'],
   fault: ({ run }, premise) => {
-    for (const {
-      jid,
-      acknowledged: { written, returns },
-    } of acknowledgedIn(run)) {
+    for (const { jid, written, returns } of acknowledgedIn(run)) {
       /** In the order of their numbers. */
       let numbered = written.filter(({ at }) => at < (returns[0]?.at ?? Infinity)).map(({ xml }) => xml);
       for (const [place, { at, stream, h }] of returns.entries()) {
@@ -111,15 +105,9 @@ export const nobodyIsTold: ScheduleTheorem = {
   spec: ['XEP-0198 §5', 'DESIGN D6'],
   fault: ({ run }, premise) => {
     for (const session of acknowledgedIn(run)) {
-      const {
-        jid,
-        said,
-        endedAt = Infinity,
-        acknowledged: { away },
-      } = session;
+      const { jid, said, endedAt = Infinity, away } = session;
       const isDue =
-        run.ranOutAt.includes(endedAt)
-        || run.sessions.some((other) => other !== session && other.jid === jid && other.boundAt === endedAt);
+        run.ranOutAt.includes(endedAt) || run.sessions.some((other) => other.jid === jid && other.boundAt === endedAt);
       if (isAway(session) && endedAt !== Infinity && !isDue)
         return `${jid} is away, and its session ends before its time is over`;
       const isMissed = (at: number): boolean =>
@@ -139,10 +127,7 @@ export const nobodyIsTold: ScheduleTheorem = {
           )
         )
           premise();
-        const goodbye = other.heard.find(
-          ({ name, from, type, at }) =>
-            name === 'presence' && from === jid && type === 'unavailable' && isMissed(at) && !isOwn(at),
-        );
+        const goodbye = other.heard.find((heard) => isGoodbyeOf(jid, heard) && isMissed(heard.at) && !isOwn(heard.at));
         if (goodbye !== undefined) return `${other.jid} hears that ${jid} has gone, which may come back`;
       }
     }
@@ -159,19 +144,13 @@ export const fatesFirst: ScheduleTheorem = {
   formula: '□ (expired(r) ⇒ ∀ m ∈ queue(r) : fate(m) before unavailable(r))',
   spec: ['XEP-0198 §5', 'DESIGN D6'],
   fault: ({ run }, premise) => {
-    for (const {
-      jid,
-      endedAt,
-      acknowledged: { written, away },
-    } of acknowledgedIn(run)) {
+    for (const { jid, endedAt, written, away } of acknowledgedIn(run)) {
       if (away.at(-1)?.until !== Infinity) continue;
       const queued = (heard: Heard): boolean =>
         heard.name === 'message' && written.some(({ xml }) => xml.includes(` id="${heard.id}"`));
       for (const other of run.sessions.filter((each) => each.jid !== jid && bareOf(each.jid) === bareOf(jid))) {
         const then = other.heard.filter(({ at }) => at === endedAt);
-        const goodbye = then.findIndex(
-          ({ name, from, type }) => name === 'presence' && from === jid && type === 'unavailable',
-        );
+        const goodbye = then.findIndex((heard) => isGoodbyeOf(jid, heard));
         if (goodbye < 0 || !then.some(queued)) continue;
         premise();
         if (then.slice(goodbye).some(queued))
@@ -191,12 +170,7 @@ export const oneOwner: ScheduleTheorem = {
   formula: '□ ∀ r : |{stream(r)}| ≤ 1',
   spec: ['XEP-0198 §5', 'RFC 6120 §7.7.2.2'],
   fault: ({ run }, premise) => {
-    for (const {
-      jid,
-      boundAt = Infinity,
-      heard,
-      acknowledged: { strays, returns },
-    } of acknowledgedIn(run)) {
+    for (const { jid, boundAt = Infinity, heard, strays, returns } of acknowledgedIn(run)) {
       if (returns.length > 0) premise();
       const stray = strays.find(({ name }) => isStanza(name));
       if (stray !== undefined) return `${jid} has another stream, and the old one still gets ${stray.xml}`;
@@ -211,12 +185,3 @@ export const oneOwner: ScheduleTheorem = {
     return undefined;
   },
 };
-
-/** All of them. */
-export const returnTheorems: readonly ScheduleTheorem[] = [
-  acknowledgedIsReceived,
-  goesOn,
-  nobodyIsTold,
-  fatesFirst,
-  oneOwner,
-];
