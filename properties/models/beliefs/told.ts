@@ -207,7 +207,7 @@ export const nobodyLeftBelieving: Model = {
       await run.rest();
       if (random.chance(0.4)) await scene.invite();
       for (let left = random.between(1, 5); left > 0; left -= 1) await scene.step(random);
-      await scene.comeOnline();
+      await scene.comeOnline(random.between(1, 2));
       if (random.chance(0.8)) await fail(run, scene, random);
       else {
         const isOfRooms = random.chance(0.5);

@@ -50,7 +50,7 @@ const setDisabled: Step = async (state, name, random) => {
 
 const remove: Step = async (state, name) => {
   if (!(await change(state, name, {}, () => state.control.remove(account)))) return;
-  if (state.room?.affiliation === 'member') state.room.affiliation = 'none';
+  if (state.room !== undefined) state.room.affiliation = 'none';
   state.account = undefined;
   state.connected.clear();
 };
@@ -165,15 +165,17 @@ export const operationsTakeEffect: Model = {
     + 'effect, in pages of any length; the sessions that it concerns have ended, and no others; and a client can log '
     + 'in, enter a room and reach another server exactly if it may.',
   spec: ['XEP-0133 §4', 'XEP-0045 §10', 'XEP-0484 §3.6'],
-  histories: 30,
+  histories: 50,
   async play(run) {
     const profile = { ...plainProfile, login: 'token' } as const;
     const config = { 'invitations.enabled': true, 'auth.maxDelayMs': 0, 'ports.https': 5443 };
     const state = await new State(run).start({ servers: 2, config, guardsLogins: true, profiles: [profile, profile] });
     const chosen = [run.random.pick(subjects), run.random.pick(subjects)].flat();
     state.site.clockSkewMs = CENTURY_MS;
+    const creations = chosen.filter(([name]) => name.endsWith('.create'));
     for (const random of run.steps(Math.min(12, 2 * chosen.length))) {
-      const [name, step] = random.pick(chosen);
+      const creation = random.chance(0.8) ? creations[run.stepCount - 1] : undefined;
+      const [name, step] = creation ?? random.pick(chosen);
       run.say(name);
       await step(state, name, random);
       await state.judgeLists(random.pick([1, 2, 50]));

@@ -71,13 +71,13 @@ export class State extends Stage {
       const rows = items.map((item) => fields.replace(/\w+/g, (field) => `${item[field]}`));
       run.expect(name, rows.sort(), expected.filter(Boolean).sort());
     };
-    const sessions = [...this.connected].map(({ jid }) => `${jid} connected tcp`);
+    const sessions = [...this.connected].map(({ jid }) => `${jid} connected tcp 192.0.2.1`);
     const devices = [...this.withToken].map((device) => (this.connected.has(device) ? device.jid : 'undefined'));
     const accounts = [account && `${JULIET} ${account.isDisabled} false`, `romeo@${DOMAIN} false false`];
     const members = room?.affiliation === 'none' ? [] : [`${JULIET} ${room?.affiliation}`];
     const lists = [
       expect('accounts.list', 'account isDisabled isAdmin', accounts),
-      expect('sessions.list', 'session state transport', sessions),
+      expect('sessions.list', 'session state transport ip', sessions),
       account && expect('devices.list', 'session', devices, { account: JULIET }),
       expect('rooms.list', 'room name', [room && `${ROOM} ${room.name}`]),
       room && expect('rooms.members', 'account affiliation', members, { room: ROOM }),

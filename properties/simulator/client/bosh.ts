@@ -157,7 +157,8 @@ export class BoshClient {
       this.#lines.delete(line);
       close(line.initiator);
       const [, length, text = ''] =
-        /^HTTP\/1\.1 200 .*?Content-Length: (\d+).*?\r\n\r\n(.*)/s.exec(String(Buffer.concat(chunks))) ?? [];
+        /^HTTP\/1\.1 200 .*?text\/xml.*?Content-Length: (\d+).*?\r\n\r\n(.*)/s.exec(String(Buffer.concat(chunks)))
+        ?? [];
       onAnswer(Buffer.byteLength(text) === Number(length) ? text : undefined);
     };
     attach(line.initiator, { data: (bytes) => void chunks.push(bytes), end: finish, reset: finish });

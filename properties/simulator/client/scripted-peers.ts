@@ -46,10 +46,7 @@ export const stages = {
   'a server of its own domain': ['server', authenticatedServer],
   'a new component': ['component', () => {}],
   'a component with a stream': ['component', (stream, { domain }) => openComponent(stream, `gateway.${domain}`)],
-  'a component with a wrong secret': [
-    'component',
-    (stream, { domain }) => shakeHands(stream, `gateway.${domain}`, 'wrong'),
-  ],
+  'a component with a wrong secret': ['component', guessedSecret],
   'a component': ['component', gateway],
 } satisfies Record<string, readonly [PeerKind, Step]>;
 
@@ -156,6 +153,11 @@ async function openComponent(stream: ClientStream, domain: string): Promise<void
 export async function shakeHands(stream: ClientStream, domain: string, secret = COMPONENT_SECRET): Promise<Element> {
   await openComponent(stream, domain);
   return ask(stream, `<handshake>${hash('sha1', stream.id + secret)}</handshake>`);
+}
+
+async function guessedSecret(stream: ClientStream, { domain }: Target): Promise<void> {
+  const { name } = await shakeHands(stream, `gateway.${domain}`, 'wrong');
+  if (name === 'handshake') throw new Granted('a domain to a component with a wrong secret');
 }
 
 async function gateway(stream: ClientStream, target: Target): Promise<void> {
