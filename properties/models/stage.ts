@@ -4,6 +4,7 @@
 import { Element } from 'ltx';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
 import type { AnyOrder } from '../../src/core/input.ts';
+import type { Fate } from '../../src/core/kernel/observer.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import type { Presence } from '../presence/people.ts';
@@ -150,11 +151,12 @@ export class Stage {
     else await this.act(`${session.name} loses its connection`, () => session.stream.cut('reset'));
   }
 
-  /** A client stops reading, with an answer of so many characters on its way. That fills its socket and has no fate. */
-  stall(session: Session, length: number): void {
+  /** A client stops reading.
+   *  @param length an answer of so many characters is on its way, which fills its socket and has no fate */
+  stall(session: Session, length = 0): void {
     this.run.say(`${session.name} stops reading, with ${length} characters unread`);
     session.stream.readAt(0);
-    session.send(`<iq type="get" id="${'x'.repeat(length)}">${ping}</iq>`);
+    if (length > 0) session.send(`<iq type="get" id="${'x'.repeat(length)}">${ping}</iq>`);
   }
 
   readOn(session: Session): void {
@@ -216,6 +218,8 @@ export class Stage {
   submit(name: string, attrs: Readonly<Record<string, string>>, ...children: readonly Element[]): void {
     const element = new Element(name, { ...attrs });
     for (const child of children) element.cnode(child);
+    const parts = children.map((child) => `${child.name} (${child.getText().length})`);
+    this.run.say(`the program: ${[name, ...Object.entries(attrs).flat(), ...parts].join(' ')}`);
     this.site.server.driver.feed({ type: 'stanza.submitted', element });
   }
 
@@ -232,6 +236,11 @@ export class Stage {
   /** The same of its messages, by {@link labelOf}. */
   messages(session: Session): string[] {
     return this.stanzas(session, 'message').map((message) => labelOf(message, session));
+  }
+
+  /** The fates that observers were told for a message. */
+  fatesOf(id: string): Fate[] {
+    return (this.world.reports.byId.get(id) ?? []).filter((report) => 'fate' in report);
   }
 
   /** What the component has read since this was last asked. */

@@ -30,6 +30,8 @@ export interface Habits {
 export class OtherDomain {
   readonly domain: string;
   readonly contact: string;
+  readonly guest: string;
+  readonly isComponent: boolean;
   /** The truth: its rooms' occupants as `room session`, and the contact's available resources. */
   readonly occupants = new Set<string>();
   readonly resources = new Set<string>();
@@ -53,6 +55,8 @@ export class OtherDomain {
     this.#habits = habits;
     this.domain = habits.isComponent ? 'gateway.verona.test' : 'far.rome.test';
     this.contact = `romeo@${this.domain}`;
+    this.guest = `guest@${this.domain}/lute`;
+    this.isComponent = habits.isComponent;
     world.network.scripted.set(this.domain, async ({ stream: asked }) => {
       await new Promise<void>((resolve) => world.loop.io(1, resolve));
       const { server } = world.siteOf(JULIET) as Site;
@@ -70,19 +74,10 @@ export class OtherDomain {
     });
   }
 
-  get isComponent(): boolean {
-    return this.#habits.isComponent;
-  }
-
-  get guest(): string {
-    return `guest@${this.domain}/lute`;
-  }
-
   /** Can be reached again; a component connects. */
   async connect(): Promise<void> {
     this.#isReachable = true;
-    const stream =
-      this.#habits.isComponent && this.#world.connect(JULIET, { kind: 'component', transport: 'starttls' });
+    const stream = this.isComponent && this.#world.connect(JULIET, { kind: 'component', transport: 'starttls' });
     if (!stream) return;
     this.#lines.push(stream.line);
     await shakeHands(stream, this.domain);

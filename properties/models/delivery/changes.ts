@@ -100,8 +100,7 @@ export const decidedAgain: Model = {
         scene.transmit(scene.draw(random, { origin: 'program', from: 'verona.test', to, type: 'headline' }));
       await run.rest();
       await scene.begin();
-      run.say(`${deaf.jid} stops reading`);
-      deaf.session.stream.readAt(0);
+      scene.stall(deaf.session);
       scene.predicted.deaf = deaf;
       const isSender = random.chance(0.35);
       // Behind an error that waits for its turn, another would be stored beyond the limit.

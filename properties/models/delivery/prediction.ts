@@ -169,7 +169,7 @@ export class Prediction {
 
   #write(account: Account, message: Message, verdict: Verdict, archiving: Archiving): void {
     const { hasAcks, offlineLimit } = this.#premises;
-    const chosen = chosenOf(verdict, message);
+    const chosen = chosenOf(verdict.eligible, message.type);
     for (const client of chosen) this.#read(client, message);
     const others = account.clients.filter((client) => !chosen.includes(client));
     const receivers = [...chosen, ...this.#copyReceived(account, message, others)].filter((each) => each !== this.deaf);
@@ -227,7 +227,7 @@ export class Prediction {
   #noteDecision({ clients }: Account, message: Message, verdict: Verdict): void {
     const jids = (some: readonly Client[]): string[] => some.map(({ jid }) => jid);
     const routes = clients.map((each) => [each.jid, each.priority, hasOptedOut(each), !admits(each, message)]);
-    const choice = [verdict.reach, jids(verdict.eligible), jids(chosenOf(verdict, message))];
+    const choice = [verdict.reach, jids(verdict.eligible), jids(chosenOf(verdict.eligible, message.type))];
     const decision = [message.from, message.to, message.to.includes('/'), routes, ...choice];
     this.facts.set(`decision about ${nameOf(message)}`, JSON.stringify(decision));
   }

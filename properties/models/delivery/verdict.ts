@@ -50,8 +50,10 @@ export interface Verdict {
   readonly reasons: readonly string[];
 }
 
-export const hasOptedOut = ({ priority = 0 }: Client): boolean => priority < 0;
-export const isAvailable = ({ priority }: Client): boolean => priority !== undefined;
+type Ranked = Pick<Client, 'priority'>;
+
+export const hasOptedOut = ({ priority = 0 }: Ranked): boolean => priority < 0;
+export const isAvailable = ({ priority }: Ranked): boolean => priority !== undefined;
 export const isRefusal = ({ reach }: Verdict): boolean => reach === 'bounce' || reach === 'drop';
 
 /** A client goes by its active list, or else by the block list of its account; never by both. */
@@ -99,7 +101,7 @@ export function verdictOf(account: Account, message: Message, isArchived = false
 }
 
 /** The available clients of the highest priority, or for a headline all available ones; if there is none, all. */
-export function chosenOf({ eligible }: Verdict, { type }: Message): readonly Client[] {
+export function chosenOf<T extends Ranked>(eligible: readonly T[], type = 'chat'): readonly T[] {
   const available = eligible.filter(isAvailable);
   const highest = Math.max(...available.map(({ priority = 0 }) => priority));
   if (available.length === 0) return eligible;

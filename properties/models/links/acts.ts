@@ -18,9 +18,9 @@ const RETURN_MS = 10_000;
 /** A ping follows a stanza within so long. */
 const PING_MS = 210;
 
-export function submit({ run, sessions, link }: Scene, stanza: Stanza): void {
+export function submit({ run, world, link }: Scene, stanza: Stanza): void {
   run.say(`juliet/${stanza.from}: ${stanza.kind} ${stanza.id} to ${stanza.to}`);
-  sessions.find(({ jid }) => jid.endsWith(stanza.from))?.send(xmlOf(stanza));
+  world.sessions.find(({ jid }) => jid.endsWith(stanza.from))?.send(xmlOf(stanza));
   link.submit(stanza);
 }
 

@@ -2,7 +2,6 @@
  *  the comparison with the model after each step. Not here: the steps (acts.ts). @module */
 import type { Element } from 'ltx';
 import type { ConnectFailure, StreamId } from '../../../src/core/input.ts';
-import type { Session } from '../../simulator/client/session.ts';
 import { Line } from '../../simulator/environment/line.ts';
 import type { Peer, Server } from '../../simulator/environment/server.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
@@ -84,10 +83,6 @@ export class Scene extends Stage {
     return this;
   }
 
-  get sessions(): readonly Session[] {
-    return this.world.sessions;
-  }
-
   /** Makes a connection between the two servers; the other one's unless this one has asked for it. */
   connect(peer: Omit<Peer, 'kind'>): Wire {
     const line = new Line(this.world.loop, this.run.random, { latencyMs: 0, bufferBytes: 1 << 20 }, false);
@@ -129,7 +124,7 @@ export class Scene extends Stage {
     run.expect('the link is', this.#state, link.state);
     if (link.hasStopped) return;
     const dueReads = link.outbox.dueReads.splice(0);
-    for (const session of this.sessions) {
+    for (const session of world.sessions) {
       const name = session.jid.replace(/.*\//, '');
       const isTheirs = (heard: Element | string): heard is Element => !(heard as Element).attrs?.from?.match(OURS);
       const read = run

@@ -80,8 +80,7 @@ async function step(run: ModelRun, scene: Scene, random: Random, all: readonly A
     return isAccepted && admits && (isForAccount || each === addressee || hasCopy);
   };
   const due = all.filter((each) => each.isRegistered && isWoken(each));
-  const woken = scene.take().map(({ node }) => node);
-  run.expect('woken are', woken.sort(), due.map(({ device }) => device.name).sort());
+  run.expect('woken are', scene.takeNodes(), due.map(({ device }) => device.name).sort());
   const skipped = isStored && isAccepted ? ['push-skipped no-device'] : [];
   run.expect('observers', scene.explanationsOf(id), due.length > 0 ? due.map(() => `push-sent ${SERVICE}`) : skipped);
 }

@@ -30,11 +30,7 @@ async function retries(run: ModelRun, scene: Scene, failures: number): Promise<v
     await world.loop.pass(1_000 * 2 ** retry - 700);
     run.expect('before the pause is over, the service is told', scene.take(), []);
     await world.loop.pass(800);
-    run.expect(
-      `retry ${retry} is for`,
-      scene.take().map(({ node }) => node),
-      [phone.name],
-    );
+    run.expect(`retry ${retry} is for`, scene.takeNodes(), [phone.name]);
   }
 }
 
@@ -79,8 +75,7 @@ export const refusals: Model = {
         const isKnown = count < MOST_REFUSALS;
         const nodes = (isKnown ? [...others, phone] : others).map(({ name }) => name);
         const refused = isKnown && answer !== 'result' ? [`push-refused ${SERVICE} ${answer}`] : [];
-        const told = scene.take().map(({ node }) => node);
-        run.expect('the nodes that are told', told.sort(), nodes);
+        run.expect('the nodes that are told', scene.takeNodes(), nodes);
         run.expect(`observers of ${id}`, scene.explanationsOf(id), [
           ...refused,
           ...(nodes.length === 0 ? ['push-skipped no-device'] : []),

@@ -29,25 +29,20 @@ interface Registration {
   readonly by: Session;
 }
 
-class History {
+class History extends Scene {
   /** The oldest first. */
   #all: Registration[] = [];
-  readonly #scene: Scene;
-
-  constructor(scene: Scene) {
-    this.#scene = scene;
-  }
 
   /** The same service and node replace an earlier registration, and the oldest gives way to the eleventh. */
   async enable(random: Random, device = this.#deviceOf(random), node = random.pick(NODES)): Promise<void> {
-    const by = await this.#scene.online(device);
+    const by = await this.online(device);
     const [service, secret] = [random.pick(SERVICES), random.chance(0.5) ? random.text(4) : undefined];
     const field = `<field var="secret"><value>${secret}</value></field>`;
     const form = secret === undefined ? '' : `<x xmlns="${NS.dataForms}" type="submit">${field}</x>`;
     // Sometimes node and form are as long as they may be, or one character longer.
     const surplus = random.chance(0.15) ? random.below(2) : undefined;
     const padded = surplus === undefined ? node : node.padEnd(MOST_CHARACTERS + surplus - form.length, 'n');
-    if (surplus === 1) return this.#scene.set(by, enabling(padded, service, form), 'resource-constraint');
+    if (surplus === 1) return this.set(by, enabling(padded, service, form), 'resource-constraint');
     if (!(await this.#change(by, enabling(padded, service, form), random))) return;
     this.#drop(service, padded);
     this.#all = [...this.#all, { service, node: padded, secret, by }].slice(-MOST_SERVICES);
@@ -58,12 +53,12 @@ class History {
   }
 
   async disable(random: Random): Promise<void> {
-    const session = await this.#scene.online(this.#deviceOf(random));
+    const session = await this.online(this.#deviceOf(random));
     const { service, node, attribute } = this.#named(random);
     const request = `<disable xmlns="${NS.push}" jid="${service}"${attribute}/>`;
     if (this.#all.some(isNamed(service, node)) && random.chance(0.3)) {
       this.#fail('document.write');
-      await this.#scene.set(session, request, 'internal-server-error');
+      await this.set(session, request, 'internal-server-error');
       return;
     }
     if (await this.#change(session, request, random)) this.#drop(service, node);
@@ -71,7 +66,7 @@ class History {
 
   async askWrongly(random: Random): Promise<void> {
     const request = `<${random.pick(['enable', 'disable'])} xmlns="${NS.push}"${random.pick(['', ' jid="a@@b"'])}/>`;
-    await this.#scene.set(await this.#scene.online(this.#deviceOf(random)), request, 'jid-malformed');
+    await this.set(await this.online(this.#deviceOf(random)), request, 'jid-malformed');
   }
 
   /** Only the service itself cancels a registration, and only by the affiliation `none` (§8). */
@@ -81,78 +76,77 @@ class History {
     const affiliation = random.chance(0.7) ? 'none' : 'publish-only';
     const child = `<affiliation jid="${JULIET}" affiliation="${affiliation}"/>`;
     const pubsub = `<pubsub xmlns="${NS.pubsub}"${attribute}>${child}</pubsub>`;
-    this.#scene.run.say(`${from}: affiliation ${affiliation}${attribute}`);
-    this.#scene.service.send(`<message from="${from}" to="${JULIET}">${pubsub}</message>`);
-    await this.#scene.run.rest();
+    this.run.say(`${from}: affiliation ${affiliation}${attribute}`);
+    this.service.send(`<message from="${from}" to="${JULIET}">${pubsub}</message>`);
+    await this.run.rest();
     if (affiliation === 'none') this.#drop(from, node);
   }
 
   /** What remains is what the session that sets the password has enabled itself, and what is enabled afterwards. */
   async changePassword(random: Random): Promise<void> {
     const device = this.#deviceOf(random);
-    const session = random.chance(0.7) ? await this.#scene.online(device) : undefined;
+    const session = random.chance(0.7) ? await this.online(device) : undefined;
     const failures = random.pick([0, 0, 1, 1, 2]);
     this.#fail('document.write', failures);
     const fields = `<username>juliet</username><password>${PASSWORD}</password>`;
-    if (session !== undefined) await this.#scene.set(session, `<query xmlns="${NS.register}">${fields}</query>`);
-    else await this.#scene.order({ type: 'password.changed', account: JULIET });
+    if (session !== undefined) await this.set(session, `<query xmlns="${NS.register}">${fields}</query>`);
+    else await this.order({ type: 'password.changed', account: JULIET });
     const hasRoom = this.#all.length < MOST_SERVICES;
     this.#all = this.#all.filter(({ by }) => by === session);
     if (failures === 0) return;
     if (failures === 1) {
-      this.#scene.faults.heal();
+      this.faults.heal();
       // The registrations that are to end still count towards the limit until the retry.
       if (hasRoom && random.chance(0.6)) await this.enable(random, device, 'later');
-      if (random.chance(0.5)) await this.#scene.leave(device.session);
+      if (random.chance(0.5)) await this.leave(device.session);
     }
-    await this.#scene.run.rest(failures * RETRY_MS);
+    await this.run.rest(failures * RETRY_MS);
   }
 
   async comeOrGo(random: Random): Promise<void> {
     const device = this.#deviceOf(random);
-    await (device.session === undefined ? this.#scene.online(device) : this.#scene.leave(device.session));
+    await (device.session === undefined ? this.online(device) : this.leave(device.session));
   }
 
   /** Registrations outlive a restart, also for a session that begins while the store can't read them. */
-  async restart(random: Random): Promise<void> {
-    await this.#scene.restart();
+  async restartServer(random: Random): Promise<void> {
+    await this.restart();
     if (random.chance(0.3)) return;
     if (random.chance(0.7)) this.#fail('document.read');
-    await this.#scene.online(this.#deviceOf(random));
+    await this.online(this.#deviceOf(random));
   }
 
   async removeAccount(): Promise<void> {
-    await this.#scene.order({ type: 'account.removing', account: JULIET });
-    await this.#scene.site.addAccount(JULIET);
+    await this.order({ type: 'account.removing', account: JULIET });
+    await this.site.addAccount(JULIET);
     this.#all = [];
   }
 
   async probe(random: Random): Promise<void> {
-    this.#scene.faults.heal();
-    const calls = Array.from({ length: random.pick([1, 1, 2]) }, () => this.#scene.write(JULIET, 'chat', CALL));
-    await this.#scene.run.rest();
-    const told = this.#scene.take().map(({ service, node, options }) => lineOf(service, node, options));
+    this.faults.heal();
+    const calls = Array.from({ length: random.pick([1, 1, 2]) }, () => this.write(JULIET, 'chat', CALL));
+    await this.run.rest();
+    const told = this.take().map(({ service, node, options }) => lineOf(service, node, options));
     const due = this.#all.map(({ service, node, secret }) => lineOf(service, node, secret && { secret }));
-    this.#scene.run.expect('the services are told', told.sort(), calls.flatMap(() => due).sort());
+    this.run.expect('the services are told', told.sort(), calls.flatMap(() => due).sort());
   }
 
   /** Asks for a change. Its session may end while the store writes it, and the write may fail.
    *  @returns whether the change is made */
   async #change(session: Session, payload: string, random: Random): Promise<boolean> {
-    const scene = this.#scene;
-    if (!this.#scene.run.interrupts || random.chance(0.6)) return scene.set(session, payload).then(() => true);
-    scene.faults.hold('document.write', { where });
-    scene.request(session, ['set', payload]);
-    await scene.settle();
-    await scene.leave(session, 'cut');
-    const outcome = scene.faults.held.length > 0 && random.chance(0.4) ? 'fail' : 'perform';
-    await scene.act(`the store is to ${outcome} the write`, () => scene.faults.release(outcome));
-    scene.faults.heal();
+    if (!this.run.interrupts || random.chance(0.6)) return this.set(session, payload).then(() => true);
+    this.faults.hold('document.write', { where });
+    this.request(session, ['set', payload]);
+    await this.settle();
+    await this.leave(session, 'cut');
+    const outcome = this.faults.held.length > 0 && random.chance(0.4) ? 'fail' : 'perform';
+    await this.act(`the store is to ${outcome} the write`, () => this.faults.release(outcome));
+    this.faults.heal();
     return outcome === 'perform';
   }
 
   #deviceOf(random: Random): Device {
-    return random.pick([this.#scene.phone, this.#scene.desk]);
+    return random.pick([this.phone, this.desk]);
   }
 
   /** A service with one node or with all; mostly one that is registered. */
@@ -168,8 +162,8 @@ class History {
   }
 
   #fail(op: 'document.read' | 'document.write', count = 1): void {
-    if (count > 0) this.#scene.run.say(`the store is to refuse ${op} of the registrations, ${count} times`);
-    this.#scene.faults.fail(op, { where, count });
+    if (count > 0) this.run.say(`the store is to refuse ${op} of the registrations, ${count} times`);
+    this.faults.fail(op, { where, count });
   }
 }
 
@@ -187,7 +181,7 @@ const acts = [
   [2, 'cancel'],
   [3, 'changePassword'],
   [2, 'comeOrGo'],
-  [1.5, 'restart'],
+  [1.5, 'restartServer'],
   [0.6, 'removeAccount'],
 ] as const;
 
@@ -204,8 +198,7 @@ export const registrations: Model = {
   async play(run) {
     const profileOf = (login: Profile['login']): Profile => ({ ...plainProfile, management: 'acks', login });
     const profiles = [profileOf(run.random.pick(['plain', 'plain', 'sasl2'])), profileOf('plain')];
-    const scene = await new Scene(run).start({ profiles, store: run.vary('store', 'memory', 'batched') });
-    const history = new History(scene);
+    const history = await new History(run).start({ profiles, store: run.vary('store', 'memory', 'batched') });
     for (const random of run.steps(run.has('registration') ? 2 : 0)) await history.enable(random);
     for (const random of run.steps(8)) {
       await history[random.weighted(acts)](random);

@@ -122,22 +122,16 @@ function perform(scene: Scene, sleeper: Sleeper, random: Random, longLine: numbe
 
 /** Observers learn until when a message waits, and why one is dropped.
  *  @param start when the connection was lost, by the world's clock */
-function checkExplanations(run: ModelRun, { world: { reports } }: Scene, sleeper: Sleeper, start: number): void {
-  for (const { id, wait } of reports.waiting) {
+function checkExplanations(run: ModelRun, scene: Scene, sleeper: Sleeper, start: number): void {
+  for (const { id, wait } of scene.world.reports.waiting) {
     if (wait.code !== 'resumption') continue;
     const seconds = Math.round((wait.expiresAt - EPOCH - start) / 1_000);
     run.expect(`observers learn that ${id} waits until`, seconds, sleeper.endsAt);
   }
   const due = sleeper.isOverflowed ? ['session-queue-full'] : sleeper.hasEnded ? ['session-ended'] : [];
   for (const id of sleeper.passing) {
-    const drops = (reports.byId.get(id) ?? []).flatMap((each) =>
-      'fate' in each && each.fate === 'dropped' ? each : [],
-    );
-    run.expect<unknown[]>(
-      `${id} is dropped for`,
-      drops.map(({ reason }) => reason?.code),
-      due,
-    );
+    const reasons = scene.fatesOf(id).flatMap(({ fate, reason }) => (fate === 'dropped' ? reason?.code : []));
+    run.expect<unknown[]>(`${id} is dropped for`, reasons, due);
   }
 }
 

@@ -15,20 +15,7 @@ const STEP_SECONDS = 10;
 const PADDING = `<pad xmlns="urn:example:other">${'x'.repeat(16_000)}</pad>`;
 const config = { 'resumption.queueBytes': 30_000 };
 
-type Act =
-  | 'write'
-  | 'freeze'
-  | 'read'
-  | 'read what is stored'
-  | 'acknowledge one'
-  | 'cut'
-  | 'close'
-  | 'miscount'
-  | 'log in'
-  | 'log in and freeze'
-  | 'enable';
-
-const actsOf: Readonly<Record<State, readonly Act[]>> = {
+const actsOf = {
   awake: ['write', 'freeze', 'freeze', 'freeze', 'cut', 'close', 'close', 'close'],
   frozen: [
     'write',
@@ -46,7 +33,9 @@ const actsOf: Readonly<Record<State, readonly Act[]>> = {
   'caught up': ['write', 'write', 'read', 'cut'],
   detached: ['write', 'log in'],
   absent: ['write', 'log in', 'log in and freeze', 'log in and freeze', 'log in and freeze'],
-};
+} as const satisfies Record<State, readonly string[]>;
+
+type Act = (typeof actsOf)[State][number];
 
 class History {
   readonly phone = new App('awake');
@@ -181,8 +170,8 @@ export const timely: Model = {
       await loop.pass(STEP_SECONDS * 1_000);
       const published = scene.take();
       for (const [name, app] of Object.entries({ phone, desk })) {
-        const told = published.flatMap(({ node, at, summary }) => {
-          return node === name ? `${Math.round((at - start) / 1_000)} s: ${summary['last-message-body']}` : [];
+        const told = published.flatMap(({ node, at, text }) => {
+          return node === name ? `${Math.round((at - start) / 1_000)} s: ${text}` : [];
         });
         app.pass(STEP_SECONDS);
         run.expect(`the ${name} is woken`, told, app.due.splice(0));

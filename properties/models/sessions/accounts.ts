@@ -99,15 +99,11 @@ class Account {
 /** What can happen to the account as it is, each with its weight. */
 function actsOn(scene: Scene, model: Account, random: Random, romeo: Connection) {
   const { isSpread } = model;
-  const { faults, site, run } = scene;
+  const { faults, site, run, choice: act } = scene;
   const { driver } = site.server;
   const among = (...states: Client['state'][]): Client | undefined =>
     model.clients.findLast((client) => states.includes(client.state) && client !== model.removal?.asker);
   const [user, challenged] = [among('bound'), among('challenged', 'barred')];
-  const act = (weight: number | false | undefined, words: string, perform: () => unknown): [number, () => unknown] => [
-    weight || 0,
-    () => (run.say(words), perform()),
-  ];
   const remove = (asker?: Client): void => {
     if (model.admits) faults.hold('account.list');
     if (asker === undefined) driver.feed({ type: 'account.removing', account });

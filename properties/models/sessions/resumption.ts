@@ -142,10 +142,7 @@ function resume(scene: Scene, model: Sessions, random: Random, session: Session)
 function actsOn(scene: Scene, model: Sessions, random: Random, session: Session, romeo: Connection) {
   const { state, connection, isBusy, name } = session;
   const isIdle = state === 'connected' && !isBusy;
-  const act = (weight: number | false, words: string, perform: () => void): [number, () => void] => [
-    weight || 0,
-    () => (words && scene.run.say(`${name}: ${words}`), perform()),
-  ];
+  const act: Scene['choice'] = (weight, words, deed) => scene.choice(weight, words && `${name}: ${words}`, deed);
   return [
     act(isIdle ? 2 : 6, '', () => resume(scene, model, random, session)),
     act(model.live.includes(session) && 1, '', () => begin(scene, model, random, session)),

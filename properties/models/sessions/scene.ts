@@ -30,6 +30,10 @@ export class Scene extends Stage {
     this.faults.hold('document.read', { account: NURSE, count: Infinity });
   }
 
+  /** An entry for `Random.weighted` that tells the dialogue what it does. */
+  readonly choice = (weight: number | false | undefined, words: string, deed: () => unknown) =>
+    [weight || 0, () => (words && this.run.say(words), deed())] as const;
+
   /** Lets a slot pass. */
   async pass(): Promise<void> {
     await this.world.loop.pass(SLOT_MS);

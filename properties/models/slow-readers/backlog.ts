@@ -1,5 +1,6 @@
 /** The model of what is held back for the clients of one account whose sockets are full. Spec:
  *  docs/explanation/delivery.md, docs/explanation/privacy.md. Not here: its histories (full-socket.ts). @module */
+import { chosenOf } from '../delivery/verdict.ts';
 
 /** A session of the account, as far as it decides what it gets. */
 export interface Reader {
@@ -86,18 +87,11 @@ export class Backlog {
       return void this.ends.set(label, 'dropped no-such-session');
     const willing = (named.length > 0 ? named : this.readers).filter(({ denied }) => denied !== from);
     if (willing.length === 0) return void this.ends.set(label, 'dropped blocked-by-recipient');
-    const rankOf = ({ priority }: Reader): number => (priority === undefined ? -1 : kind === 'chat' ? priority : 0);
-    const chosen = willing.filter((reader) => rankOf(reader) === Math.max(...willing.map(rankOf)));
-    const ready = chosen.filter(({ isFull }) => !isFull);
+    const chosen = chosenOf(willing, kind);
+    const ready = chosen.filter(({ isFull }) => !isFull).map(({ jid }) => jid);
     if (ready.length === 0) return void this.entries.push(message);
     for (const reader of chosen) this.offer({ kind: 'shared', label, from, to: reader });
-    this.ends.set(
-      label,
-      `delivered written ${ready
-        .map(({ jid }) => jid)
-        .toSorted()
-        .join(' ')}`,
-    );
+    this.ends.set(label, `delivered written ${ready.sort().join(' ')}`);
   }
 
   #refuse({ kind, label }: Entry, reason: string): void {

@@ -61,7 +61,6 @@ export const behindArchive: Model = {
     };
     const send = (type: string, from: string, to: Session): void => {
       const id = `${type}${world.nextNumber()}`;
-      run.say(`${from}: ${id} to ${to.name}`);
       stage.submit('message', { type, id, from, to: to.jid }, text('body'));
       waiting.push({ id, senders: type === 'groupchat' ? [from, ROOM] : [from], to, isAtArchive: type === 'chat' });
     };

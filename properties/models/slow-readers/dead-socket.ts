@@ -19,22 +19,17 @@ const [BUFFER, LONG] = [4_096, 33_000];
 
 type Client = Holder & { readonly session: Session };
 
-class History {
-  readonly #stage: Stage;
+class Scene extends Stage {
   readonly #receipts = new Receipts();
   readonly #online = new Map<string, Client>();
   #hasSentLong = false;
-
-  constructor(stage: Stage) {
-    this.#stage = stage;
-  }
 
   async step(random: Random, names: readonly string[]): Promise<void> {
     const jid = `${JULIET}/${random.pick(names)}`;
     const client = this.#online.get(jid);
     const act = random.weighted<() => unknown>([
       [4, () => this.#write(random, jid)],
-      [client === undefined ? 5 : 0, () => this.logIn(random, jid)],
+      [client === undefined ? 5 : 0, () => this.arrive(random, jid)],
       [client === undefined ? 0 : client.isStalled ? 1 : 5, () => client && this.#toggleReading(client)],
       [client?.unread.length ? 6 : 0, () => client && this.#die(random, client)],
       [client?.isStalled === false ? 0.7 : 0, () => client && this.#answer(client)],
@@ -44,14 +39,13 @@ class History {
     await this.judge();
   }
 
-  async logIn(random: Random, jid: string): Promise<void> {
+  async arrive(random: Random, jid: string): Promise<void> {
     const [priority, acknowledges, hasCarbons] = [random.pick([0, 0, 1]), random.chance(0.25), random.chance(0.5)];
     const management = acknowledges ? 'acks' : 'none';
-    const session = await this.#stage.logIn(jid, { management, carbons: hasCarbons });
+    const session = await this.logIn(jid, { management, carbons: hasCarbons });
     const client = { session, jid, priority, acknowledges, hasCarbons, isStalled: false, unread: [] };
     if (random.chance(0.5)) this.#toggleReading(client);
-    this.#stage.run.say(`${session.name} is available with priority ${priority}`);
-    session.broadcast(priority);
+    this.broadcast(session, priority);
     this.#online.set(jid, client);
     this.#receipts.add(client);
     await this.judge();
@@ -63,30 +57,30 @@ class History {
       await this.#die(random, client);
       await this.judge();
     }
-    if (this.#online.size === 0) await this.logIn(random, `${JULIET}/last`);
+    if (this.#online.size === 0) await this.arrive(random, `${JULIET}/last`);
   }
 
   async judge(): Promise<void> {
-    await this.#stage.run.rest();
+    await this.run.rest();
     const inOrder = (labels: string[]): string[] => (this.#receipts.isOrderLost ? labels.toSorted() : labels);
     for (const client of [...this.#online.values()].filter(({ isStalled }) => !isStalled))
-      this.#stage.run.expect(
+      this.run.expect(
         `${client.session.name} reads`,
-        inOrder(this.#stage.messages(client.session)),
+        inOrder(this.messages(client.session)),
         inOrder(this.#receipts.read(client)),
       );
     for (const message of this.#receipts.messages)
-      this.#stage.run.expect(`the reports of ${message.id}`, this.#reportsOf(message), message.reports);
-    const waiting = new Set(this.#stage.world.reports.waiting.map(({ id }) => id));
+      this.run.expect(`the reports of ${message.id}`, this.#reportsOf(message), message.reports);
+    const waiting = new Set(this.world.reports.waiting.map(({ id }) => id));
     const unreceived = this.#receipts.messages.filter(({ open, receivers }) => open.size > 0 && receivers.size === 0);
-    this.#stage.run.expect('listed as waiting', [...waiting].toSorted(), unreceived.map(({ id }) => id).toSorted());
-    this.#stage.run.expect('held back', this.#stage.census.held, 0);
+    this.run.expect('listed as waiting', [...waiting].toSorted(), unreceived.map(({ id }) => id).toSorted());
+    this.run.expect('held back', this.census.held, 0);
   }
 
   #toggleReading(client: Client): void {
     client.isStalled = !client.isStalled;
-    if (client.isStalled) this.#stage.stall(client.session, BUFFER + 1_000);
-    else this.#stage.readOn(client.session);
+    if (client.isStalled) this.stall(client.session, BUFFER + 1_000);
+    else this.readOn(client.session);
   }
 
   #write(random: Random, jid: string): void {
@@ -99,36 +93,33 @@ class History {
   /** The server learns late that a long message has left, when others have been written behind it that have not. */
   async #writeLong(random: Random, client: Client): Promise<void> {
     this.#hasSentLong = true;
-    this.#stage.run.say('the store is slow');
-    this.#stage.faults.hold('account.read', { account: JULIET, count: Infinity });
+    this.run.say('the store is slow');
+    this.faults.hold('account.read', { account: JULIET, count: Infinity });
     this.#send('no-store', JULIET, LONG);
     for (let count = random.between(1, 2); count > 0; count -= 1) this.#send('no-store', JULIET);
     const holders = this.#receipts.messages.at(-1)?.receivers ?? new Set<Holder>();
     await this.judge();
     // Or its record of who has the message would stay for as long as the session.
     if (holders.size > 1 && [...holders].some(({ acknowledges, isStalled }) => !acknowledges && !isStalled))
-      this.#stage.run.check(
-        this.#stage.faults.held.length === 0 && 'the server does not ask whether a long message has left',
-      );
+      this.run.check(this.faults.held.length === 0 && 'the server does not ask whether a long message has left');
     if (!client.isStalled) this.#toggleReading(client);
     await this.judge();
     for (let count = random.between(1, 2); count > 0; count -= 1) this.#send('no-store', JULIET);
     await this.judge();
-    this.#stage.faults.heal();
+    this.faults.heal();
   }
 
   #send(kind: Message['kind'], to: string, length = 1): void {
-    const id = `${kind}${this.#stage.world.nextNumber()}`;
+    const id = `${kind}${this.world.nextNumber()}`;
     const attrs = { type: kind === 'headline' ? kind : 'chat', id, from: SENDER, to };
-    this.#stage.run.say(`${SENDER}: ${id} of ${length} characters to ${to}`);
-    this.#stage.submit('message', attrs, text('body', length), ...(kind === 'no-store' ? [noStore()] : []));
+    this.submit('message', attrs, text('body', length), ...(kind === 'no-store' ? [noStore()] : []));
     this.#receipts.send(id, kind, to);
   }
 
   /** The copy of what the account sends is no message for it, and is not decided about again. */
   #answer(client: Client): void {
-    const id = `answer${this.#stage.world.nextNumber()}`;
-    this.#stage.run.say(`${client.session.name}: ${id} to ${NURSE}`);
+    const id = `answer${this.world.nextNumber()}`;
+    this.run.say(`${client.session.name}: ${id} to ${NURSE}`);
     client.session.send(`<message type="chat" id="${id}" to="${NURSE}"><no-store xmlns="${NS.hints}"/></message>`);
     for (const other of this.#online.values())
       if (other !== client && other.hasCarbons) other.unread.push({ label: `${id} copy` });
@@ -141,20 +132,16 @@ class History {
     this.#online.delete(jid);
     this.#receipts.holders.delete(client);
     if (before !== 'nothing') this.#receipts.offer();
-    if (before === 'replace') await this.logIn(random, jid);
-    else if (before === 'close') {
-      this.#stage.run.say(`${session.name} closes its stream`);
-      session.stream.close();
-      await this.#stage.run.rest();
-    }
-    this.#stage.run.say(`the connection of ${session.name} is reset`);
+    if (before === 'replace') await this.arrive(random, jid);
+    else if (before === 'close') await this.act(`${session.name} closes its stream`, () => session.stream.close());
+    this.run.say(`the connection of ${session.name} is reset`);
     session.stream.cut('reset');
     this.#receipts.giveBack(client);
   }
 
   #reportsOf({ id, kind, to }: Message): string[] {
     const name = [kind === 'headline' ? kind : 'chat', SENDER, to].join();
-    return (this.#stage.world.reports.byId.get(id) ?? []).flatMap((report) => {
+    return (this.world.reports.byId.get(id) ?? []).flatMap((report) => {
       if ([report.type, report.from, report.to].join() !== name) return 'a report under another name';
       if ('fate' in report) return `${report.fate} ${report.reason?.code}`;
       const { event } = report;
@@ -176,12 +163,11 @@ export const deadSocket: Model = {
   spec: ['RFC 6121 §8.5', 'XEP-0198 §4', 'XEP-0203', 'XEP-0280 §6'],
   histories: 50,
   async play(run) {
-    const stage = await new Stage(run).start({ bufferBytes: BUFFER, config: patient });
-    const history = new History(stage);
+    const scene = await new Scene(run).start({ bufferBytes: BUFFER, config: patient });
     const names = NAMES.slice(0, run.random.pick([1, 2, 2, 3]));
     const last = run.random.fork();
-    for (const name of names) await history.logIn(run.random, `${JULIET}/${name}`);
-    for (const random of run.steps(10)) await history.step(random, names);
-    await history.finish(last);
+    for (const name of names) await scene.arrive(run.random, `${JULIET}/${name}`);
+    for (const random of run.steps(10)) await scene.step(random, names);
+    await scene.finish(last);
   },
 };

@@ -3,11 +3,9 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { contents, ping } from '../../simulator/client/stanzas.ts';
-import type { World } from '../../simulator/world.ts';
 import { messageIn } from '../../world/copies.ts';
 import { DOMAIN, GATEWAY, JULIET, NURSE, ROMEO } from '../cast.ts';
 import type { Model } from '../model.ts';
-import type { ModelRun } from '../run.ts';
 import { Stage } from '../stage.ts';
 import { conditionOf } from '../stanzas.ts';
 
@@ -41,9 +39,9 @@ function endOf(type: (typeof TYPES)[number], to: string): readonly [fate: string
 }
 
 /** The fates of a message, without what is undefined. */
-function fatesOf({ reports }: World, id: string, sender: Session): object[] {
-  return (reports.byId.get(id) ?? []).flatMap((report) => {
-    if (!('fate' in report) || report.from !== sender.jid) return [];
+function fatesOf(stage: Stage, id: string, sender: Session): object[] {
+  return stage.fatesOf(id).flatMap((report) => {
+    if (report.from !== sender.jid) return [];
     const { reason, rule, archived, ...rest } = report;
     return defined({ ...rest, reason: reason?.code, hasRule: rule !== undefined, isArchived: archived !== undefined });
   });
@@ -59,7 +57,8 @@ function errorsOf(stage: Stage, session: Session, id: string): (string | undefin
 }
 
 /** A chat state for an inactive client that acknowledges has its fate when it is replaced, denied or left behind. */
-async function deferChatState(run: ModelRun, world: World, romeo: Session, phone: Session): Promise<void> {
+async function deferChatState(stage: Stage, romeo: Session, phone: Session): Promise<void> {
+  const { run, world } = stage;
   const how = phone.counts === undefined ? 'deferred' : run.random.pick(['deferred', 'blocked', 'ended']);
   const write = (id: string): void =>
     romeo.send(`<message type="chat" id="${id}" to="${PHONE}">${contents['chat state'].xml}</message>`);
@@ -72,8 +71,7 @@ async function deferChatState(run: ModelRun, world: World, romeo: Session, phone
   else if (how === 'blocked') world.blocks.command(phone, ROMEO, true);
   else phone.stream.close();
   await run.rest();
-  const reports = world.reports.byId.get('state') ?? [];
-  const fates = reports.flatMap((each) => ('fate' in each ? [each.fate, each.reason?.code, each.routes] : []));
+  const fates = stage.fatesOf('state').flatMap(({ fate, reason, routes }) => [fate, reason?.code, routes]);
   const dropped = ['dropped', how === 'blocked' ? 'blocked-by-recipient' : 'session-ended', undefined];
   run.expect<unknown>('the fate of the chat state', fates, how === 'deferred' ? ['delivered', how, [PHONE]] : dropped);
 }
@@ -113,7 +111,7 @@ export const reportedFates: Model = {
         const refusal = type === 'result' ? undefined : { type, id, from, to, namespace: NS.ping, condition, reason };
         run.expect<unknown>('the refusal', report && { ...report, reason: report.reason.code }, refusal);
         run.expect('errors', errorsOf(stage, romeo, id), refusal === undefined ? [] : [condition]);
-        run.expect('fates', fatesOf(world, id, romeo), []);
+        run.expect('fates', fatesOf(stage, id, romeo), []);
         continue;
       }
       const [type, to] = [
@@ -139,13 +137,13 @@ export const reportedFates: Model = {
         hasRule: fate === 'dropped',
         isArchived: run.has('archive') && isCopied && (fate === 'delivered' || fate === 'stored'),
       };
-      run.expect('fates', fatesOf(world, id, romeo), [defined(expected)]);
+      run.expect('fates', fatesOf(stage, id, romeo), [defined(expected)]);
       run.expect('errors', errorsOf(stage, romeo, id), fate === 'bounced' ? [condition] : []);
       run.expect('accepted', accepted.has(id), type !== 'error' && (fate === 'delivered' || fate === 'stored'));
       const identifiers = stage.stanzas(phone, 'message').map((each) => messageIn(each, JULIET)?.archiveId);
       const [report] = world.reports.byId.get(id) ?? [];
       run.expect('identifiers', identifiers, end === undefined && report && 'fate' in report ? [report.archived] : []);
     }
-    if (!desk.hasCarbons) await deferChatState(run, world, romeo, phone);
+    if (!desk.hasCarbons) await deferChatState(stage, romeo, phone);
   },
 };

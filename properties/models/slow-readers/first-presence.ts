@@ -1,6 +1,7 @@
 /** The first presence of a client waits for the store, while others send presence, probes and messages. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { DOMAIN, JULIET, NURSE, ROMEO, patient } from '../cast.ts';
+import { chosenOf, hasOptedOut } from '../delivery/verdict.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { labelOf, noStore, text } from '../stanzas.ts';
@@ -64,14 +65,13 @@ export const firstPresence: Model = {
     const hear = ({ label, from }: Sent): unknown => (isBlocked && from.startsWith(NURSE)) || due.phone.push(label);
     /** @param priority of the phone; undefined where it is not available */
     const deliver = (label: string, to: string, priority: number | undefined): void => {
-      const ofPhone = priority === undefined ? -1 : priority < 0 ? -2 : priority;
-      const ofDesk = isFirstOfAll ? -1 : 0;
-      if (to === phone.jid || ofPhone >= ofDesk) due.phone.push(label);
-      if (to !== phone.jid && ofPhone <= ofDesk) due.desk.push(label);
+      const own = { priority, reads: due.phone };
+      const other = { priority: isFirstOfAll ? undefined : 0, reads: due.desk };
+      const eligible = [own, other].filter((each) => !hasOptedOut(each));
+      for (const { reads } of to === phone.jid ? [own] : chosenOf(eligible)) reads.push(label);
     };
     const show = (from: string, to: string, length = 1, fits = true): void => {
       const id = `p${world.nextNumber()}`;
-      run.say(`${from}: presence ${id} of ${length} characters to ${to}`);
       stage.submit('presence', { id, from, to }, text('status', length));
       if (to === phone.jid || wasAvailable) hear({ label: `${from} ${id}`, from });
       else if (isComing && fits) held.presence.push({ label: `${from} ${id}`, from });
@@ -108,13 +108,11 @@ export const firstPresence: Model = {
       ]);
       if (act === 'presence') show(from, to);
       else if (act === 'unavailable') {
-        run.say(`${from}: unavailable`);
         stage.submit('presence', { type: 'unavailable', from, to: JULIET });
         held.presence = held.presence.filter((each) => each.from !== from && !each.from.startsWith(`${from}/`));
         if (wasAvailable) hear({ label: `${from} gone`, from });
       } else if (act === 'message' && from.startsWith(ROMEO)) {
         const label = `m${world.nextNumber()}`;
-        run.say(`${from}: message ${label} to ${to}`);
         stage.submit('message', { type: 'chat', id: label, from, to }, text('body'), noStore());
         const mustWait = to === JULIET ? isComing : held.messages.some((each) => each.from === from);
         if (mustWait) held.messages.push({ label, from, to });

@@ -167,11 +167,10 @@ class History {
 
   /** What observers and the sender have learned about a message or a request. */
   #endOf(id: string): string {
-    const { byId, refusals } = this.#stage.world.reports;
+    const { refusals } = this.#stage.world.reports;
     const answer = this.#answers.get(id);
-    const fates = (byId.get(id) ?? []).flatMap((report) =>
-      'fate' in report ? [report.fate, report.reason?.code, ...(report.routes ?? []).toSorted()] : [],
-    );
+    const reports = this.#stage.fatesOf(id);
+    const fates = reports.flatMap(({ fate, reason, routes = [] }) => [fate, reason?.code, ...routes.toSorted()]);
     const said = answer && (answer === 'result' ? 'answered' : 'refused');
     return [...fates, said, refusals.get(id)?.reason.code].filter(Boolean).join(' ');
   }

@@ -49,7 +49,6 @@ export const accountLimit: Model = {
     let length = 0;
     for (const random of run.steps(12)) {
       const more = UNIT * random.between(1, Math.max(1, Math.floor((limits[cause] - length) / UNIT)));
-      run.say(`a headline of ${more} characters`);
       stage.submit('message', { type: 'headline', from: ROMEO, to: JULIET }, text('body', more));
       await run.rest();
       length += more;
@@ -145,8 +144,7 @@ export const slices: Model = {
     const count = run.random.pick([3, slice, slice + 1, slice + 1, 2 * slice, 2 * slice + 1]);
     const left = Array.from({ length: count }, (_, index) => `m${index} delayed`);
     const isDeskFull = run.random.chance(0.4);
-    run.say(`${phone.name} does not read ${count} messages of ${romeo.name}`);
-    phone.stream.readAt(0);
+    stage.stall(phone);
     for (const index of left.keys())
       stage.submit('message', { type: 'chat', id: `m${index}`, from: romeo.jid, to: JULIET }, noStore());
     if (isDeskFull) stage.stall(desk, FULL_SOCKET);
@@ -154,9 +152,7 @@ export const slices: Model = {
     if (isDeskFull) left.push(write(romeo, 'held'));
     await run.rest();
     faults.hold('account.read', { account: JULIET, count: Infinity });
-    run.say(`${phone.name} loses its connection`);
-    phone.stream.cut('reset');
-    await run.rest();
+    await stage.leave(phone, 'cut');
     if (isDeskFull) stage.readOn(desk);
 
     let isPaused = false;

@@ -21,7 +21,6 @@ export const overflowInRelease: Model = {
     const [isStored, count] = [run.random.chance(0.5), run.random.between(2, 4)];
     const ids = Array.from({ length: count }, (_, index) => `m${index}`);
     const write = (id: string, to: string, type = 'chat'): void => {
-      run.say(`${ROMEO}: ${id} (${type}) to ${to}`);
       scene.submit('message', { id, type, from: ROMEO, to }, text('body', LONG));
     };
     for (const id of isStored ? ids : []) write(id, JULIET);
@@ -42,9 +41,8 @@ export const overflowInRelease: Model = {
     const said = ['one', 'two'].slice(run.random.below(3));
     for (const id of said) phone.send(`<presence id="${id}"/>`);
     await run.rest();
-    run.say(`${phone.name} says [${said.join()}], and loses its connection`);
-    phone.stream.cut('reset');
-    await run.rest();
+    run.say(`${phone.name} has said [${said.join()}]`);
+    await scene.leave(phone, 'cut');
     scene.faults.heal();
     scene.readOn(desk);
     await run.rest();
@@ -82,7 +80,6 @@ export const copiesUnderWay: Model = {
       const ids = Array.from({ length: count }, (_, index) => `m${round}${index}`);
       scene.faults.hold('offline.append');
       for (const id of ids) {
-        run.say(`${ROMEO}: ${id}, while the store is slow`);
         scene.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body', HUGE));
         await run.rest();
       }

@@ -1,5 +1,6 @@
 /** The model of who has a message, who may still get it, and what observers are told meanwhile. Spec:
  *  docs/explanation/delivery.md, docs/reference/reasons.md. Not here: its histories (dead-socket.ts). @module */
+import { chosenOf } from '../delivery/verdict.ts';
 
 /** An available session of the account. */
 export interface Holder {
@@ -55,10 +56,8 @@ export class Receipts {
   #offer(message: Message): void {
     const { id, kind, to, receivers, open } = message;
     if (kind !== 'text' || receivers.size > 0 || open.size === 0 || [...open].some(({ jid }) => jid === to)) return;
-    const highest = Math.max(...[...this.holders].map(({ priority }) => priority));
-    for (const holder of this.holders)
-      if (holder.priority === highest && !open.has(holder) && !this.#hasLater(holder, message))
-        this.#give(message, holder, `${id} delayed`);
+    for (const holder of chosenOf([...this.holders]))
+      if (!open.has(holder) && !this.#hasLater(holder, message)) this.#give(message, holder, `${id} delayed`);
   }
 
   #hasLater(holder: Holder, message: Message): boolean {
@@ -96,8 +95,7 @@ export class Receipts {
     const { id, kind, to, reports } = message;
     const all = [...this.holders];
     const named = all.filter(({ jid }) => jid === to);
-    const highest = Math.max(...all.map(({ priority }) => priority));
-    const chosen = named.length > 0 ? named : all.filter(({ priority }) => kind === 'headline' || priority === highest);
+    const chosen = named.length > 0 ? named : chosenOf(all, kind);
     if (chosen.length === 0) {
       if (kind === 'text') this.#stored.push(message);
       return void reports.push(kind === 'text' ? 'stored offline' : 'dropped not-storable');

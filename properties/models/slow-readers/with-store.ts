@@ -29,13 +29,10 @@ export const storedWhileFull: Model = {
       const act = opening[run.stepCount - 1] ?? random.pick(['write', 'write', 'priority', 'reading']);
       if (act === 'write') {
         const message = { id: `m${world.nextNumber()}`, to: random.chance(0.7) ? JULIET : phone.jid };
-        run.say(`${ROMEO}: ${message.id} to ${message.to}`);
         stage.submit('message', { ...message, type: 'chat', from: ROMEO }, text('body'));
         held.push(message);
-      } else if (act === 'priority') {
-        run.say(`${phone.name} opts ${phone.hasOptedOut ? 'in' : 'out'}`);
-        phone.broadcast(phone.hasOptedOut ? 0 : -1);
-      } else if ((isFull = !isFull)) stage.stall(phone, FULL_SOCKET);
+      } else if (act === 'priority') stage.broadcast(phone, phone.hasOptedOut ? 0 : -1);
+      else if ((isFull = !isFull)) stage.stall(phone, FULL_SOCKET);
       else stage.readOn(phone);
       await run.rest();
 
@@ -76,7 +73,6 @@ export const asideAndUnread: Model = {
       const { stream } = session;
       if (random.chance(0.35) || stream.state !== 'open') {
         const id = `m${world.nextNumber()}`;
-        run.say(`${ROMEO}: ${id}`);
         stage.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body'));
         sent.push(id);
       } else if (stream.deafSince === undefined) stage.stall(session, random.chance(0.3) ? FULL_SOCKET : 5_000);

@@ -108,8 +108,7 @@ export const setAside: Model = {
       isAwake(session) && (session.counts !== undefined || (device === script && hasFullSocket));
 
     async function wake(device: Device, session: Session): Promise<void> {
-      run.say(`${session.name} reads again`);
-      if (session.stream.state === 'open') session.stream.readAt(Infinity);
+      if (session.stream.state === 'open') scene.readOn(session);
       else await scene.logIn(device);
     }
 

@@ -1,26 +1,24 @@
 /** A guest has a session, and no account in the store. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { openSecurely } from '../../simulator/client/login.ts';
 import { Session } from '../../simulator/client/session.ts';
 import type { ClientStream } from '../../simulator/client/stream.ts';
 import { View } from '../../simulator/client/view.ts';
-import type { World } from '../../simulator/world.ts';
 import { JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
+import { Connection, bindXml } from '../sessions/connection.ts';
 import { Scene } from './scene.ts';
 
-async function logInAnonymously(world: World): Promise<void> {
+async function logInAnonymously({ run, world }: Scene): Promise<Session> {
   const stream = world.connect('verona.test', { kind: 'client', transport: 'tls' }) as ClientStream;
-  const header = "to='verona.test' version='1.0'";
-  await openSecurely(stream, header);
-  stream.send(`<auth xmlns="${NS.sasl}" mechanism="ANONYMOUS"/>`);
-  await stream.next();
-  await openSecurely(stream, header);
-  stream.send(`<iq type="set" id="bind"><bind xmlns="${NS.bind}"/></iq>`);
-  const jid = (await stream.next()).getChild('bind')?.getChildText('jid') ?? '';
+  const connection = new Connection('the guest', stream, '');
+  connection.begin(`<auth xmlns="${NS.sasl}" mechanism="ANONYMOUS"/>`).begin(bindXml());
+  await run.rest();
+  run.expect('the guest reads', connection.read, ['bound']);
+  const jid = connection.elements[0]?.getChild('bind')?.getChildText('jid') ?? '';
   const session = new Session(jid, 1, stream, new View(undefined), world);
   world.sessions.push(session);
   session.listen();
+  return session;
 }
 
 export const guests: Model = {
@@ -36,10 +34,7 @@ export const guests: Model = {
     const scene = await new Scene(run).start({ config: { 'auth.anonymous': true, 'archive.accounts': hasArchive } });
     const device = scene.device(`${JULIET}/desk`, { presence: 0 });
     const juliet = await scene.logIn(device);
-    void logInAnonymously(scene.world);
-    await run.rest();
-    const guest = scene.world.sessions.at(-1) as Session;
-    run.check(guest === juliet && "the guest can't log in");
+    const guest = await logInAnonymously(scene);
     const archived: string[] = [];
     for (const random of run.steps(10)) {
       const isHere = guest.stream.state === 'open';

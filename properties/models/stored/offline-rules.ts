@@ -1,5 +1,6 @@
 /** The rules for one account's offline messages, where each thing is over before the next begins. Spec: XEP-0160,
  *  XEP-0016 §2.2, docs/explanation/delivery.md, decision 0022. Not here: the histories (offline.ts). @module */
+import { chosenOf, hasOptedOut, isAvailable } from '../delivery/verdict.ts';
 
 /** A session of the account. */
 export interface Client {
@@ -27,8 +28,6 @@ interface Stored extends Message {
   aside?: { readonly at: number; readonly had: Set<string> };
 }
 
-const hasOptedOut = ({ priority = 0 }: Client): boolean => priority < 0;
-const isAvailable = ({ priority }: Client): boolean => priority !== undefined;
 const summaryOf = ({ id, isArchived }: Message): string => (isArchived ? `${id} identified` : id);
 
 export class OfflineRules {
@@ -68,8 +67,7 @@ export class OfflineRules {
     if (eligible.length === 0) return this.#store(message);
     const admitting = eligible.filter((each) => !this.#denies(each, message));
     if (admitting.length === 0) return this.#refuse(message);
-    const recipients = admitting.some(isAvailable) ? admitting.filter(isAvailable) : admitting;
-    const receivers = this.#send(message, recipients);
+    const receivers = this.#send(message, chosenOf(admitting));
     if (to !== undefined || receivers.some(isAvailable) || !message.isStored || this.#denies(undefined, message))
       return;
     const denying = [...this.clients].filter((each) => this.#denies(each, message));

@@ -75,9 +75,8 @@ export const returnedErrors: Model = {
     async function refuseNurse(): Promise<void> {
       const id = scene.post('tybalt@verona.test', { from: nurse });
       await run.rest();
-      const errors = run.take(nurse.session as Session).flatMap((heard) => {
-        return typeof heard !== 'string' && heard.attrs.id === id ? [heard.getChild('error')?.attrs['by']] : [];
-      });
+      const answers = scene.stanzas(nurse.session, 'message').filter(({ attrs }) => attrs.id === id);
+      const errors = answers.map((answer) => answer.getChild('error')?.attrs['by']);
       run.expect('the nurse reads errors by', errors, [undefined]);
     }
 
@@ -101,11 +100,6 @@ export const returnedErrors: Model = {
       phone = undefined;
     }
 
-    function pause(): void {
-      run.say('the phone stops reading');
-      phone?.stream.readAt(0);
-    }
-
     const earlier = { owner: JULIET, peer: nurse.account, at: Math.floor(scene.now), xml: '<message id="earlier"/>' };
     if (run.random.chance(0.3))
       await scene.store.perform({
@@ -116,7 +110,7 @@ export const returnedErrors: Model = {
       const isReading = phone !== undefined && phone.stream.deafSince === undefined;
       await random.weighted<() => unknown>([
         [phone === undefined ? 0 : isReading ? 1 : 5, () => sendRefused(random)],
-        [isReading ? 3 : 0, pause],
+        [isReading ? 3 : 0, () => scene.stall(phone as Session)],
         [phone === undefined ? 0 : 2, end],
         [phone === undefined ? 3 : 0, async () => (phone = await scene.logIn(device))],
         [isReading ? 5 : 0, () => converse(random)],

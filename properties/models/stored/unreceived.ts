@@ -107,7 +107,7 @@ export const unreceivedMessages: Model = {
      *  the socket gives back is `late` (docs/explanation/failure-model.md). */
     function expectLate(): void {
       if (management !== 'none') return;
-      const isWritten = (id: string): boolean => world.reports.byId.get(id)?.some((each) => 'fate' in each) === true;
+      const isWritten = (id: string): boolean => scene.fatesOf(id).length > 0;
       unreceived.sort((a, b) => Number(isWritten(a)) - Number(isWritten(b)));
     }
 
@@ -192,8 +192,7 @@ export const unreceivedMessages: Model = {
     /** Pages that a dead socket gives back are still in the store, and are not stored once more. */
     async function losePages(random: Random): Promise<void> {
       const session = await scene.logIn(device);
-      run.say('the phone stops reading');
-      session.stream.readAt(0);
+      scene.stall(session);
       for (let count = random.between(2, 4); count > 0; count -= 1) {
         scene.broadcast(session, -1);
         await run.rest();

@@ -9,11 +9,16 @@ import type { ClientStream, Heard } from './stream.ts';
 
 /** One notification, as the service has read it. */
 export interface Notification {
+  /** The address that it was sent to. */
+  readonly service: string;
   /** The device's account and name, as in a full JID. */
   readonly node: string;
   readonly sender: string;
   /** Empty for a silent notification. */
   readonly text: string;
+  /** The fields of its summary and of its publish options, by name. */
+  readonly summary: Readonly<Record<string, string>>;
+  readonly options: Readonly<Record<string, string>> | undefined;
   /** The names of the fields of its summary, and the secret of its publish options. */
   readonly fields: readonly string[];
   readonly secret: string;
@@ -22,8 +27,8 @@ export interface Notification {
 
 export class PushService {
   readonly domain: string;
-  /** Told each request. Gives the `<error/>` that refuses it, or undefined to accept it. */
-  onRequest: ((request: Element) => string | undefined) | undefined;
+  /** Told each notification. Gives the `<error/>` that refuses it, or undefined to accept it. */
+  onRequest: ((notification: Notification) => string | undefined) | undefined;
   #stream: ClientStream | undefined;
   #readySince = Infinity;
   readonly #notified: (notification: Notification) => void;
@@ -64,23 +69,29 @@ export class PushService {
     if (typeof heard === 'string' || heard.name !== 'iq') return;
     const { id, from, to } = heard.attrs;
     const addressed = `id="${id}" from="${to}" to="${from}"`;
-    const error = this.onRequest?.(heard);
+    const notification = notificationIn(heard, stream.line.loop.now);
+    const error = notification && this.onRequest?.(notification);
     if (error !== undefined) return stream.send(`<iq type="error" ${addressed}>${error}</iq>`);
     stream.send(`<iq type="result" ${addressed}/>`);
-    const publish = heard.getChild('pubsub', NS.pubsub)?.getChild('publish');
-    const form = publish?.getChild('item')?.getChild('notification', NS.push)?.getChild('x');
-    if (form === undefined) return;
-    const [sender, text] = [valueOf(form, 'last-message-sender'), valueOf(form, 'last-message-body')];
-    const fields = form.getChildren('field').map(({ attrs }) => attrs['var'] ?? '');
-    const options = heard.getChild('pubsub', NS.pubsub)?.getChild('publish-options')?.getChild('x');
-    const secret = options === undefined ? '' : valueOf(options, 'secret');
-    this.#notified({ node: publish?.attrs.node ?? '', sender, text, fields, secret, at: stream.line.loop.now });
+    if (notification !== undefined) this.#notified(notification);
   }
 }
 
-function valueOf(form: Element, name: string): string {
-  const field = form.getChildren('field').find(({ attrs }) => attrs['var'] === name);
-  return field?.getChildText('value') ?? '';
+function notificationIn(request: Element, at: number): Notification | undefined {
+  const pubsub = request.getChild('pubsub', NS.pubsub);
+  const publish = pubsub?.getChild('publish');
+  const notification = publish?.getChild('item')?.getChild('notification', NS.push);
+  if (notification?.getChild('x') === undefined) return undefined;
+  const form = pubsub?.getChild('publish-options');
+  const [summary, options] = [fieldsIn(notification), form && fieldsIn(form)];
+  const { 'last-message-sender': sender = '', 'last-message-body': text = '' } = summary;
+  const [service, node] = [request.attrs.to ?? '', publish?.attrs.node ?? ''];
+  return { service, node, sender, text, summary, options, fields: Object.keys(summary), secret: options?.['secret'] ?? '', at };
+}
+
+function fieldsIn(parent: Element): Record<string, string> {
+  const fields = parent.getChild('x', NS.dataForms)?.getChildren('field') ?? [];
+  return Object.fromEntries(fields.map((field) => [field.attrs['var'] ?? '', field.getChildText('value') ?? '']));
 }
 
 export class Registration {
