@@ -22,7 +22,6 @@ import { close } from '../simulator/perform/clients.ts';
 import type { World, Wrappers } from '../simulator/world.ts';
 import { DOMAIN, GATEWAY, ROOM } from './cast.ts';
 import type { SingleNode } from './homes/single-node.ts';
-import { startOn } from './homes/spread.ts';
 import type { ModelRun } from './run.ts';
 import { conditionOf, joinXml, labelOf, presencesIn, wordsOf, xmlOf } from './stanzas.ts';
 import { StoreFaults } from './store-faults.ts';
@@ -66,7 +65,12 @@ export class Stage {
     const { node, hasGateway, pageSize = Infinity, wrapStore: outer = (store) => store, ...wrappers } = options;
     const wrapStore = (store: FullStore): FullStore => outer(faults.wrapStore(store));
     faults.pageSize = pageSize;
-    this.world = await startOn(run, node, settings, { ...wrappers, wrapStore });
+    this.world = await run.start(settings, { ...wrappers, wrapStore, ...(node && { wrapCore: node.wrapCore }) });
+    if (node !== undefined) {
+      run.say(`${node.shards} shards`);
+      node.join(this.world);
+      await run.rest();
+    }
     if (pageSize < Infinity) run.say(`a page of the store has ${pageSize} messages`);
     if (hasGateway === true) await this.connectGateway();
     return this;

@@ -1,5 +1,10 @@
 /** What Romeo's clients see of Juliet, who has another home. Spec: RFC 6121 §3, §4, XEP-0191 §3.3, XEP-0198 §5.
- *  Not here: the limit of directed presence (places.ts). @module */
+ *  Not here: what is owed (../../presence/), the limit of directed presence (places.ts). @module */
+import { becomeAvailable, becomeUnavailable, direct, endSession } from '../../presence/availability.ts';
+import { send } from '../../presence/contacts.ts';
+import { People } from '../../presence/people.ts';
+import type { Session as SessionState } from '../../presence/people.ts';
+import { block } from '../../presence/privacy.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
@@ -8,121 +13,105 @@ import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { presencesIn } from '../stanzas.ts';
 import type { SingleNode } from './single-node.ts';
-import { someHomes } from './spread.ts';
+import { someHomes } from './single-node.ts';
 
 interface Reader {
   readonly session: Session;
-  isAvailable: boolean;
+  readonly state: SessionState;
   /** Whether it is to see Juliet, but for a block. What has come to its full JID outlasts its own presence. */
   sees: false | 'at the bare JID' | 'at the full JID';
   /** What it has last read of her. */
   believes: boolean;
 }
 
-class Sight {
+class Sight extends Stage {
   readonly readers: Reader[] = [];
-  isShown = false;
-  isSubscribed = false;
+  readonly #people = new People([JULIET, ROMEO]);
+  readonly hers = this.#people.begin(`${JULIET}/phone`);
+  juliet!: Session;
+  /** The oracle is not told of his block: after one it only allows directed presence to come again. */
   isBlocked = false;
-  /** The addresses that her directed presence holds for. */
-  readonly #told = new Set<string>();
-  readonly #stage: Stage;
-  readonly #juliet: Session;
   #wasBareTold = false;
 
-  constructor(stage: Stage, juliet: Session) {
-    [this.#stage, this.#juliet] = [stage, juliet];
-  }
-
-  async logIn(index: number): Promise<void> {
-    const session = await this.#stage.logIn(2 + index);
-    this.readers[index] = { session, isAvailable: false, sees: false, believes: false };
+  async addReader(index: number): Promise<void> {
+    const [former, session] = [this.readers[index], await this.logIn(2 + index)];
+    if (former !== undefined) endSession(this.#people, former.state);
+    this.readers[index] = { session, state: this.#people.begin(session.jid), sees: false, believes: false };
   }
 
   async toggleReader(reader: Reader): Promise<void> {
-    reader.isAvailable = !reader.isAvailable;
-    await this.#stage.send(reader.session, { type: reader.isAvailable ? 'available' : 'unavailable' });
-    if (!reader.isAvailable && reader.sees !== 'at the full JID') reader.sees = reader.believes = false;
-    this.#share([reader]);
+    const { session, state } = reader;
+    (state.isShown ? becomeUnavailable : becomeAvailable)(this.#people, state);
+    await this.send(session, { type: state.isShown ? 'available' : 'unavailable' });
+    if (!state.isShown && reader.sees !== 'at the full JID') reader.sees = reader.believes = false;
   }
 
   /** She broadcasts while the initial presence of a reader, and with it his probe, waits for the store. */
-  async broadcastAtArrival(reader: Reader, isShown: boolean): Promise<void> {
-    this.#stage.site.disk.stall(20);
-    this.#stage.broadcast(reader.session, 0);
-    reader.isAvailable = true;
-    await this.broadcast(isShown);
+  async showAtArrival(reader: Reader, isShown: boolean): Promise<void> {
+    this.site.disk.stall(20);
+    this.broadcast(reader.session, 0);
+    becomeAvailable(this.#people, reader.state);
+    await this.show(isShown);
   }
 
-  async broadcast(isShown: boolean): Promise<void> {
-    await this.#stage.send(this.#juliet, isShown ? { status: 'secret' } : { type: 'unavailable' });
-    this.isShown = isShown;
-    if (isShown) this.#share();
-    else this.#hide();
+  async show(isShown: boolean): Promise<void> {
+    await this.send(this.juliet, isShown ? { status: 'secret' } : { type: 'unavailable' });
+    (isShown ? becomeAvailable : becomeUnavailable)(this.#people, this.hers);
   }
 
-  async tell(reader?: Reader): Promise<void> {
-    const to = reader?.session.jid ?? ROMEO;
-    await this.#stage.send(this.#juliet, { to });
-    this.#told.add(to);
-    if (reader !== undefined) reader.sees = 'at the full JID';
-    else for (const each of this.readers) if (each.isAvailable) each.sees ||= 'at the bare JID';
+  async tell(to: string): Promise<void> {
+    await this.send(this.juliet, { to });
+    direct(this.#people, this.hers, to, true);
   }
 
-  /** The end of a subscription ends her directed presence for those who hear of it, and for no others. */
   async toggleSubscription(asker: Reader): Promise<void> {
-    this.isSubscribed = !this.isSubscribed;
-    if (this.isSubscribed) await this.#stage.send(asker.session, { to: JULIET, type: 'subscribe' });
-    await this.#stage.send(this.#juliet, { to: ROMEO, type: this.isSubscribed ? 'subscribed' : 'unsubscribed' });
-    if (this.isSubscribed || !this.isShown) return this.#share();
-    this.#told.delete(ROMEO);
-    for (const reader of this.readers.filter(({ isAvailable }) => isAvailable)) {
-      reader.sees = false;
-      this.#told.delete(reader.session.jid);
-    }
+    const type = this.hers.user.item(ROMEO).from ? 'unsubscribed' : 'subscribed';
+    if (type === 'subscribed') await this.send(asker.session, { to: JULIET, type: 'subscribe' });
+    await this.send(this.juliet, { to: ROMEO, type });
+    this.noteAnswer(type);
+  }
+
+  noteAnswer(type: 'subscribed' | 'unsubscribed'): void {
+    if (type === 'subscribed') send(this.#people, this.#people.userAt(ROMEO), JULIET, 'subscribe');
+    send(this.#people, this.hers.user, ROMEO, type);
   }
 
   async toggleBlock({ session }: Reader): Promise<void> {
     this.isBlocked = !this.isBlocked;
-    await this.#stage.block(session, JULIET, this.isBlocked);
+    await this.block(session, JULIET, this.isBlocked);
   }
 
   async blockRomeoBriefly(): Promise<void> {
-    await this.#stage.block(this.#juliet, ROMEO, true);
-    this.#hide();
-    this.judge();
-    await this.#stage.block(this.#juliet, ROMEO, false);
-    this.#share();
+    for (const isOn of [true, false]) {
+      await this.block(this.juliet, ROMEO, isOn);
+      block(this.#people, this.hers.user, ROMEO, isOn);
+      if (isOn) this.judge();
+    }
   }
 
   judge(): void {
-    const { run, site } = this.#stage;
+    const { run, hers } = this;
+    const isSubscribed = hers.user.item(ROMEO).from;
     for (const reader of this.readers) {
-      const { session, isAvailable, sees } = reader;
+      const { session, state } = reader;
+      for (const { to, type } of state.owed.splice(0).filter(({ from }) => from === hers.jid)) {
+        if (type === 'unavailable') reader.sees = false;
+        else reader.sees = to === session.jid ? 'at the full JID' : reader.sees || 'at the bare JID';
+      }
       for (const { from, type, status } of presencesIn(run.take(session))) {
         if (from.startsWith(ROMEO) || type.includes('subscribe')) continue;
-        run.expect(`${session.name} reads presence of`, from, this.#juliet.jid);
-        run.check(status !== undefined && !this.isSubscribed && `${session.name} reads her status unsubscribed`);
+        run.expect(`${session.name} reads presence of`, from, this.juliet.jid);
+        run.check(status !== undefined && !isSubscribed && `${session.name} reads her status unsubscribed`);
         // Her home can't know who has heard directed presence for the bare JID.
-        const isExact = this.isBlocked || (isAvailable && !this.#wasBareTold);
+        const isExact = this.isBlocked || (state.isShown && !this.#wasBareTold);
         const isIdle = type === 'unavailable' && !reader.believes && isExact;
         run.check(isIdle && `${session.name} reads that she has gone, and does not see her`);
         reader.believes = type === 'available';
       }
-      run.expect(`${session.name} sees her`, reader.believes, sees !== false && !this.isBlocked);
+      run.expect(`${session.name} sees her`, reader.believes, reader.sees !== false && !this.isBlocked);
     }
-    run.expect('addresses kept', site.server.core.census().directed, this.#told.size);
-    this.#wasBareTold = this.#told.has(ROMEO);
-  }
-
-  #share(readers = this.readers): void {
-    for (const reader of readers)
-      if (reader.isAvailable && this.isShown && this.isSubscribed) reader.sees ||= 'at the bare JID';
-  }
-
-  #hide(): void {
-    this.#told.clear();
-    for (const reader of this.readers) reader.sees = false;
+    run.expect('addresses kept', this.census.directed, hers.told.size);
+    this.#wasBareTold = hers.told.has(ROMEO);
   }
 }
 
@@ -144,19 +133,18 @@ export const sightBetweenHomes: Model = {
   spec: ['RFC 6121 §3.2.2', 'RFC 6121 §4.6', 'XEP-0191 §3.3', 'XEP-0191 §3.4'],
   histories: 32,
   async play(run) {
-    const stage = await new Stage(run).start({}, { node: someHomes(run) });
-    const isSubscribed = await drawSubscription(stage);
-    const sight = new Sight(stage, await stage.logIn(0));
-    sight.isSubscribed = isSubscribed;
-    for (const index of run.random.chance(0.8) ? [0, 1] : [0]) await sight.logIn(index);
+    const sight = await new Sight(run).start({}, { node: someHomes(run) });
+    if (await drawSubscription(sight)) sight.noteAnswer('subscribed');
+    sight.juliet = await sight.logIn(0);
+    for (const index of run.random.chance(0.8) ? [0, 1] : [0]) await sight.addReader(index);
     for (const random of run.steps(45)) {
       const reader = random.pick(sight.readers);
       await random.weighted<() => Promise<void>>([
-        [0.5, () => sight.logIn(random.below(2))],
+        [0.5, () => sight.addReader(random.below(2))],
         [5, () => sight.toggleReader(reader)],
-        [sight.isShown ? 2 : 6, () => sight.broadcast(random.chance(sight.isShown ? 0.3 : 0.8))],
-        [reader.isAvailable ? 0 : 1, () => sight.broadcastAtArrival(reader, random.chance(0.6))],
-        [4, () => sight.tell(random.chance(0.6) ? reader : undefined)],
+        [sight.hers.isShown ? 2 : 6, () => sight.show(random.chance(sight.hers.isShown ? 0.3 : 0.8))],
+        [reader.state.isShown ? 0 : 1, () => sight.showAtArrival(reader, random.chance(0.6))],
+        [4, () => sight.tell(random.chance(0.6) ? reader.session.jid : ROMEO)],
         [sight.isBlocked ? 0 : 4, () => sight.toggleSubscription(reader)],
         [sight.isBlocked ? 8 : 2, () => sight.toggleBlock(reader)],
         [0.7, () => sight.blockRomeoBriefly()],

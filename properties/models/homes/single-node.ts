@@ -6,6 +6,7 @@ import { nodeWrapper, tellNode } from '../../cluster/node.ts';
 import type { CoreWrapper } from '../../simulator/environment/server.ts';
 import { serverOf } from '../../simulator/perform/cast.ts';
 import type { World } from '../../simulator/world.ts';
+import type { ModelRun } from '../run.ts';
 
 const tell = (world: World, order: NodeOrder): void => tellNode(serverOf(world, 0).server, order);
 
@@ -59,3 +60,6 @@ export class SingleNode {
     this.open(world, shard);
   }
 }
+
+/** With two shards Juliet is alone at her home. With three she shares it with the nurse, and the hall has its own. */
+export const someHomes = (run: ModelRun): SingleNode => new SingleNode(run.random.pick([2, 3]));

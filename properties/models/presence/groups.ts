@@ -9,7 +9,7 @@ import type { User } from '../../presence/people.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
-import { someHomes } from '../homes/spread.ts';
+import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { presencesIn } from '../stanzas.ts';

@@ -6,7 +6,7 @@ import type { Presence } from '../../presence/people.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
 import { DRAIN_MS, GATEWAY, patience } from '../cast.ts';
-import { someHomes } from '../homes/spread.ts';
+import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
 import { presencesIn, wordsOf } from '../stanzas.ts';

@@ -4,7 +4,7 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { PASSWORD } from '../../simulator/client/login.ts';
 import type { Random } from '../../world/random.ts';
 import { JULIET, ROMEO, ROOM } from '../cast.ts';
-import { someHomes } from '../homes/spread.ts';
+import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';
 import { bindXml, enableXml, endedBy } from './connection.ts';
 import type { Connection } from './connection.ts';

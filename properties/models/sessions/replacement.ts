@@ -3,7 +3,7 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../world/random.ts';
 import { JULIET, ROMEO, ROOM } from '../cast.ts';
-import { someHomes } from '../homes/spread.ts';
+import { someHomes } from '../homes/single-node.ts';
 import type { Model } from '../model.ts';
 import { joinXml } from '../stanzas.ts';
 import { bind2Xml, bindXml, enableXml, endedBy } from './connection.ts';

@@ -86,7 +86,17 @@ function notificationIn(request: Element, at: number): Notification | undefined 
   const [summary, options] = [fieldsIn(notification), form && fieldsIn(form)];
   const { 'last-message-sender': sender = '', 'last-message-body': text = '' } = summary;
   const [service, node] = [request.attrs.to ?? '', publish?.attrs.node ?? ''];
-  return { service, node, sender, text, summary, options, fields: Object.keys(summary), secret: options?.['secret'] ?? '', at };
+  return {
+    service,
+    node,
+    sender,
+    text,
+    summary,
+    options,
+    fields: Object.keys(summary),
+    secret: options?.['secret'] ?? '',
+    at,
+  };
 }
 
 function fieldsIn(parent: Element): Record<string, string> {
