@@ -131,6 +131,8 @@ export interface Premises {
   hasRoomFor(account: string): boolean;
   /** How long a session of an account lasts at most without a connection. */
   longestAbsenceMs(account: string): number;
+  /** Whether a limit, the operator or a new password gives the server a reason to end a session of an account. */
+  mayBeDismissed(account: string, since: number): boolean;
   mayBlock(owner: string, contact: string, since: number): boolean;
   wasRemoved(account: string, since: number): boolean;
 }

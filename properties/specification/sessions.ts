@@ -185,16 +185,23 @@ export class Sessions {
       session.counting = item;
       if (session.released !== undefined && item.token !== undefined) session.change({ route: 'detached' }, now.step);
     } else if (item.is === 'closing tag' && session !== undefined) {
-      // A server says that it ends a stream only when the rooms have answered, and takes no message meanwhile.
-      const isUnannounced = session.latest.route === 'connected' && session.hasVisited;
-      session.change({ route: 'ended' }, isUnannounced ? this.rest.step + 1 : now.step);
+      this.#allowDrain(session, now);
+      session.change({ route: 'ended' }, now.step);
     }
   }
 
   #release(session: Session | undefined, now: Moment): void {
     if (session === undefined) return;
+    if (session.released === undefined) this.#allowDrain(session, now);
     session.released ??= now;
     this.#interrupt(session, now.step);
+  }
+
+  /** A server that ends a stream of its own accord says so only when the rooms have answered, and takes no message for it
+   *  meanwhile. So the session of a stream that is over now may have ended at any step since the last rest. */
+  #allowDrain({ account, hasVisited, spans }: Session, now: Moment): void {
+    if (hasVisited && this.#premises.mayBeDismissed(account, this.rest.at))
+      spans.push({ state: ENDED, from: this.rest.step + 1, until: now.step });
   }
 
   #interrupt(session: Session, step: number): void {

@@ -55,6 +55,7 @@ function verdictsOf(judged: keyof typeof statements, log: (Event | Event[])[]): 
   const premises = {
     ...{ accounts: [JULIET, ROMEO], hasArchive: true, savesSessions: false, drainTimeoutMs: 5, lingerMs: 5, failures },
     ...{ hasRoomFor: () => true, longestAbsenceMs: () => 1_000, mayBlock: () => false, wasRemoved: () => false },
+    mayBeDismissed: () => false,
   };
   const specification = new Specification(premises, Object.fromEntries(ledgers));
   const logins = [

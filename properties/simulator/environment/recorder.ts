@@ -169,6 +169,7 @@ export class Recorder {
       this.record({ type: 'acknowledged', connection });
     const item = peer === 'client' ? requestIn(element, this.#messages) : messageItemOf(element, this.#messages);
     if (item !== undefined) this.record({ type: 'consumed', connection, item });
+    if (peer === 'program') this.accepted(element.attrs.id ?? '');
   }
 
   #effect({ connections, requests }: Process, effect: Effect): void {

@@ -12,6 +12,7 @@ import type { Judge } from '../judge.ts';
 import type { CustodyOf, Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { asRouted, describe } from './messages.ts';
+import { hasCause } from './sessions.ts';
 
 const unjudged: Ledger = { check() {}, expect() {}, skip() {} };
 
@@ -30,6 +31,8 @@ function premisesOf(world: World): Premises {
     hasRoomFor: (account) =>
       config.offline.limit >= 1_000 && config.offline.asideDays >= 30 && !conditions.flooded.has(account),
     longestAbsenceMs: (account) => world.longestAbsenceMs(account) + bounds.livenessSlackMs.value,
+    mayBeDismissed: (account, since) =>
+      conditions.mayReachLimit('anything', account) || hasCause(world, account, since),
     mayBlock: (owner, contact, since) => blocks.mayBlock(owner, contact, since),
     wasRemoved: (account, since) => conditions.happened(['removal'], account, since) !== undefined,
   };
@@ -67,7 +70,6 @@ export function specify(world: World, judged: ReadonlyMap<Theorem, Ledger>): Jud
     submitted(sent) {
       const name = `message ${sent.id} (${sent.content}) of a program to ${sent.to}`;
       recorder.record({ type: 'sent', message: messageOf(sent, { name, target: 'account', isFromProgram: true }) });
-      recorder.accepted(sent.id);
     },
     rested: (phase) => recorder.rest(phase),
   };

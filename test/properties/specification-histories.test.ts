@@ -1,0 +1,239 @@
+/** Reduced histories in which the server is right, and which the specification must allow. @module */
+import { expect, test } from 'vitest';
+import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
+
+test('a client may say with Bind 2 that it is inactive', async () => {
+  const fault = await faultOf(
+    {
+      seed: 95028609,
+      servers: 2,
+      config: {
+        'accounts.drainingLimit': 1,
+        strangersMayAsk: false,
+        'resumption.pushSeconds': 0,
+        streamManagement: false,
+        'limits.maxConnectionsPerAddress': 5,
+        'limits.bytesPerSecondOfServers': 50004,
+        'archive.accounts': false,
+        'accounts.backlogLimit': 5,
+        'resumption.sessions': 5,
+        'resumption.queueBytes': 10004,
+      },
+      latencyMs: 30,
+      timerLatenessMs: 50,
+      links: 'dialback',
+    },
+    {
+      [JULIET_DESK]: { login: 'sasl2', presence: 0, roster: true, push: true, inactive: true },
+      [NURSE_DESK]: { login: 'token', management: 'acks', presence: -1, carbons: true },
+    },
+    [
+      { do: 'presence', by: JULIET_DESK, priority: 1, content: 'idle', then: 'rest' },
+      { do: 'assortment', by: NURSE_DESK, to: JULIET, isFull: false, type: 'normal', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('both servers may return one message in an outage', async () => {
+  const fault = await faultOf(
+    {
+      seed: 1569803973,
+      servers: 2,
+      sizes: {
+        pageLength: 1,
+        sweepBatch: 2,
+        searchPage: 1,
+        historyPage: 3,
+        releaseBatch: 1,
+        checkBatch: 3,
+        roundsPerProbe: 3,
+        clientWindow: 1,
+        serverWindow: 2,
+        socketCopies: 3,
+        notedMessages: 1,
+        deferredLength: 15000,
+        groupPushes: 1,
+      },
+      contacts: 'both',
+      store: 'sqlite',
+      storeLatencyMs: 2,
+      latencyMs: 30,
+    },
+    {
+      [JULIET]: {
+        transport: 'starttls',
+        login: 'scram',
+        management: 'resumption',
+        carbons: true,
+        roster: true,
+        push: true,
+      },
+      [JULIET_DESK]: {
+        transport: 'bosh',
+        login: 'token',
+        management: 'resumption',
+        presence: 0,
+        carbons: true,
+        bosh: { usesAcks: false, mishaps: 0.2, retryMs: 1 },
+      },
+      [NURSE]: {
+        transport: 'starttls',
+        login: 'token',
+        management: 'resumption',
+        presence: 0,
+        carbons: true,
+        roster: true,
+        push: true,
+      },
+    },
+    [
+      {
+        do: 'message',
+        by: NURSE,
+        to: JULIET,
+        isFull: true,
+        type: 'normal',
+        content: 'stored chat state',
+        then: 'none',
+      },
+      { do: 'cut', by: JULIET, how: 'silence', step: 51, isAtStore: false, then: 'none' },
+      { do: 'link', how: 'unanswered', forMs: 120000, step: 2, isAtStore: true, server: 0, then: 'none' },
+      { do: 'assortment', by: JULIET_DESK, to: JULIET, isFull: true, type: 'chat', then: 'moment' },
+      { do: 'link', how: 'unanswered', forMs: 8000, step: 22, isAtStore: false, server: 1, then: 'none' },
+      { do: 'doze', by: JULIET, room: 0, how: 'frozen', then: 'none' },
+      { do: 'read', by: NURSE, speed: 'stopped', then: 'none' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'error', content: 'event', then: 'moment' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a message that its own server has returned may still arrive', async () => {
+  const fault = await faultOf(
+    { seed: 1553285970, servers: 2, contacts: 'both', storeLatencyMs: 2, isPushDiscreet: true },
+    {
+      [JULIET]: { transport: 'starttls', presence: 5, roster: true, push: true },
+      [NURSE_DESK]: { login: 'scram', management: 'acks', presence: 5, carbons: true, roster: true },
+    },
+    [
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'link', how: 'partition', forMs: 8000, step: 0, isAtStore: true, server: 0, then: 'moment' },
+      { do: 'message', by: NURSE_DESK, to: JULIET, isFull: true, type: 'normal', content: 'text', then: 'none' },
+      { do: 'restart', server: 1, signal: 'SIGTERM', step: 29, isAtStore: true, then: 'none' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a session that a limit has ended may lose its connection while it drains', async () => {
+  const fault = await faultOf(
+    {
+      seed: 1853934377,
+      servers: 2,
+      config: {
+        'resumption.waitingBytes': 10004,
+        'limits.maxQueuedBytes': 65537,
+        'resumption.seconds': 4,
+        push: false,
+        'resumption.queueBytes': 10004,
+        'limits.bytesPerSecondUnauthenticated': 50004,
+      },
+      sizes: {
+        pageLength: 15000,
+        sweepBatch: 3,
+        recoveryPage: 3,
+        searchPage: 3,
+        historyPage: 3,
+        releaseBatch: 1,
+        checkBatch: 2,
+        roundsPerProbe: 2,
+        clientWindow: 2,
+        serverWindow: 1,
+        socketCopies: 3,
+        notedMessages: 3,
+        deferredLength: 600,
+        groupPushes: 1,
+      },
+      contacts: 'both',
+      store: 'batched',
+      latencyMs: 2,
+      timerLatenessMs: 50,
+    },
+    {
+      [JULIET]: { transport: 'websocket', login: 'token', management: 'resumption', push: true },
+      [JULIET_DESK]: { login: 'sasl2', management: 'resumption', presence: 5, carbons: true, push: true },
+      [ROMEO]: { transport: 'starttls', login: 'token', presence: 0 },
+      [NURSE]: { transport: 'starttls', login: 'token', management: 'resumption', presence: 1, push: true },
+    },
+    [
+      { do: 'presence', by: JULIET_DESK, priority: 0, then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'doze', by: JULIET, room: 1, how: 'frozen', then: 'rest' },
+      { do: 'visit', by: NURSE, room: 1, then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 10 },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 20, then: 'none' },
+      { do: 'cut', by: JULIET, how: 'reset', step: 1, isAtStore: true, then: 'none' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a crash may come before the server has the message of a program', async () => {
+  const fault = await faultOf(
+    {
+      seed: 1906347610,
+      config: {
+        'limits.webSocketPingMs': 20004,
+        drainTimeoutMs: 5001,
+        'resumption.acrossRestarts': true,
+        'offline.asideDays': 4,
+        'resumption.sessions': 1,
+        streamManagement: false,
+      },
+      contacts: 'any',
+      storeLatencyMs: 2,
+      latencyMs: 2,
+      timerLatenessMs: 50,
+      links: 'mixed',
+      isPushDiscreet: true,
+    },
+    {
+      [JULIET]: { login: 'token', presence: 0, inactive: true },
+      [JULIET_DESK]: { login: 'scram', management: 'acks' },
+      [ROMEO]: { login: 'scram', presence: 0, roster: true, push: true },
+      [ROMEO_DESK]: { transport: 'websocket', roster: true },
+      [NURSE]: { transport: 'websocket', presence: 0, roster: true },
+    },
+    [
+      { do: 'unavailable', by: JULIET, then: 'rest' },
+      { do: 'join', by: ROMEO, room: 1, nick: 'shared', then: 'moment' },
+      {
+        do: 'call',
+        about: ROMEO_DESK,
+        what: 'sessions',
+        isFull: false,
+        type: 'chat',
+        content: 'text',
+        sender: 'a user',
+        then: 'rest',
+      },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 10, isAtStore: false, then: 'none' },
+      { do: 'close', by: NURSE, how: 'stream error', then: 'none' },
+      { do: 'join', by: JULIET_DESK, room: 1, nick: 'shared', then: 'moment' },
+      { do: 'unavailable', by: ROMEO_DESK, then: 'moment' },
+      {
+        do: 'call',
+        about: JULIET,
+        what: 'message',
+        isFull: false,
+        type: 'chat',
+        content: 'text',
+        sender: 'a user',
+        then: 'rest',
+      },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
