@@ -1,5 +1,5 @@
 /** Messages of rooms, for a user with several clients in them. @module */
-import { GATEWAY, JULIET, ROMEO, ROOM } from '../cast.ts';
+import { GATEWAY, JULIET, NURSE, ROMEO, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { Part } from './message.ts';
 import { RESOURCES, Scene } from './scene.ts';
@@ -7,6 +7,29 @@ import type { Client } from './verdict.ts';
 
 /** A room elsewhere sends one stanza for each client. */
 const OTHER_ROOM = `hall@${GATEWAY}`;
+
+/** One of two clients never reads a private message. The other has, so it does not come again. */
+async function loseOneCopy(scene: Scene, sender: Client): Promise<void> {
+  const { run } = scene;
+  const desk = scene.device(`${NURSE}/desk`, { presence: 0 });
+  const [reader, phone] = [
+    await scene.logIn(desk),
+    await scene.logIn(scene.device(`${NURSE}/phone`, { management: 'acks' })),
+  ];
+  for (const session of [reader, phone]) await scene.enter(session);
+  phone.stream.readAt(0);
+  sender.session.send(`<message to="${ROOM}/nurse" type="chat" id="shared"><body>x</body></message>`);
+  await run.rest();
+  await scene.leave(reader);
+  run.say(`${phone.name} loses its connection, and has not read the message`);
+  phone.stream.cut('reset');
+  await run.rest();
+  await scene.logIn(desk);
+  const copies = desk.sessions.map(
+    (each) => run.take(each).filter((heard) => String(heard).includes('id="shared"')).length,
+  );
+  run.expect('the copies for the two sessions of the desk', copies, [1, 0]);
+}
 
 export const archivedOnce: Model = {
   number: 'T13',
@@ -66,5 +89,6 @@ export const archivedOnce: Model = {
       scene.faults.heal();
       await scene.judge(/^(romeo|hall|decision|extensions|routes)/);
     }
+    if (scene.world.config.archive?.accounts !== false) await loseOneCopy(scene, romeo);
   },
 };

@@ -130,6 +130,11 @@ export const unreceivedMessages: Model = {
     }
 
     async function crash(random: Random): Promise<void> {
+      // A later message that the desk has received does not come again with those of the phone.
+      if (isAsleep && desk.session !== undefined && management !== 'none') {
+        scene.post(desk.jid, { content });
+        await run.rest(LAG_MS);
+      }
       // The route closes, while its socket may still hold messages.
       const leaving =
         phone?.stream.state === 'open' && random.chance(management === 'none' ? 0.5 : 0.1) ? phone : undefined;
