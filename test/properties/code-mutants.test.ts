@@ -136,7 +136,7 @@ test('the units have the histories of the run, each once', { timeout: 60_000 }, 
       all.flatMap((job) => (job.kind === kind ? Array.from({ length: job.runs }, (_, at) => job.seed + at) : []));
     expect(seedsIn(units)).toEqual(seedsIn(jobs));
   }
-  const whole = jobs[0] as CoreJob;
+  const whole = jobs.find(({ kind }) => kind === 'core') as CoreJob;
   const played: unknown[] = [];
   const theorem = allTheorems.find(({ name }) => name === whole.theorems[0]) as Theorem;
   check({ ...theorem, fault: (_, history) => void played.push(history) }, { seed: 7, runs: 30 });
