@@ -181,8 +181,14 @@ export const openings: Readonly<Record<string, Opening>> = {
       { do: 'restart', server: 0, signal: 'SIGTERM', then },
     ],
   },
-  'messages that are set aside': {
-    acts: [{ do: 'unavailable', by: PHONE, then }, chat(ROMEO, PHONE), chat(ROMEO, PHONE)],
+  'messages that are set aside, one while its reader is invisible': {
+    acts: [
+      { do: 'unavailable', by: PHONE, then },
+      chat(ROMEO, PHONE),
+      { do: 'invisible', by: PHONE, is: true, probe: false, then },
+      chat(ROMEO, PHONE),
+      { do: 'invisible', by: PHONE, is: false, probe: false, then },
+    ],
   },
   'contacts on both servers, all available': {
     settings: { servers: 2, contacts: 'both' },
