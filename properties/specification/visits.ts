@@ -18,13 +18,13 @@ class Visitor {
   /** When the server consumed its closing tag, and the first rest after that. */
   closed: Moment | undefined;
   drainingSince: number | undefined;
-  isDrained = false;
   hasClosingTag = false;
 }
 
 export class Visits {
   readonly #context: Context;
   readonly #visitors = new Map<Session, Visitor>();
+  readonly #drained = new Set<Connection>();
   readonly #overrun = new Set<Connection>();
 
   constructor(context: Context) {
@@ -44,7 +44,7 @@ export class Visits {
     else if (entry.type === 'disconnected' && entry.connection === session.connection)
       this.#disconnected(session, visitor, entry.pace, entry);
     else if (entry.type === 'released' || (entry.type === 'written' && entry.item.is === 'closing tag'))
-      this.#judgeDrain(session, visitor, entry, true);
+      this.#judgeDrain(session, visitor, entry, entry.connection === session.connection);
   }
 
   #consumed(visitor: Visitor, item: Item, now: Moment): void {
@@ -112,8 +112,9 @@ export class Visits {
     const { premises, ledgers } = this.#context;
     const waitedMs = now.at - (visitor.drainingSince ?? now.at);
     const isLate = waitedMs > premises.drainTimeoutMs;
-    if (visitor.closed === undefined || visitor.isDrained || !(isOver || isLate)) return;
-    visitor.isDrained = true;
+    if (this.#drained.has(session.connection) || !(isOver || isLate)) return;
+    this.#drained.add(session.connection);
+    if (visitor.closed === undefined) return;
     ledgers.drain.check(isLate && `${session.name} has waited more than ${waitedMs} ms for the closing tag`);
   }
 

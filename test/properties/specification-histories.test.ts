@@ -237,3 +237,15 @@ test('a crash may come before the server has the message of a program', async ()
   );
   expect(fault).toBeUndefined();
 });
+
+test('the closing tag of a dismissal may cross that of the client', async () => {
+  const fault = await faultOf({ seed: 1839922109 }, { [JULIET]: {}, [JULIET_DESK]: {}, [ROMEO]: {} }, [
+    { do: 'join', by: JULIET, room: 0, nick: 'shared', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'dismiss', by: JULIET, isRevoked: true, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'stream error', then: 'rest', cue: 'store' },
+    { do: 'read', by: JULIET_DESK, speed: 'full', then: 10 },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -10,7 +10,7 @@ import { put } from './held.ts';
 import { reportDelivery } from './report.ts';
 import { noteSent, watchSocket } from './unreceived.ts';
 
-/** A resource remembers so many positions of messages that it has had before the store has recorded them. */
+/** A resource remembers the positions of so many copies that have no record, in case its socket gives them back. */
 const MOST_UNRECORDED = 64;
 /** So many characters gather in one socket before the core asks whether they have left. */
 const MOST_CHARACTERS = 32_768;
