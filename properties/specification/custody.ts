@@ -35,6 +35,8 @@ export class Custody {
   /** When the last server on its way first had it, and when that chose the store or an error instead of a client. */
   arrived: Moment | undefined;
   diverted: Moment | undefined;
+  /** Its link has ended before that server had dealt with it, so the one before answers for it still. */
+  isCutOff = false;
   stored: 'offline' | 'aside' | 'full' | undefined;
   readonly copies: Copy[] = [];
   /** How often a server has consumed it, by that server and its address. */
@@ -46,6 +48,10 @@ export class Custody {
 
   get readings(): Copy[] {
     return this.copies.filter(({ read }) => read !== undefined);
+  }
+
+  get isHandedOver(): boolean {
+    return this.arrived !== undefined && !this.isCutOff;
   }
 
   get isStored(): boolean {
@@ -92,6 +98,8 @@ export class Custodies {
   readonly unjudged: Copy[] = [];
   readonly #premises: Premises;
   readonly #sessions: Sessions;
+  /** What has come over a link to a server that has not been idle since. */
+  readonly #unprocessed = new Map<Custody, Connection>();
   readonly #unconfirmed = new Set<Copy>();
   /** The connections whose clients read nothing more. */
   readonly #disconnected = new Set<Connection>();
@@ -121,6 +129,13 @@ export class Custodies {
       else this.#read(entry.connection, entry.item, entry);
     }
     switch (entry.type) {
+      case 'idle':
+        for (const [custody, { site }] of this.#unprocessed) if (site === entry.site) this.#unprocessed.delete(custody);
+        return;
+      case 'written':
+        for (const [custody, link] of entry.item.is === 'closing tag' ? this.#unprocessed : [])
+          custody.isCutOff ||= link === entry.connection;
+        return;
       case 'sent':
         return this.#track(entry.message);
       case 'accepted':
@@ -167,6 +182,7 @@ export class Custodies {
     const custody = this.of(item);
     custody.consumptions.set(`${site} ${to}`, (custody.consumptions.get(`${site} ${to}`) ?? 0) + 1);
     if (connection.peer === 'client' && !isError) this.get(message.id).sender = this.#sessions.on(connection);
+    if (connection.peer === 'server') this.#unprocessed.set(custody, connection);
     if (custody.arrived !== undefined) return;
     [custody.holder, custody.loss] = [site, undefined];
     if (site === (isError ? message.origin : message.home)) custody.arrived = now;
@@ -239,8 +255,14 @@ export class Custodies {
     const isForLink = at !== (isError ? message.origin : message.home);
     // Another server's error is not kept on its way.
     if (isError && (isForLink || custody.arrived !== undefined)) return { name: 'link-down', failure };
-    // A program gets no acknowledgement, and what waits for a link is kept without an archive too.
-    const isKept = message.isLasting && !message.isFromProgram && (isForLink || this.#premises.hasArchive);
-    return !isKept && (kind === 'crash' || isForLink) ? { name: 'in-memory', failure } : undefined;
+    // A message for an account without a session is stored before it is acknowledged. A program gets no
+    // acknowledgement, and what waits for a link is kept without an archive too.
+    const hadSession = this.#sessions
+      .of(bareOf(message.to))
+      .some((session) => session.statesIn(custody.arrived?.step ?? 0, Infinity).some(({ route }) => route !== 'ended'));
+    const isKept =
+      (message.isLasting && (isForLink || this.#premises.hasArchive)) || !(isError || isForLink || hadSession);
+    const isLost = (!isKept || message.isFromProgram) && (kind === 'crash' || isForLink);
+    return isLost ? { name: 'in-memory', failure } : undefined;
   }
 }

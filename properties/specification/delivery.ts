@@ -23,7 +23,7 @@ function mayBeReturned(context: Context, tracked: Tracked): boolean {
     || context.premises.mayBlock(message.from, account, message.sentAt)
     || itself.stored === 'full'
     || itself.failureOf('store') !== undefined
-    || (itself.arrived === undefined && outageOf(context.premises, message) !== undefined)
+    || (!itself.isHandedOver && outageOf(context.premises, message) !== undefined)
     || (message.type !== 'chat' && message.to !== account && mayFindNobody(context, tracked))
   );
 }
@@ -114,12 +114,12 @@ export function judgePromptness(context: Context, tracked: Tracked, isLast: bool
 /** Judges a message once all failures have healed, and each account has had an available client. */
 export function judgeOutcome(context: Context, tracked: Tracked): void {
   const { premises, ledgers } = context;
-  const { message, itself, error } = tracked;
+  const { message, itself } = tracked;
   if (message.isFromProgram) return judge(context, ledgers.programs, tracked, 'is not read');
   judge(context, ledgers.conservation, tracked, 'is neither read nor bounced');
   judgeAside(context, tracked);
   const restart = premises.failures.find(['crash', 'stop'], [message.from, message.to], message.sentAt);
-  if (!message.isLasting || !premises.hasArchive || (restart === undefined && error.holder === undefined)) return;
+  if (!message.isLasting || !premises.hasArchive || (restart === undefined && !mayBeReturned(context, tracked))) return;
   const ids = new Set(itself.readings.map(({ item }) => item.stanzaId));
   if (ids.size < 2) return judge(context, ledgers.survival, tracked, 'is neither read nor returned');
   ledgers.survival.check(`${message.name} is read under ${ids.size} stanza ids`, () => {

@@ -119,7 +119,7 @@ export function judgeReach(context: Context, tracked: Tracked, isLast: boolean):
   const isAllowed = isDelivered || (itself.arrived !== undefined && mayFindNobody(context, tracked));
   const skip = isAllowed ? undefined : skipOf(context, tracked);
   const outcome = itself.isStored ? 'is stored' : error.holder === undefined ? 'is not read' : 'is bounced';
-  const outage = itself.arrived === undefined ? outageOf(premises, message) : undefined;
+  const outage = itself.isHandedOver ? undefined : outageOf(premises, message);
   const excuse = (): Excuse | undefined => itself.loss ?? lostIn(itself.failureOf('store') ?? outage);
   if (skip !== undefined) ledgers.reach.skip(skip);
   else ledgers.reach.check(!isAllowed && `${message.name} ${outcome}, though a client is connected`, excuse);

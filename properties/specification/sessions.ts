@@ -197,8 +197,8 @@ export class Sessions {
     this.#interrupt(session, now.step);
   }
 
-  /** A server that ends a stream of its own accord says so only when the rooms have answered, and takes no message for it
-   *  meanwhile. So the session of a stream that is over now may have ended at any step since the last rest. */
+  /** A server that ends a stream of its own accord says so only when the rooms have answered, and takes no message for
+   *  it meanwhile. So the session of a stream that is over now may have ended at any step since the last rest. */
   #allowDrain({ account, hasVisited, spans }: Session, now: Moment): void {
     if (hasVisited && this.#premises.mayBeDismissed(account, this.rest.at))
       spans.push({ state: ENDED, from: this.rest.step + 1, until: now.step });

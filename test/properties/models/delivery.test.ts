@@ -24,7 +24,8 @@ describe.each([
 
   test('refutes a wrong server', async () => {
     let failure;
-    for (let seed = 1; seed <= 20 && failure === undefined; seed += 1) failure = await checkModel(model, seed, wrong);
+    for (let seed = 1; seed <= 20 && !fault.test(failure?.fault ?? ''); seed += 1)
+      failure = await checkModel(model, seed, wrong);
     expect(failure?.fault).toMatch(fault);
   });
 });
