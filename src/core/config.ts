@@ -216,8 +216,10 @@ export const archivesAccounts = ({ archive }: CoreConfig): boolean =>
   archive !== undefined && archive.accounts !== false;
 
 /** The characters of one page of messages. */
-export const pageLengthOf = ({ pageLength = defaultSizes.pageLength, resumption, sizes }: CoreConfig): number =>
-  Math.min(sizes?.pageLength ?? pageLength, resumption?.queue ?? defaultResumption.queue);
+export const pageLengthOf = (config: CoreConfig): number => {
+  const { pageLength = defaultSizes.pageLength, resumption, sizes } = config;
+  return Math.min(sizes?.pageLength ?? pageLength, resumption?.queue ?? defaultResumption.queue);
+};
 
 /** The defaults of federation, where there is any.
  *  @example
