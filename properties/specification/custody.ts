@@ -142,6 +142,8 @@ export class Custodies {
         this.get(entry.message.id).isAccepted = true;
         return;
       case 'acknowledged':
+        // A session that has ended has given its messages up already.
+        if (this.#sessions.on(entry.connection)?.latest.route === 'ended') return;
         return this.#confirm((copy) => copy.isCounted && copy.connection === entry.connection, entry);
       case 'rest':
         return this.#confirm(({ session }) => this.#sessions.isResponsive(session), entry);
@@ -234,8 +236,13 @@ export class Custodies {
   #destroyed(stanza: Stanza, failure: Failure): void {
     const custody = this.of(stanza);
     // A server that has been at rest since the user had a stanza has forgotten it, and so has one that has stored it.
+    const { to, sentAt } = stanza.message;
     const isForgotten = ({ confirmed, session, written }: Copy): boolean =>
-      (confirmed?.step ?? Infinity) <= this.#sessions.rest.step && session.statesIn(written.step).every(isAvailable);
+      confirmed !== undefined
+      && confirmed.step <= this.#sessions.rest.step
+      && session.statesIn(written.step).every(isAvailable)
+      // A store that has refused a request may still have an outdated note of what is unreceived.
+      && this.#premises.failures.find(['store'], [to], sentAt, confirmed.at) === undefined;
     const isOnlyStored = custody.isStored && custody.copies.length === 0;
     if (custody.copies.some(isForgotten) || (isOnlyStored && failure.kind !== 'store')) return;
     custody.failures.push(failure);

@@ -89,6 +89,8 @@ export class Order {
     const { session, item } = copy;
     if (sender === undefined || liveReadingsOf(itself).find((each) => each.session === session) !== copy) return;
     const ledger = context.ledgers.order;
+    // An answer must not wait behind stored messages, so errors are outside the order of their sender.
+    if (message.type === 'error') return ledger.skip('unspecified');
     const key = `${session.name} ${sender.name} ${message.target} ${account}`;
     const { newest = tracked, reversed: before = [] } = this.#read.get(key) ?? {};
     const reversed = number < (before.at(-1)?.number ?? 0) ? [...before, tracked] : [tracked];

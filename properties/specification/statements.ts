@@ -122,7 +122,7 @@ export const statements = {
       'A session first reads the messages of another session in the order in which they were sent, stored or not, and '
       + 'whatever links fail. One that is late says so (XEP-0203), and those that are late come in at most four groups '
       + 'that keep their order.',
-    unless: 'the reader has opted out, and reads stored messages when it opts in',
+    unless: 'the reader has opted out, and reads stored messages when it opts in; the message is of type `error`',
     excuses: ['late', 'repeated'],
     spec: ['RFC 6120 §10.1', 'DESIGN D8'],
   },

@@ -249,3 +249,142 @@ test('the closing tag of a dismissal may cross that of the client', async () => 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('an error may overtake a stored message of its sender', async () => {
+  const fault = await faultOf(
+    {
+      seed: 238228488,
+      servers: 2,
+      contacts: 'any',
+      store: 'batched',
+      storeLatencyMs: 40,
+      latencyMs: 30,
+      bufferBytes: 65536,
+      links: 'mixed',
+    },
+    {
+      [JULIET]: { roster: true },
+      [ROMEO]: { transport: 'websocket', login: 'scram', management: 'acks', carbons: true, push: true },
+    },
+    [
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'none' },
+      { do: 'login', by: JULIET, then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'error', content: 'text', then: 'none' },
+      { do: 'presence', by: JULIET, priority: 127, content: 'picture', then: 'moment' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('an acknowledgement may come after its session has ended', async () => {
+  const fault = await faultOf(
+    {
+      seed: 1249600869,
+      servers: 2,
+      config: { 'resumption.acrossRestarts': true },
+      sizes: {
+        pageLength: 600,
+        sweepBatch: 2,
+        recoveryPage: 1,
+        searchPage: 1,
+        historyPage: 2,
+        releaseBatch: 2,
+        roundsPerProbe: 2,
+        clientWindow: 3,
+        serverWindow: 1,
+        socketCopies: 2,
+        deferredLength: 600,
+        groupPushes: 1,
+      },
+      latencyMs: 2,
+      timerLatenessMs: 50,
+      bufferBytes: 65536,
+      links: 'dialback',
+    },
+    {
+      [JULIET]: {},
+      [JULIET_DESK]: {
+        transport: 'starttls',
+        login: 'scram',
+        management: 'acks',
+        presence: 0,
+        roster: true,
+        inactive: true,
+      },
+      [ROMEO]: { login: 'sasl2', presence: 5 },
+      [NURSE]: { login: 'scram', presence: 5, roster: true, push: true },
+    },
+    [
+      { do: 'join', by: NURSE, room: 1, nick: 'own', then: 'rest' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'rest' },
+      { do: 'join', by: JULIET_DESK, room: 1, nick: 'shared', then: 'rest' },
+      { do: 'moderate', by: ROMEO, room: 1, to: JULIET, what: 'private', then: 'rest' },
+      { do: 'foreign', by: JULIET_DESK, manner: 'closes first', then: 'none' },
+      { do: 'foreign', by: JULIET, manner: 'writes to a third domain', then: 'none' },
+      { do: 'close', by: NURSE, how: 'stream error', then: 'rest' },
+      { do: 'login', by: ROMEO, then: 'rest' },
+      { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'none' },
+      { do: 'foreign', by: NURSE, manner: 'has only dialback', then: 'rest', cue: 'any step' },
+      { do: 'foreign', by: JULIET, manner: 'does not name itself', then: 'none' },
+      { do: 'peer', to: JULIET, stage: 'a client with TLS', ending: 'hangs up', then: 'moment' },
+      { do: 'close', by: JULIET, how: 'half-close', then: 'moment' },
+      { do: 'login', by: JULIET, then: 'moment' },
+      { do: 'foreign', by: JULIET, manner: 'closes first', then: 'moment' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: false, then: 'rest', cue: 'ack request' },
+      { do: 'foreign', by: JULIET, manner: 'takes the link for a client', then: 'moment' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a crash may repeat a message behind a note that the store has refused', async () => {
+  const fault = await faultOf(
+    {
+      seed: 1024458816,
+      contacts: 'any',
+      storeLatencyMs: 2,
+      latencyMs: 2,
+      timerLatenessMs: 50,
+      bufferBytes: 4096,
+      links: 'dialback',
+    },
+    {
+      [JULIET]: { login: 'scram', management: 'resumption', carbons: true, roster: true, push: true },
+      [ROMEO]: { login: 'sasl2', roster: true, push: true },
+      [NURSE]: { transport: 'starttls', login: 'scram', presence: 0, carbons: true, roster: true, push: true },
+    },
+    [
+      { do: 'invisible', by: JULIET, is: false, probe: false, then: 130 },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'disk', server: 0, how: 'fail', forMs: 3000, step: 3, isAtStore: true, then: 'none' },
+      { do: 'login', by: ROMEO, then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 0, content: 'plain', then: 'rest', cue: 'connect' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'none' },
+      {
+        do: 'link',
+        how: 'reset',
+        forMs: 120000,
+        step: 0,
+        isAtStore: true,
+        server: 0,
+        then: 'rest',
+        cue: 'ack request',
+      },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 0, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a client whose request to be invisible is refused stays visible', async () => {
+  const fault = await faultOf({ seed: 2107533063 }, { [NURSE]: {}, [NURSE_DESK]: {} }, [
+    { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'disk', server: 1, how: 'fail', forMs: 8000, step: 0, isAtStore: true, then: 'rest' },
+    { do: 'invisible', by: NURSE, is: true, probe: true, then: 130 },
+    { do: 'presence', by: NURSE, priority: -1, content: 'picture', then: 'rest' },
+    { do: 'presence', by: NURSE_DESK, priority: 5, content: 'busy', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

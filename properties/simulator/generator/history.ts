@@ -164,9 +164,10 @@ function withDiscreetPush({ settings: drawn, acts }: History): History {
   return { settings: drawn.seed % 5 === 0 ? { ...drawn, isPushDiscreet: true } : drawn, acts };
 }
 
-/** Half of the histories with a restart save their sessions: a key that is drawn by itself would seldom meet one. */
+/** A third of the histories with a restart save their sessions: a key that is drawn by itself would seldom meet one. */
 function withSavedSessions({ settings: drawn, acts }: History): History {
-  if (drawn.seed % 2 === 0 || !acts.some((act) => act.do === 'restart')) return { settings: drawn, acts };
+  if (drawn.seed % 2 === 0 || drawn.seed % 3 === 0 || !acts.some((act) => act.do === 'restart'))
+    return { settings: drawn, acts };
   return { settings: { ...drawn, config: { ...drawn.config, 'resumption.acrossRestarts': true } }, acts };
 }
 

@@ -116,13 +116,17 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
     change(world, by, (session) => {
       if (is && !session.isInvisible) session.endDirected();
       if (!is && session.isInvisible) session.priority = session.availableSince = undefined;
+      const { isInvisible: before } = session;
       session.isInvisible = is;
       session.presenceAt = world.loop.now;
       session.wasInvisible ||= is;
-      session.request([
-        'set',
-        is ? `<invisible xmlns="${NS.invisible}" probe="${probe}"/>` : `<visible xmlns="${NS.invisible}"/>`,
-      ]);
+      session.request(
+        ['set', is ? `<invisible xmlns="${NS.invisible}" probe="${probe}"/>` : `<visible xmlns="${NS.invisible}"/>`],
+        ({ attrs }) => {
+          // A store that fails leaves the client as visible as it was.
+          if (attrs.type === 'error' && is && !before) session.isInvisible = false;
+        },
+      );
     }),
   directed: (world, act) => {
     const [from, to] = pairOf(world, act);
