@@ -26,10 +26,11 @@ describe('demo', () => {
     expect(output).not.toContain('\u001b');
   });
 
-  test('docs/start.md shows a part of it, word for word', () => {
+  test('docs/start.md shows Juliet’s side of one step, word for word', () => {
     const page = readFileSync(new URL('../../docs/start.md', import.meta.url), 'utf8');
     const [, excerpt = 'no excerpt'] = /^`npm run demo`[\s\S]*?^```text\n([\s\S]*?)^```$/m.exec(page) ?? [];
-    expect(output).toContain(excerpt);
+    // Romeo reads from the other server, at any moment between the steps of Juliet's.
+    expect(output.replaceAll(/^ {2}Romeo .*\n/gm, '')).toContain(excerpt);
   });
 });
 
