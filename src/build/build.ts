@@ -23,9 +23,6 @@ const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
 /** Large data of the inspector's page. src/inspector/http/files.ts and src/server/counterexamples.ts unpack it. */
 const isCompressed = (file: string): boolean =>
   /\/page\/(.*\/)?(requirements|theorems|mutants|sections\/.+)\.json$|\/page\/machines\/.+\.(svg|json)$/.test(file);
-/** The scripts and styles of both pages, which src/inspector/http/files.ts unpacks too. The server imports one. */
-const isCodeOfPage = (file: string): boolean =>
-  /\/src\/(inspector|console)\/page\/.+\.(js|css)$/.test(file) && !file.endsWith('/shared/citation.js');
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
 const isRoot = (file: string): boolean =>
   file.endsWith('.ts') && (!file.startsWith('properties/') || file === 'properties/index.ts');
@@ -45,11 +42,10 @@ export function build(out = dist): void {
   const built = readdirSync(out, { recursive: true, encoding: 'utf8' })
     .map((name) => join(out, name).replaceAll(sep, '/'));
   const declarations = built.filter((file) => file.endsWith('.d.ts'));
-  for (const file of declarations) change(file, (text) => withTabs(nameModules(text)));
-  for (const file of built.filter((name) => name.endsWith('.js') && !name.includes('/page/'))) change(file, codeWithTabs);
+  for (const file of declarations) change(file, nameModules);
   const needed = publicDeclarations(out);
   for (const file of declarations) if (!needed.has(normalize(file))) rmSync(file);
-  for (const file of built.filter((name) => isCompressed(name) || isCodeOfPage(name))) {
+  for (const file of built.filter(isCompressed)) {
     writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
     rmSync(file);
   }
@@ -68,24 +64,6 @@ function compile(files: readonly string[], out: string): void {
   const found = [...ts.getPreEmitDiagnostics(program), ...diagnostics];
   if (found.length === 0) return;
   throw new Error(ts.formatDiagnostics(found, { getCanonicalFileName: (name) => name, getCurrentDirectory: () => root, getNewLine: () => '\n' }));
-}
-
-/** The compiler indents by four spaces, and tabs make the package smaller. */
-const withTabs = (text: string): string => text.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
-
-/** The same for code, where the spaces in a template literal are part of its value. */
-function codeWithTabs(code: string): string {
-  const parts: string[] = [];
-  let done = 0;
-  const file = ts.createSourceFile('built.js', code, ts.ScriptTarget.Latest);
-  const visit = (node: ts.Node): void => {
-    if (!ts.isTemplateLiteral(node)) return ts.forEachChild(node, visit);
-    const start = node.getStart(file);
-    parts.push(withTabs(code.slice(done, start)), code.slice(start, node.end));
-    done = node.end;
-  };
-  visit(file);
-  return parts.join('') + withTabs(code.slice(done));
 }
 
 /** The documentation is in the declarations. The option `removeComments` would remove it there too. */

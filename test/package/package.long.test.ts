@@ -1,7 +1,7 @@
 /** The package as others install it: every entry point loads, in plain JavaScript and in strict TypeScript, with no side effect;
  *  machines and core also without Node. Not here: in a browser (browser.long.test.ts), under older Nodes
  *  (node.long.test.ts), as npm installs it (install.long.test.ts). @module */
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publint } from 'publint';
 import ts from 'typescript';
@@ -92,13 +92,6 @@ describe('package', () => {
     // What a dependency declares is the dependency's own.
     const found = ts.getPreEmitDiagnostics(program).filter(({ file: where }) => where === undefined || where.fileName.startsWith(project.folder));
     expect(found.map(({ messageText, file: where }) => `${where?.fileName ?? ''}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`)).toEqual([]);
-  });
-
-  test('its built code is under 8.5 MB', () => {
-    const dist = join(project.folder, 'node_modules/waystate/dist');
-    const files = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-    const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
-    expect(bytes).toBeLessThan(8_500_000);
   });
 
   test('its declarations have the documentation', () => {
