@@ -57,6 +57,8 @@ interface Visits {
   /** The rooms that this session has asked to enter, and that have not refused it or said goodbye since. A room may
    *  also speak to it of the visit of an earlier session, for which nothing is owed (T2.f). */
   readonly asked: Set<string>;
+  /** The number of the step in which a room last had its last word. A full socket gets that word later. */
+  readonly settled: Map<string, number>;
 }
 
 /** T2.c. */
@@ -64,6 +66,7 @@ export class RoomGoodbyes implements Watch {
   premises = 0;
   readonly #sessions: Sessions;
   readonly #visits = new WeakMap<Session, Visits>();
+  #step = 0;
 
   constructor(sessions: Sessions) {
     this.#sessions = sessions;
@@ -72,12 +75,17 @@ export class RoomGoodbyes implements Watch {
   moved(transition: Transition): void {
     this.#sessions.moved(transition);
     const { machine, of, effects } = transition;
-    // The request has passed the extensions and the limits, which the input alone doesn't say.
-    if (machine !== 'farewell' || !effects.some(({ type }) => type === 'oweAnswer')) return;
+    if (machine !== 'farewell' || effects.length === 0) return;
     const at = of.lastIndexOf(' ');
     const [session, room] = [this.#sessions.named(of.slice(0, at)), of.slice(at + 1)];
     if (session === undefined) return;
-    const visits = this.#visits.get(session) ?? { judge: new GoodbyeJudge(session.jid), asked: new Set<string>() };
+    const known = this.#visits.get(session);
+    if (!effects.some(({ type }) => type === 'oweAnswer')) {
+      if (known?.asked.has(room) === true) known.settled.set(room, this.#step + 1);
+      return;
+    }
+    // The request has passed the extensions and the limits, which the input alone doesn't say.
+    const visits: Visits = known ?? { judge: new GoodbyeJudge(session.jid), asked: new Set(), settled: new Map() };
     this.#visits.set(session, visits);
     visits.asked.add(room);
     visits.judge.asked(room);
@@ -85,6 +93,7 @@ export class RoomGoodbyes implements Watch {
 
   stepped(input: Input | AnyOrder, effects: readonly Effect[]): Fault | undefined {
     this.#sessions.stepped(input, effects);
+    this.#step += 1;
     if (!this.#sessions.hasGoodbyes) return undefined;
     let fault: Fault | undefined;
     for (const effect of effects) {
@@ -111,14 +120,18 @@ export class RoomGoodbyes implements Watch {
     if (!visits.asked.has(room)) return undefined;
     const presence: Presence = isSelf ? presenceOf(parse(xml)) : { from, to: session.jid, type };
     visits.judge.readPresence(presence);
-    if (type === 'error' || !visits.judge.rooms.includes(room)) visits.asked.delete(room);
+    const wasHeld = (visits.settled.get(room) ?? Infinity) < this.#step;
+    if (type === 'error' || !visits.judge.rooms.includes(room)) {
+      visits.asked.delete(room);
+      visits.settled.delete(room);
+    }
     if (visits.asked.size === 0) {
       this.#visits.delete(session);
       this.premises += 1;
     }
     // With status 333 the server speaks in the room's name, which it may do only after it has waited (DESIGN D5).
     const isHasty =
-      input.type === 'stream.ended' && input.stream === stream && presence.codes?.includes('333') === true;
+      !wasHeld && input.type === 'stream.ended' && input.stream === stream && presence.codes?.includes('333') === true;
     return isHasty ? { sentence: `${session.jid} is closed without waiting for ${room}`, of: session.jid } : undefined;
   }
 

@@ -388,3 +388,56 @@ test('a client whose request to be invisible is refused stays visible', async ()
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a goodbye that a full socket has held is not hasty at the close', async () => {
+  const fault = await faultOf(
+    {
+      seed: 1858349603,
+      servers: 2,
+      config: {
+        'rooms.limits.occupants': 1,
+        'resumption.pushSeconds': 4,
+        'accounts.drainingLimit': 1,
+        'resumption.sessions': 2,
+        'rooms.openAfterMs': 5000,
+        'limits.stanzasPerSecondOfServers': 20,
+        'accounts.directedLimit': 1,
+        'resumption.longestSeconds': 1,
+        'resumption.acrossRestarts': true,
+      },
+      sizes: {
+        pageLength: 15000,
+        sweepBatch: 3,
+        recoveryPage: 2,
+        historyPage: 2,
+        releaseBatch: 1,
+        checkBatch: 2,
+        roundsPerProbe: 1,
+        clientWindow: 1,
+        serverWindow: 3,
+      },
+      contacts: 'both',
+      storeLatencyMs: 2,
+      links: 'dialback',
+    },
+    {
+      [JULIET]: { transport: 'websocket', login: 'scram', presence: 0, roster: true, push: true, inactive: true },
+      [ROMEO]: { login: 'token', presence: 0, carbons: true },
+      [NURSE]: { login: 'scram', presence: 5, roster: true },
+    },
+    [
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+      { do: 'foreign', by: JULIET, manner: 'has only SASL', then: 'none' },
+      { do: 'login', by: NURSE, then: 10 },
+      { do: 'presence', by: NURSE, priority: 0, then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'rest' },
+      { do: 'restart', server: 1, signal: 'SIGKILL', then: 'none' },
+      { do: 'presence', by: NURSE, priority: 5, content: 'capabilities', then: 'rest', cue: 'ping' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
