@@ -159,6 +159,29 @@ describe('in a room there', () => {
     },
   );
 
+  test.each([0, 1, 5])('a join that comes back in doubt is withdrawn, also if %i leaves are lost', async (losses) => {
+    const { juliet, mantua, pass } = await withMantua();
+    const leaves = () => mantua.read.filter(isLeave).length;
+    mantua.answer = (stanza) => (leaves() > losses && isLeave(stanza) ? self("type='unavailable'") : mantua.cut());
+    juliet.send(enter);
+    await pass(50 * MINUTE);
+    expect(leaves()).toBe(losses + 1);
+    expect(presenceFrom(juliet, OCCUPANT)).toEqual(['error']);
+  });
+
+  test('a withdrawn join does not undo the next one', async () => {
+    const { juliet, mantua, pass } = await withMantua();
+    mantua.answer = () => mantua.cut();
+    juliet.send(enter);
+    await pass(5_000);
+    mantua.answer = (stanza) =>
+      stanza.is('iq') ? answerTo(stanza) : self(isLeave(stanza) ? "type='unavailable'" : '');
+    juliet.send(enter);
+    await pass(20 * MINUTE);
+    expect(isLeave(named(mantua.read, 'presence').at(-1)!)).toBe(false);
+    expect(presenceFrom(juliet, OCCUPANT)).toEqual(['error', 'available']);
+  });
+
   test('such a leave holds up no message, and does not undo the next visit', async () => {
     const { juliet, mantua, pass } = await begin();
     juliet.send(leave);

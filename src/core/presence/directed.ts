@@ -96,6 +96,12 @@ export function endDirected(kernel: Kernel, resource: Resource, peer: string): v
   advanceDirected(kernel, resource, peer, { type: 'resource.unavailable', broadcast: false }, unavailableFrom(resource));
 }
 
+/** Leaves a room in a resource's name, under each nick that it has asked for. */
+export function leaveRoom(kernel: Kernel, resource: Resource, room: BareJid): void {
+  const told = [...(resource.directed?.keys() ?? [])].filter((address) => address.startsWith(`${room}/`));
+  for (const address of told) endDirected(kernel, resource, address);
+}
+
 /** A contact has been told by way of its subscription: what it was told directly counts no more. */
 export function supersedeDirected(kernel: Kernel, resource: Resource, peer: BareJid, isAvailable: boolean): void {
   // A contact that the resource has withdrawn from is not told again, so what its resources were told since still holds.

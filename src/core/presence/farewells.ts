@@ -65,7 +65,7 @@ export function hearRoom(kernel: Kernel, to: Jid, presence: Element): void {
     // It keeps its nick (XEP-0045 §7.6). A later visit may have asked for the refused one again.
     if (isPresentVisit(farewell)) forget(kernel, resource, `${from.bare}/${from.resource}`);
   }
-  advance(kernel, to.full, from.bare, farewell, event, !isLost(presence));
+  advance(kernel, to.full, from.bare, farewell, event, !isInDoubt(presence));
 }
 
 /** Keeps track of a visit that the client reads of, and that its route does not wait for (decision 0011). */
@@ -97,7 +97,8 @@ export function endUnrequestedVisits(kernel: Kernel, resource: Resource): void {
 const isPresentVisit = ({ state: { context: { visits, former, isLeaving } } }: Farewell): boolean => !isLeaving && visits + former <= 1;
 
 /** Nobody knows whether a request has reached the room: it may show the resource in yet. */
-const isLost = (presence: Element): boolean => presence.getChild('error')?.getChild('remote-server-timeout') !== undefined;
+export const isInDoubt = (presence: Element): boolean =>
+  presence.getChild('error')?.getChild('remote-server-timeout') !== undefined;
 
 /** Whoever says that it is unavailable, or can't be reached, has parted from those who have told it of themselves. */
 function hearParting(kernel: Kernel, to: Jid, from: Jid, presence: Element): void {

@@ -8,7 +8,7 @@ import { deliverCopy } from '../messages/deliver.ts';
 import { bounce } from '../messages/fate.ts';
 import { isForArchive } from '../messages/reach.ts';
 import { hearRoom, isLateWelcome, isSpokenFor } from '../presence/farewells.ts';
-import { takeAnswerToLostLeave } from '../presence/lost-leaves.ts';
+import { isLostJoin, takeAnswerToLostLeave, withdrawJoin } from '../presence/lost-leaves.ts';
 import { receiveForeignIq } from './iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -122,7 +122,9 @@ function arrivePresence(kernel: Kernel, stanza: Element, from: Jid, to: Jid): Ta
   if (type === 'probe') return answerProbe(kernel, from, to, stanza.attrs.id);
   if (type === undefined || type === 'unavailable' || type === 'error') {
     if (kernel.reconciler?.hear(stanza, from, to) === true || takeAnswerToLostLeave(kernel, to, stanza)) return;
+    const endsJoin = isLostJoin(kernel, from, to, stanza);
     takePresence(kernel, to, stanza);
+    if (endsJoin) withdrawJoin(kernel, from, to);
     if (type !== 'error' && to.resource === undefined && kernel.extensions.hasPresenceHooks) kernel.extensions.hasPassed({ stanza, from, resource: undefined, account: to.bare });
     return undefined;
   }

@@ -314,7 +314,10 @@ describe('a server that acknowledges, and resumes nothing', () => {
       // Lost for the second time: what was sent once more comes back, and the new message goes out again.
       world.lose(second.stream);
       await world.settle();
-      expect(idsOf(accept(answer).read)).toEqual(['new']);
+      const third = accept(answer).read.filter(isStanza);
+      expect(idsOf(third)).toEqual(['new', undefined]);
+      // The join may have arrived, so it is withdrawn.
+      expect(third[1]).toMatch(/^<presence (?=.*type="unavailable").*to="garden@mantua.test\/jules"/);
       expect((await heard(juliet)).filter((text) => text.startsWith('message'))).toEqual([
         'message error remote-server-timeout m',
         'message error remote-server-timeout g',

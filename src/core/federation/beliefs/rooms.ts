@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { deliver } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { endDirected } from '../../presence/directed.ts';
+import { leaveRoom } from '../../presence/directed.ts';
 import { endVisit } from '../../presence/farewells.ts';
 import { isAllowed } from '../../privacy/filter.ts';
 import { conditionOf, isUnreachable } from '../../stanzas/error.ts';
@@ -124,8 +124,7 @@ export class RoomChecks {
   /** Where it is not certain that the room has ended the visit, the server ends it, so that its goodbye is true. */
   #leave(resource: Resource, room: BareJid): void {
     if (this.#visitOf(resource, room) === undefined) return;
-    const told = [...(resource.directed?.keys() ?? [])].filter((address) => address.startsWith(`${room}/`));
-    for (const address of told) endDirected(this.#kernel, resource, address);
+    leaveRoom(this.#kernel, resource, room);
     endVisit(this.#kernel, resource.jid, room);
   }
 }
