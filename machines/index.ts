@@ -1,21 +1,21 @@
 /** `waystate/machines`: each lifecycle as a statechart of XState and as a step function, the two tables of delivery, and the
  *  catalogue of them all. Needs nothing but XState; runs in a browser. Not here: who carries out the effects
  *  (`waystate/core`). @module waystate/machines */
+export { initialResource, stepResource } from './resource/step.ts';
+export { isAvailable, recipientsOf } from './resource/recipients.ts';
+export type { Recipients } from './resource/recipients.ts';
+export type {
+  PlainState, ResourceEffect, ResourceEvent, ResourceObserver, ResourceState, ResourceStep, ResourceTimer,
+  ResourceTransition,
+} from './resource/api.ts';
+
 export { catalogue } from './catalogue.ts';
 export type { CatalogueEntry } from './catalogue.ts';
 export { stepOf } from './step.ts';
 export type { CancelTimer, Cite, EffectOf, Section, StartTimer, Step, Stepper, TimerEvent } from './step.ts';
 export { createConnection } from './connection.ts';
 export type { Connection, ConnectionCalls, ConnectionOptions } from './connection.ts';
-export { createHub } from './hub/hub.ts';
-export { HubError } from './hub/hub-api.ts';
-export type { Hub, HubOptions, HubServerEvent, HubSnapshot } from './hub/hub-api.ts';
-export type { HubClock } from './hub/platform.ts';
-export type {
-  HubAddress, HubChange, HubErrorCode, HubLink, HubMessage, HubRequest, HubSender, HubSocket,
-} from './hub/protocol.ts';
-export { createMemoryHubStore } from './hub/store.ts';
-export type { HubStore, HubStoredMessage, HubStoredUser, MemoryHubStore } from './hub/store.ts';
+export * from './hub/index.ts';
 export { routeStaysOpen, routeWaitsForRoom, watch } from './watch.ts';
 export type { ActorStep, ActorTheorem, ActorViolation, WatchedActors } from './watch.ts';
 export { wires } from './wires.ts';

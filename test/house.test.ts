@@ -127,7 +127,8 @@ describe('machines', () => {
   test('every machine is in the catalogue, under its file\'s name', () => {
     const others = ['index', 'vocabulary', 'step', 'interpreter', 'compiled', 'catalogue', 'closing', 'connection', 'watch', 'wires', 'view', 'whether', 'which'];
     others.push('probe');
-    const names = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/hub')).map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));
+    const names = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/hub', 'machines/resource'))
+      .map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));
     expect(catalogue.map(({ name }) => name).sort()).toEqual(names.sort());
   });
 

@@ -1,4 +1,4 @@
-/** The machines of one connection outside XMPP (session, presence, route, acknowledged), joined by the server's wires,
+/** The machines of one connection outside XMPP (session, presence, route, acknowledged), joined as in `stepResource`,
  *  and the queue of messages that they govern. `createConnection` and `createHub` both build on it.
  *  Spec: DESIGN D1, D4, D5, D6; XEP-0198 §4, §5. Not here: sockets, users, stores. @module */
 import { createActor } from 'xstate';
@@ -6,13 +6,14 @@ import type { AnyActorRef, AnyStateMachine, EventObject, InspectionEvent, Observ
 import { isWithin, stepAcknowledged } from '../acknowledged.ts';
 import { stepPresence } from '../presence.ts';
 import type { PresenceEvent } from '../presence.ts';
+import type { ResourceEffect } from '../resource/api.ts';
+import { dispatch, timers } from '../resource/composition.ts';
+import type { Host } from '../resource/composition.ts';
 import { stepRoute } from '../route.ts';
 import type { RouteEvent } from '../route.ts';
 import { stepSession } from '../session.ts';
 import type { SessionEvent } from '../session.ts';
-import type { StartTimer, Stepper } from '../step.ts';
-import { wires } from '../wires.ts';
-import type { Wire } from '../wires.ts';
+import type { Stepper } from '../step.ts';
 import { stoppedClock } from './platform.ts';
 import type { HubClock } from './platform.ts';
 
@@ -33,7 +34,6 @@ const steppers = { presence: stepPresence, route: stepRoute, session: stepSessio
   Record<Name, Stepper<AnyStateMachine>>
 >;
 const names = Object.keys(steppers) as Name[];
-const sessionWires: Readonly<Record<string, Wire>> = wires.session;
 
 /** Counts don't wrap around, and nobody is asked for one: clients send theirs unasked. */
 const counting = stepAcknowledged(stepAcknowledged.initial, {
@@ -54,8 +54,8 @@ export interface LifecycleSettings {
 
 /** Whoever has the connection. */
 export interface LifecycleOwner {
-  /** Performs an effect of the presence or route machine, by its name. Must not throw. */
-  perform(effect: string): void;
+  /** Performs an effect in the middle of its step, so a leaver can still be written to. Must not throw. */
+  perform(effect: ResourceEffect['type']): void;
   /** Runs the step of a timer that has expired. */
   expire(step: () => void): void;
 }
@@ -209,20 +209,21 @@ export class Lifecycle<Message> {
     if (this.#states[machine].status !== 'active') return;
     const { state, effects } = steppers[machine](this.#states[machine] as never, event);
     this.#states[machine] = state as State;
-    const performAll = (): void => {
-      for (const effect of effects) this.#perform(machine, effect as { readonly type: string });
+    const host: Host = {
+      send: (wire) => {
+        if (wire.to in steppers) this.#step(wire.to as Name, wire.event);
+      },
+      perform: (effect) => this.#perform(effect),
     };
+    const performAll = (): void => dispatch(host, { to: machine, event }, effects);
     if (this.#mirror === undefined) performAll();
     else this.#mirror(machine, event, performAll);
   }
 
-  #perform(machine: Name, effect: { readonly type: string }): void {
-    const wire = machine === 'session' ? sessionWires[effect.type] : undefined;
-    if (wire !== undefined) {
-      if (wire.to !== 'stream') this.#step(wire.to, wire.event);
-    } else if (effect.type === 'startTimer') {
-      const { timer, delay } = (effect as StartTimer).params;
-      this.#startTimer(machine, timer, this.#settings.delays[delay as keyof LifecycleSettings['delays']]);
+  #perform(effect: ResourceEffect): void {
+    if (effect.type === 'startTimer') {
+      const { to, event } = timers[effect.timer];
+      this.#startTimer(to, event.type, this.#settings.delays[effect.timer]);
     } else if (effect.type === 'cancelTimer') this.cancelTimer();
     else if (effect.type === 'deliverQueue') this.#written = 0;
     else this.#owner.perform(effect.type);

@@ -1,5 +1,5 @@
 /** `npm run bench -- --only hub`: the hub beside that of 0.3.0 and Socket.IO with connection state recovery, in one
- *  run, all over WebSocket on loopback. docs/guides/embed-machine.md has the method. @module */
+ *  run, all over WebSocket on loopback. docs/guides/hub.md has the method. @module */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';

@@ -25,7 +25,7 @@ beforeAll(() => {
 afterAll(() => project.remove());
 
 test('hub: the examples compile with the options that the guide names', async () => {
-  const guide = readFileSync(join(root, 'docs/guides/embed-machine.md'), 'utf8');
+  const guide = readFileSync(join(root, 'docs/guides/hub.md'), 'utf8');
   const options = /npx tsc (.*) hub-ws\.ts/.exec(guide)![1]!.split(' ');
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
   const said = await project.run(process.execPath, tsc, ...options, 'hub-ws.ts', 'hub-socket-io.ts', 'team-chat.ts');

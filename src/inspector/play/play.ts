@@ -3,9 +3,9 @@
  *  (page/views/play/play-machines.js), a whole server (server.ts). @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
+import { dispatch } from '../../../machines/resource/composition.ts';
+import type { Host } from '../../../machines/resource/composition.ts';
 import type { Step, Stepper } from '../../../machines/step.ts';
-import { wires } from '../../../machines/wires.ts';
-import type { Wire } from '../../../machines/wires.ts';
 import { sheets, statePath, takenOf } from '../data/sheets.ts';
 import { guardsOf } from './refusals.ts';
 import { senderOf, timersAfter } from './running.ts';
@@ -175,11 +175,10 @@ export class Play {
         to,
         done.taken.effects,
       );
-      for (const effect of done.taken.effects) {
-        const wire = this.#isWired ? wireOf(to, effect) : undefined;
-        if (wire !== undefined && states.has(wire.to))
-          follow(wire.to, wire.event, depth + 1, { machine: to, effect: effect.type });
-      }
+      const send: Host['send'] = (wire, effect) => {
+        if (states.has(wire.to)) follow(wire.to, wire.event, depth + 1, { machine: to, effect });
+      };
+      if (this.#isWired) dispatch({ send }, { to, event: next }, done.taken.effects);
     };
     follow(machine, event, 0);
     this.#undone = [];
@@ -264,13 +263,4 @@ function beginningOf(machines: readonly Playable[]): Moment {
     timers: new Set(timers),
     taken: [],
   };
-}
-
-/** The wire of an effect: `endSession` has one for each way in which a stream ends, and its parameter names it. */
-function wireOf(machine: string, { type, params }: Ordered): Wire | undefined {
-  const wire = (wires as Readonly<Record<string, Readonly<Record<string, Wire | Readonly<Record<string, Wire>>>>>>)[
-    machine
-  ]?.[type];
-  if (wire === undefined || typeof wire['to'] === 'string') return wire as Wire | undefined;
-  return (wire as Readonly<Record<string, Wire>>)[(params as { readonly event: string }).event];
 }

@@ -1,0 +1,18 @@
+/** `waystate/hub`: delivery, presence and rooms for a server without XMPP. Needs nothing but XState. Its client is
+ *  `waystate/client`. @module waystate/hub */
+export { createHub } from './hub.ts';
+export { HubError } from './hub-api.ts';
+export type { Hub, HubOptions, HubServerEvent, HubSnapshot } from './hub-api.ts';
+export type { HubClock } from './platform.ts';
+export type {
+  HubAddress,
+  HubChange,
+  HubErrorCode,
+  HubLink,
+  HubMessage,
+  HubRequest,
+  HubSender,
+  HubSocket,
+} from './protocol.ts';
+export { createMemoryHubStore } from './store.ts';
+export type { HubStore, HubStoredMessage, HubStoredUser, MemoryHubStore } from './store.ts';
