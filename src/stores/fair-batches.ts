@@ -1,7 +1,8 @@
 /** Chooses the requests of a store's next transaction, so that who has asked for much waits behind itself, and not in
  *  front of others. Each batch has all requests of every account that has few waiting: so a quiet user's message is in
  *  the commit after the one that is under way. The other accounts take turns in what room is left. The requests of one
- *  account or room keep their order (core/store/store.ts).
+ *  account or room keep their order (core/store/store.ts). Accounts that log in while the store is behind share one
+ *  allowance, or thousands of them would all be quiet, and established sessions would wait for their huge batches.
  *  Not here: who carries a batch out (sqlite/batched-store.ts, postgres/store.ts). @module */
 import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { AnyRequest } from '../core/store/operations.ts';
@@ -36,6 +37,20 @@ function ownersOfEntries(entries: readonly ArchiveEntry[]): readonly string[] {
   const isSingle = first !== undefined && entries.length === 1;
   return isSingle ? [`${first.owner} ${first.peer}`, first.owner] : entries.map(({ owner }) => owner);
 }
+
+/** What a request shows of the account whose turn it takes.
+ *  @internal */
+export type Activity = 'login' | 'chat';
+
+/** A login that a directory checks reads no credentials, but its first session reads the roster.
+ *  @internal */
+export function activityOf({ op }: AnyRequest): Activity | undefined {
+  if (op === 'credentials.read' || op === 'roster.read') return 'login';
+  return op === 'archive.append' ? 'chat' : undefined;
+}
+
+/** The most accounts that are remembered to log in, since a stranger can try any number of names. */
+const mostLogins = 100_000;
 
 /** A batch is filled up to so many requests, which bounds the time of a transaction. It has more only where quiet
  *  accounts have more, or have to follow more.
@@ -82,7 +97,10 @@ interface Line<Item> {
  *  @internal */
 export class FairBatches<Item> {
   readonly #ownersOf: (item: Item) => readonly string[] | undefined;
+  readonly #activityOf: ((item: Item) => Activity | undefined) | undefined;
   readonly #limits: BatchLimits;
+  /** The accounts that have begun a login since the store fell behind, and have sent no message after that. */
+  readonly #loggingIn = new Set<string>();
   /** The items since the last batch. While all fit into one batch, none needs an entry. */
   #added: Item[] = [];
   /** The line whose turn is next comes first. */
@@ -94,7 +112,12 @@ export class FairBatches<Item> {
   #entries = 0;
   #numbers = 0;
 
-  constructor(owners: (item: Item) => readonly string[] | undefined, limits = batchLimits) {
+  constructor(
+    owners: (item: Item) => readonly string[] | undefined,
+    limits = batchLimits,
+    activity?: (item: Item) => Activity | undefined,
+  ) {
+    this.#activityOf = activity;
     this.#ownersOf = owners;
     this.#limits = limits;
   }
@@ -112,13 +135,21 @@ export class FairBatches<Item> {
   take(size = this.#limits.batchSize): Item[] {
     const added = this.#added;
     this.#added = [];
-    if (this.#entries === 0 && added.length <= size) return added;
+    if (this.#entries === 0 && added.length <= size) {
+      if (this.#loggingIn.size > 0) this.#loggingIn.clear();
+      return added;
+    }
     for (const item of added) this.#enter(item);
     const { quietLength, quietLimit, turnLength } = this.#limits;
     const batch: Entry<Item>[] = [];
+    let loginRoom = size / 2;
     for (const [account, line] of this.#lines) {
       if (batch.length >= quietLimit) break;
       if (line.length > quietLength) continue;
+      if (this.#loggingIn.has(account)) {
+        if (loginRoom <= 0) continue;
+        loginRoom -= line.length;
+      }
       this.#serve(line, Infinity, batch);
       this.#lines.delete(account);
     }
@@ -127,6 +158,7 @@ export class FairBatches<Item> {
     const room = Math.max(size, batch.length + 1);
     for (const [account, line] of this.#lines) {
       if (batch.length >= room) break;
+      if (size < Infinity && line.length <= quietLength && this.#loggingIn.has(account)) continue;
       this.#serve(line, Math.min(room, batch.length + turnLength), batch);
       this.#lines.delete(account);
       if (line.length > 0) this.#lines.set(account, line);
@@ -141,6 +173,9 @@ export class FairBatches<Item> {
     // An array that is pushed to reserves room for 17, which the collector would copy for each waiting request.
     const behind = owners.length === 0 ? [...this.#newest.values()] : owners.map((owner) => this.#newest.get(owner));
     const [account = ''] = owners;
+    const activity = this.#activityOf?.(item);
+    if (activity === 'chat') this.#loggingIn.delete(account);
+    else if (activity === 'login' && this.#loggingIn.size < mostLogins) this.#loggingIn.add(account);
     const line = this.#lines.get(account) ?? { first: undefined, last: undefined, length: 0 };
     const entry: Entry<Item> = { item, number: this.#numbers++, owners, behind, line, next: undefined };
     if (this.#barrier !== undefined) behind.push(this.#barrier);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../properties/world/random.ts';
 import type { AnyRequest } from '../../src/core/store/operations.ts';
-import { batchSize, FairBatches, ownersOf } from '../../src/stores/fair-batches.ts';
+import { activityOf, batchLimits, batchSize, FairBatches, ownersOf } from '../../src/stores/fair-batches.ts';
 import { jid } from './fixtures.ts';
 
 const entry = (owner: string, peer: string) => ({ owner: jid(`${owner}@d`), peer: `${peer}@d`, at: 1, xml: '' });
@@ -32,6 +32,40 @@ test.each([
   const batch = batches.take();
   expect(batch).toContain(quiet);
   expect(batch.length).toBeLessThanOrEqual(most);
+});
+
+const login = (name: string): AnyRequest => ({ op: 'credentials.read', account: jid(`${name}@d`) });
+const read = (name: string): AnyRequest => ({ op: 'account.read', account: jid(`${name}@d`) });
+
+/** Two thousand users log in at once. */
+function amidLogins(): FairBatches<AnyRequest> {
+  const batches = new FairBatches(ownersOf, batchLimits, activityOf);
+  for (let n = 0; n < 2_000; n++) batches.add(login(`user${n}`));
+  batches.take();
+  return batches;
+}
+
+test.each([
+  ['a request of an established session', read('quiet')],
+  ['a message to somebody who logs in', chat('quiet', 'user1999')],
+  ['a message of somebody who has just logged in', chat('user0', 'friend')],
+])('fair batches: amid logins, %s is in the next batch, which stays small', (_, request) => {
+  const batches = amidLogins();
+  batches.add(request);
+  const batch = batches.take();
+  expect(batch).toContain(request);
+  expect(batch.length).toBeLessThanOrEqual(batchSize);
+});
+
+test('fair batches: logins and a busy account share each batch, and a login goes on behind the others', () => {
+  const batches = amidLogins();
+  for (let n = 0; n < 1_000; n++) batches.add(chat('loud', 'reader'));
+  const next = read('user0');
+  batches.add(next);
+  const { true: chats, false: logins } = Object.groupBy(batches.take(), ({ op }) => `${op === 'archive.append'}`);
+  expect([chats?.length, logins?.length]).toEqual([batchSize / 2, batchSize / 2]);
+  expect(batches.take(Infinity).at(-1)).toBe(next);
+  expect(batches.size).toBe(0);
 });
 
 test('fair batches: who writes to many users has one turn', () => {
@@ -74,7 +108,11 @@ test('fair batches: each request comes once, and behind all earlier ones that ma
         ? undefined
         : Array.from({ length: random.chance(0.9) ? 1 : 2 }, () => `${random.below(random.chance(0.7) ? 2 : 40)}`),
     );
-    const batches = new FairBatches<number>((n) => owners[n]);
+    const batches = new FairBatches<number>(
+      (n) => owners[n],
+      batchLimits,
+      (n) => (run % 2 === 0 ? undefined : n % 3 === 0 ? 'chat' : 'login'),
+    );
     const order: number[] = [];
     for (const n of owners.keys()) {
       batches.add(n);

@@ -189,6 +189,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
 
   trust(): void {
     this.regime = this.surroundings.regimes.trusted;
+    this.#intake.isLoggingIn = false;
     this.#pulse ??= this.surroundings.liveness.watch({
       ask: () => this.ask(),
       isBehind: () => this.#owesAck || this.unsent > 0,

@@ -19,6 +19,7 @@ export interface Taker {
 
 export class Intake implements Sharer {
   paidUntil = 0;
+  isLoggingIn = true;
   readonly #taker: Taker;
   readonly #shares: Sharing;
   #pieces: Buffer[] = [];
@@ -72,6 +73,7 @@ export class Intake implements Sharer {
   finish(done: () => void): void {
     this.#atEnd = done;
     this.paidUntil = Infinity;
+    this.isLoggingIn = false;
     this.go();
   }
 

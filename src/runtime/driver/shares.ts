@@ -17,6 +17,8 @@ export interface Sharer {
   /** Until when the time that it has had is more than a little; `Infinity` for one that is in no hurry. Kept by who
    *  shares the time out. */
   paidUntil: number;
+  /** Not authenticated yet: it waits for quiet sessions, however many such connections there are. */
+  readonly isLoggingIn?: boolean;
   /** Works until a moment of `performance.now()`, but does one piece at least.
    *  @returns whether something is left that can be done */
   work(until: number): boolean;
@@ -38,8 +40,8 @@ export type Loop = Pick<Clock, 'now' | 'afterReading'>;
  *  shares.take(connection); // connection.work(…), at once or in a later turn */
 export class Shares implements Sharing {
   readonly #loop: Loop;
-  /** Those that wait, in their order: who has had little time, and the others. */
-  readonly #lines = [new Set<Sharer>(), new Set<Sharer>()] as const;
+  /** Those that wait, in their order: who has had little time, who logs in, and the others. */
+  readonly #lines = [new Set<Sharer>(), new Set<Sharer>(), new Set<Sharer>()] as const;
   /** When the first in this turn had something to do. */
   #began: number | undefined;
   #isGoingOn = false;
@@ -63,7 +65,9 @@ export class Shares implements Sharing {
   }
 
   #wait(sharer: Sharer, now: number): void {
-    this.#lines[sharer.paidUntil <= now ? 0 : 1].add(sharer);
+    const [quiet, loggingIn, busy] = this.#lines;
+    if (sharer.isLoggingIn === true) loggingIn.add(sharer);
+    else (sharer.paidUntil <= now ? quiet : busy).add(sharer);
   }
 
   /** Whoever has had its share stands at the end of the line. */

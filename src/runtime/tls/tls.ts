@@ -4,8 +4,11 @@
  *  (certificate.ts). @module */
 import { constants, X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { connect, createSecureContext, TLSSocket } from 'node:tls';
 import type { SecureContext, SecureContextOptions, SecureVersion } from 'node:tls';
+import { networkOf } from '../address.ts';
+import { FairQueue } from '../driver/fair-queue.ts';
 import { Authorities } from './authorities.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 
@@ -102,6 +105,10 @@ export interface HandshakeOptions {
   readonly peer?: 'client' | 'server';
 }
 
+/** Lets four handshakes begin in one turn of the event loop. Each takes about a millisecond, in which no established
+ *  connection is read, and after an outage thousands come at once. */
+const handshakes = new FairQueue(4);
+
 /** Takes the server's part in a TLS handshake. The socket belongs to the result from now on: nothing
  *  that was read from it before is part of the result. When it fails or takes too long the socket is
  *  destroyed without a word of XML (RFC 6120 §5.4.3.2).
@@ -113,7 +120,10 @@ export async function handshake(socket: Socket, options: HandshakeOptions): Prom
   const secureContext = identity.accepting(peer);
   const began = performance.now();
   await firstBytes(socket, timeoutMs);
-  return settled(socket, Math.max(1, timeoutMs - (performance.now() - began)), () => new TLSSocket(socket, {
+  // The wait for its turn doesn't count against the peer.
+  const leftMs = Math.max(1, timeoutMs - (performance.now() - began));
+  await handshakes.run(networkOf(socket.remoteAddress ?? ''), () => !socket.destroyed, nextTurn);
+  return settled(socket, leftMs, () => new TLSSocket(socket, {
     isServer: true,
     secureContext,
     ...(peer === 'server' && { requestCert: true, rejectUnauthorized: false }),
@@ -180,6 +190,8 @@ function settled(socket: Socket, timeoutMs: number, begin: () => TLSSocket): Pro
     // Without a tls.Server of its own a socket tells faults of TLS by this event alone, and lives on.
     secure.on('_tlsError', (error: Error) => secure.destroy(error));
     secure.on('error', (error) => void (reason = error));
+    // A peer may have hung up while it waited for its turn. Only the plain socket has read that.
+    socket.once('end', () => secure.destroy());
     secure.once('close', closed);
     secure.once('secure', () => {
       clearTimeout(deadline);

@@ -1,12 +1,14 @@
 /** The requests that have no answer yet; bounded in size. Not here: who carries them out (store.ts).
  *  @module */
-import { FairBatches } from '../fair-batches.ts';
+import { batchLimits, FairBatches } from '../fair-batches.ts';
+import type { Activity } from '../fair-batches.ts';
 import type { Sendable } from './appends.ts';
 
 /** @internal */
 export interface Pending extends Sendable {
   /** Whose data the request is about (../fair-batches.ts); without them it keeps its place among all requests. */
   readonly owners?: readonly string[] | undefined;
+  readonly activity?: Activity | undefined;
   readonly writes: boolean;
   /** When the request was made, by `performance.now()`. */
   readonly at: number;
@@ -26,7 +28,11 @@ const lengthOf = ({ text }: Pending): number => text.length + 512;
 export class Queue {
   /** The requests that are carried out next, in their order. */
   #batch: Pending[] = [];
-  readonly #later = new FairBatches<Pending>(({ owners }) => owners);
+  readonly #later = new FairBatches<Pending>(
+    ({ owners }) => owners,
+    batchLimits,
+    ({ activity }) => activity,
+  );
   #length = 0;
 
   get isEmpty(): boolean {

@@ -4,7 +4,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import type { KeptDomain } from '../sqlite/domains.ts';
-import { ownersOf } from '../fair-batches.ts';
+import { activityOf, ownersOf } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
@@ -69,7 +69,7 @@ export class GroupedStore implements FullStore {
   }
 
   async perform<O extends Operation>(request: { readonly op: O } & KnownOperations[O]['request']): Promise<Reply<O>> {
-    const answer = await this.#add(sendableOf<O>(request), isWrite[request.op], ownersOf(request as AnyRequest));
+    const answer = await this.#add(sendableOf<O>(request), isWrite[request.op], request as AnyRequest);
     if (request.op === 'account.remove' || request.op === 'room.remove') this.#clearSoon();
     return replyOf<O>(request, answer);
   }
@@ -106,11 +106,13 @@ export class GroupedStore implements FullStore {
     return this.#add({ text }, writes);
   }
 
-  #add({ text, rows, isApart }: Sendable, writes: boolean, owners?: Pending['owners']): Promise<unknown> {
+  #add({ text, rows, isApart }: Sendable, writes: boolean, request?: AnyRequest): Promise<unknown> {
     if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
     this.#wake();
+    const owners = request && ownersOf(request);
+    const activity = request && activityOf(request);
     return new Promise((resolve, reject) =>
-      this.#queue.add({ writes, owners, at: performance.now(), resolve, reject, text, rows, isApart }),
+      this.#queue.add({ writes, owners, activity, at: performance.now(), resolve, reject, text, rows, isApart }),
     );
   }
 

@@ -2,7 +2,7 @@
  *  message; while it is under way the next ones gather, so that the batches grow with the load.
  *  Not here: which requests go first (../fair-batches.ts), what the thread does with a batch (batch-handler.ts). @module */
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
-import { batchLimits, FairBatches, ownersOf } from '../fair-batches.ts';
+import { activityOf, batchLimits, FairBatches, ownersOf } from '../fair-batches.ts';
 import type { BatchLimits } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
@@ -86,7 +86,7 @@ export class BatchedStore implements FullStore {
     this.#worker = worker;
     this.#clock = clock;
     this.#repliesPerTurn = limits.repliesPerTurn;
-    this.#waiting = new FairBatches(({ request }) => ownersOf(request), limits);
+    this.#waiting = new FairBatches(({ request }) => ownersOf(request), limits, ({ request }) => activityOf(request));
     this.opened = this.#opening.promise;
     this.failure = this.#failed.promise;
     let cause: unknown;

@@ -7,12 +7,12 @@ import { Client } from './client.ts';
 import { localparts, PEOPLE } from './job.ts';
 import type { Job, Outcome, Restarted } from './job.ts';
 import { measureOf } from './measurement.ts';
-import { chatUntil } from './ping.ts';
 import { mutual } from './presence.ts';
 import { atRest, startWatch } from './process.ts';
+import { quietUsers } from './quiet-users.ts';
 import { PARTNERS, ROOM_SIZE } from './realistic.ts';
 import { roomsOf, unlock } from './room.ts';
-import { inParallel, online } from './sessions.ts';
+import { inParallel } from './sessions.ts';
 import { TokenLogin } from './token-login.ts';
 
 const CONCURRENT = 50;
@@ -31,6 +31,7 @@ interface Device {
 }
 
 export async function storm(first: Job): Promise<Outcome> {
+  const quiet = quietUsers();
   const devices = await gather(first);
   const since = await converse(first, devices);
   for (const { client } of devices) client.onLost = () => {};
@@ -38,24 +39,24 @@ export async function storm(first: Job): Promise<Outcome> {
   const job = { ...first, ...((await once(process, 'message'))[0] as Restarted) };
   const began = performance.now();
   const read = startWatch(job.pid);
-  const [writing, reading] = (await online(job, localparts('user', 0, 2))) as [Client, Client];
+  await quiet.begin(job);
   const tokens = devices.filter(({ credentials }) => credentials.hasToken).length;
   const random = new Random(1);
   const seconds: number[] = [];
-  const retries = Promise.all(
+  const retries = await Promise.all(
     devices.map(async (device) => {
       const failed = await comeBack(job, device, since, random);
       seconds.push((performance.now() - began) / 1000);
       return failed;
     }),
   );
-  const chat = await chatUntil(writing, reading, retries);
+  const chat = await quiet.end();
   const work = measureOf(read(), devices.length);
   const percent = (count: number): { value: number } => ({ value: (100 * count) / devices.length });
   return {
     storm: { value: seconds[Math.ceil(0.99 * seconds.length) - 1] ?? NaN },
     'storm, work': { ...work, value: work.value / 1000 },
-    'storm, retries': percent((await retries).reduce((sum, count) => sum + count, 0)),
+    'storm, retries': percent(retries.reduce((sum, count) => sum + count, 0)),
     'storm, chat': chat,
     'storm, tokens': percent(tokens),
     'storm, resumed': percent(devices.filter(({ client }) => client.isTlsResumed).length),

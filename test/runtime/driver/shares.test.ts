@@ -149,3 +149,23 @@ test('intake: a connection that is silent does not keep its last stanza in memor
   count();
   expect([alive, intake.isBusy]).toEqual([[1, 0], false]);
 });
+
+test('shares: a session goes before the logins that wait, and each of them has its turn', async () => {
+  let now = 0;
+  const shares = new Shares(loopAt(() => now));
+  const did: string[] = [];
+  const sharer = (name: string): Sharer => ({
+    paidUntil: 0,
+    isLoggingIn: name === 'login',
+    work() {
+      now += 1;
+      did.push(name);
+      return false;
+    },
+  });
+  for (let n = 0; n < 100; n += 1) shares.take(sharer('login'));
+  const atOnce = did.length;
+  shares.take(sharer('session'));
+  while (did.length < 101) await turn();
+  expect(did.indexOf('session')).toBe(atOnce);
+});

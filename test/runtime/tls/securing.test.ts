@@ -88,3 +88,27 @@ test.each([
   await expect(securing).rejects.toThrow(reason);
   await closed;
 });
+
+test('securing: handshakes that come at once begin a few in each turn, also behind peers that have gone', async () => {
+  const identity = new Identity(await certificate());
+  const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  ends.push(() => server.close());
+  const sockets: Socket[] = [];
+  for (let n = 0; n < 20; n += 1) {
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    const client = connectTls({ socket, rejectUnauthorized: false }).on('error', () => {});
+    const [plain] = (await once(server, 'connection')) as [Socket];
+    plain.on('error', () => {});
+    await once(plain, 'readable');
+    ends.push(() => client.destroy());
+    sockets.push(plain);
+    if (n % 2 === 1) client.destroy();
+  }
+  const results = Promise.allSettled(sockets.map((plain) => handshake(plain, { identity, timeoutMs: 600_000 })));
+  for (let turn = 0; turn < 2; turn += 1) await new Promise((resolve) => setImmediate(resolve));
+  expect(sockets.filter(({ readableLength }) => readableLength === 0).length).toBeLessThanOrEqual(8);
+  const statuses = (await results).map(({ status }) => status);
+  expect(statuses).toEqual(sockets.map((_, n) => (n % 2 === 1 ? 'rejected' : 'fulfilled')));
+  for (const plain of sockets) plain.destroy();
+});
