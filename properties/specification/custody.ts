@@ -100,6 +100,8 @@ export class Custodies {
   readonly #sessions: Sessions;
   /** What has come over a link to a server that has not been idle since. */
   readonly #unprocessed = new Map<Custody, Connection>();
+  /** The connections on which a server has written its closing tag. */
+  readonly #closed = new WeakSet<Connection>();
   readonly #unconfirmed = new Set<Copy>();
   /** The connections whose clients read nothing more. */
   readonly #disconnected = new Set<Connection>();
@@ -133,8 +135,9 @@ export class Custodies {
         for (const [custody, { site }] of this.#unprocessed) if (site === entry.site) this.#unprocessed.delete(custody);
         return;
       case 'written':
-        for (const [custody, link] of entry.item.is === 'closing tag' ? this.#unprocessed : [])
-          custody.isCutOff ||= link === entry.connection;
+        if (entry.item.is !== 'closing tag') return;
+        this.#closed.add(entry.connection);
+        for (const [custody, link] of this.#unprocessed) custody.isCutOff ||= link === entry.connection;
         return;
       case 'sent':
         return this.#track(entry.message);
@@ -186,6 +189,7 @@ export class Custodies {
     if (connection.peer === 'client' && !isError) this.get(message.id).sender = this.#sessions.on(connection);
     if (connection.peer === 'server') this.#unprocessed.set(custody, connection);
     if (custody.arrived !== undefined) return;
+    custody.isCutOff ||= connection.peer === 'server' && this.#closed.has(connection);
     [custody.holder, custody.loss] = [site, undefined];
     if (site === (isError ? message.origin : message.home)) custody.arrived = now;
   }

@@ -441,3 +441,15 @@ test('a goodbye that a full socket has held is not hasty at the close', async ()
   );
   expect(fault).toBeUndefined();
 });
+
+test('a message that arrives behind the closing tag of a blocked link may bounce', async () => {
+  const message = { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text' } as const;
+  const fault = await faultOf({ servers: 2 }, {}, [
+    { do: 'login', by: JULIET, then: 'rest' },
+    { ...message, then: 'rest' },
+    { do: 'link', how: 'silence', forMs: 500, step: 0, isAtStore: false, server: 0, then: 'moment' },
+    { do: 'deny', server: 0, forMs: 120_000, then: 'none' },
+    { ...message, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
