@@ -1,9 +1,11 @@
-/** One generation of a resource: the machines that it has from resource binding to its end, carried
- *  along by the core's own wires. Not here: the client and its bounds (resource.ts), rooms, other
+/** One generation of a resource: the machines that it has from resource binding to its end, joined
+ *  as in `stepResource`. Not here: the client and its bounds (resource.ts), rooms, other
  *  resources. @module */
 import { stepDirectedPresence } from '../../machines/directed-presence.ts';
 import { stepFarewell } from '../../machines/farewell.ts';
 import { stepPresence } from '../../machines/presence.ts';
+import { dispatch, roomEvents, timers } from '../../machines/resource/composition.ts';
+import type { Cause, Host, OuterEffect, RoomWire } from '../../machines/resource/composition.ts';
 import { stepRoute } from '../../machines/route.ts';
 import { resumptionTimeout, stepSession } from '../../machines/session.ts';
 import { stepStream } from '../../machines/stream.ts';
@@ -66,8 +68,7 @@ export interface Output {
 export const events = {
   streamEnded: { type: 'stream.ended' }, streamLost: { type: 'stream.lost' }, streamFailed: { type: 'stream.failed', condition: 'policy-violation' }, replaced: { type: 'route.replaced' }, stanza: { type: 'stanza.received' },
   available: { type: 'presence.available', priority: 0 }, negative: { type: 'presence.available', priority: -1 }, unavailable: { type: 'presence.unavailable' },
-  told: { type: 'directed.available' }, untold: { type: 'directed.unavailable' }, heard: { type: 'resource.available' }, gone: { type: 'resource.unavailable', broadcast: false },
-  entered: { type: 'room.entered' }, left: { type: 'room.left' }, rebound: { type: 'session.replaced' },
+  ...roomEvents, entered: { type: 'room.entered' }, left: { type: 'room.left' },
   acknowledging: { type: 'acks.enabled' }, resumable: { type: 'resumption.enabled' }, timeout: resumptionTimeout,
   claimed: { type: 'session.claimed' }, resumed: { type: 'session.resumed' },
 } as const;
@@ -93,7 +94,7 @@ export interface Surroundings {
 }
 
 /** The end of a drain, as the route's machine is told of it. */
-export const expiry: TimerEvent = { type: 'xstate.after.drainTimeout.route.draining' };
+export const expiry: TimerEvent = timers.drainTimeout.event;
 const negotiation = [{ type: 'header.received', secure: true }, { type: 'auth.requested', mechanism: 'PLAIN', permitted: true }, { type: 'sasl.succeeded' }, { type: 'header.received', secure: true }, { type: 'bind.requested' }, { type: 'bind.succeeded' }] as const;
 
 type EventsOf<T> = T extends MachineTable<infer M> ? Parameters<MachineTable<M>['step']>[1] : never;
@@ -109,12 +110,14 @@ export function tablesOf(substitutes?: Substitutes) {
 export type Tables = ReturnType<typeof tablesOf>;
 
 /** Steps generations. Each call works on {@link at}, and appends to {@link outputs}. */
-export class Generations {
+export class Generations implements Host<number> {
   readonly tables: Tables;
   readonly #variant: Variant;
   readonly #rooms: { readonly remote: number; readonly all: number };
   readonly #bound: number;
   readonly #surroundings: Surroundings;
+  /** Whether the resource was available before the last event of its presence. */
+  #wasAvailable = false;
   at!: { -readonly [K in keyof Generation]: Generation[K] extends readonly (infer T)[] ? T[] : Generation[K] };
   outputs: Output[] = [];
   taken: Taken[] = [];
@@ -147,12 +150,7 @@ export class Generations {
     const { next, effects, ignored } = this.tables.stream.step(this.at.stream, event);
     this.at.stream = next;
     if (!ignored) this.note({ machine: 'stream', event: event.type }, this.tables.stream, next);
-    for (const effect of effects) {
-      if (effect.type === 'endSession') this.carry(wires.stream.endSession[effect.params.event]);
-      else if (effect.type === 'abandonRoute') this.carry(wires.stream.abandonRoute);
-      else if (effect.type === 'closeStream') this.outputs.push({ what: 'close' });
-      else if (effect.type === 'sendStreamError') this.outputs.push({ what: 'error' });
-    }
+    dispatch(this, { to: 'stream', event }, effects);
   }
 
   /** Whether the stream hands on a stanza that has come.
@@ -166,21 +164,11 @@ export class Generations {
   }
 
   presence(event: EventsOf<Tables['presence']>): void {
-    const wasAvailable = this.isAvailable();
+    const wasAvailable = (this.#wasAvailable = this.isAvailable());
     const { next, effects, ignored } = this.tables.presence.step(this.at.presence, event);
     this.at.presence = next;
     if (!ignored) this.note({ machine: 'presence', event: event.type }, this.tables.presence, next);
-    for (const { type } of effects) {
-      if (type === 'broadcastAvailable') {
-        this.at.isRouted ||= this.#variant.routeFrom === 'presence' && this.at.route === 0;
-        this.put('self available');
-        for (let room = 0; room < this.#rooms.all; room += 1) this.directed(room, events.heard);
-      } else if (type === 'broadcastUnavailable' || type === 'echoUnavailable') {
-        if (this.#variant.self !== 'omitted') this.put('self unavailable');
-      } else if (type === 'endDirected' && (this.#variant.directed !== 'forgotten' || wasAvailable)) {
-        for (let room = 0; room < this.#rooms.all; room += 1) this.directed(room, events.gone);
-      }
-    }
+    dispatch(this, { to: 'presence', event }, effects);
     if (wasAvailable && event.type === 'presence.unavailable' && this.#variant.onUnavailable !== undefined) this.carry(this.#variant.onUnavailable);
   }
 
@@ -189,13 +177,7 @@ export class Generations {
     const { next, effects } = this.tables.directed.step(this.at.directed[room] ?? 0, event);
     if (this.#variant.directed !== 'doubled' || event !== events.gone) this.at.directed[room] = next;
     if (effects.length > 0) this.note({ machine: 'directed-presence', room, event: event.type }, this.tables.directed, next);
-    for (const { type } of effects) {
-      const isAvailable = type === 'routePresence' && event === events.told;
-      if (this.#surroundings.isRoom?.(room) !== false) this.farewell(room, isAvailable ? events.told : events.untold);
-      this.outputs.push({ what: isAvailable ? 'told available' : 'told unavailable', room, ...(type === 'sendUnavailable' ? { isByServer: true } : {}) });
-      if (room >= this.#rooms.remote) this.#visit(room, isAvailable);
-      this.#surroundings.told?.(room);
-    }
+    dispatch(this, { to: 'directed', event, room }, effects);
   }
 
   /** A room of this server answers at once. */
@@ -222,7 +204,7 @@ export class Generations {
     const { next, effects, ignored } = this.tables.farewell.step(this.at.farewell[room] ?? 0, event);
     this.at.farewell[room] = next;
     if (!ignored) this.note({ machine: 'farewell', room, event: event.type }, this.tables.farewell, next);
-    for (const { type } of effects) if (type === 'oweAnswer' || type === 'settleAnswer') this.carry(wires.farewell[type]);
+    dispatch(this, { to: 'farewell', event, room }, effects);
   }
 
   /** Keeps a step for whoever follows a real run. */
@@ -263,12 +245,7 @@ export class Generations {
     const { next, effects, ignored } = this.tables.session.step(this.at.session, event);
     this.at.session = next;
     if (!ignored) this.note({ machine: 'session', event: event.type }, this.tables.session, next);
-    for (const { type } of effects) {
-      if (type === 'awaitAck' && this.#surroundings.isAckOwed?.() === true) this.carry(wires.farewell.oweAnswer);
-      if (!(type in wires.session)) continue;
-      if (type === 'closeRoute' && this.#variant.closeRoute === 'forgotten') continue;
-      this.carry((type === 'drainRoute' && this.#variant.drainRoute) || wires.session[type as keyof typeof wires.session]);
-    }
+    dispatch(this, { to: 'session', event }, effects);
   }
 
   route(event: EventsOf<Tables['route']>): void {
@@ -277,24 +254,51 @@ export class Generations {
     this.at.route = next;
     if (!ignored) this.note({ machine: 'route', event: event.type }, this.tables.route, next);
     this.#surroundings.rerouted?.();
-    for (const { type } of effects) {
-      if (type === 'startTimer' && this.#variant.timer !== 'never') this.at.timer = true;
-      else if (type === 'cancelTimer') this.at.timer &&= this.#variant.timer === 'kept';
-      else if (type === 'speakForRooms') this.#speakForRooms();
-      else if (type === 'replaceStream' || type === 'replaceSession') this.carry(wires.route[type]);
-      else if (type === 'closeRoute') {
-        this.at.isRouted = false;
-        this.carry(wires.route.closeRoute);
-      }
-    }
+    dispatch(this, { to: 'route', event }, effects);
   }
 
-  /** In the name of each room that has not answered. */
-  #speakForRooms(): void {
-    if (this.#variant.deadline === 'silent') return;
-    this.at.farewell.forEach((state, room) => {
-      if (this.hasVisit(state)) this.put('goodbye', room);
-    });
+  /** Follows a wire of the composition, unless the variant has cut or moved it. */
+  send(wire: Wire | RoomWire<number>, effect: string): void {
+    const { directed, closeRoute, drainRoute } = this.#variant;
+    if (effect === 'endDirected' && directed === 'forgotten' && !this.#wasAvailable) return;
+    if (effect === 'closeRoute' && wire.to === 'route' && closeRoute === 'forgotten') return;
+    if (wire.to === 'directed') this.directed(wire.room, wire.event);
+    else if (wire.to !== 'farewell') this.carry((effect === 'drainRoute' && drainRoute) || wire);
+    else if (this.#surroundings.isRoom?.(wire.room) !== false) this.farewell(wire.room, wire.event);
+  }
+
+  perform(effect: OuterEffect<number>, { to, event }: Cause<number>): void {
+    const { type } = effect;
+    const { routeFrom, self, timer } = this.#variant;
+    if (type === 'echoAvailable') {
+      this.at.isRouted ||= routeFrom === 'presence' && this.at.route === 0;
+      this.put('self available');
+    } else if (type === 'routePresence' || type === 'sendUnavailable') {
+      const { room } = effect;
+      const isAvailable = type === 'routePresence' && event === events.told;
+      const what = isAvailable ? 'told available' : 'told unavailable';
+      this.outputs.push({ what, room, ...(type === 'sendUnavailable' && { isByServer: true }) });
+      if (room >= this.#rooms.remote) this.#visit(room, isAvailable);
+      this.#surroundings.told?.(room);
+    } else if (type === 'echoUnavailable' && self !== 'omitted') this.put('self unavailable');
+    else if (type === 'speakForRoom') this.put('goodbye', effect.room);
+    else if (type === 'startTimer' && to === 'route' && timer !== 'never') this.at.timer = true;
+    else if (type === 'cancelTimer' && to === 'route') this.at.timer &&= timer === 'kept';
+    else if (type === 'closeRoute') this.at.isRouted = false;
+  }
+
+  performOnStream(effect: string): void {
+    if (effect === 'closeStream') this.outputs.push({ what: 'close' });
+    else if (effect === 'sendStreamError') this.outputs.push({ what: 'error' });
+    else if (effect === 'awaitAck' && this.#surroundings.isAckOwed?.() === true) this.carry(wires.farewell.oweAnswer);
+  }
+
+  rooms(): Iterable<number> {
+    return this.at.farewell.keys();
+  }
+
+  owesGoodbye(room: number): boolean {
+    return this.#variant.deadline !== 'silent' && this.hasVisit(this.at.farewell[room] ?? 0);
   }
 
   /** Whether a room owes its goodbye to this session, and not only to a former one. */
