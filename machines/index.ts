@@ -3,6 +3,8 @@
  *  (`waystate/core`). @module waystate/machines */
 export { initialResource, stepResource } from './resource/step.ts';
 export { isAvailable, recipientsOf } from './resource/recipients.ts';
+export { fromResource, inspectResource } from './resource/actor.ts';
+export type { ResourceSnapshot } from './resource/actor.ts';
 export type { Recipients } from './resource/recipients.ts';
 export type {
   PlainState, ResourceEffect, ResourceEvent, ResourceObserver, ResourceState, ResourceStep, ResourceTimer,

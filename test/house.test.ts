@@ -49,9 +49,10 @@ describe('imports', () => {
     expect([...ofMachines, ...ofCore]).toEqual([]);
   });
 
-  test('only interpreter.ts calls XState\'s interpreter, and lifecycle.ts, which has actors for the inspector', () => {
+  test('only interpreter.ts calls XState\'s interpreter, and the files that have actors for the inspector', () => {
     // inspect.ts prints, for people, how a program calls it; libraries.ts knows its name in a source that is read.
     const allowed = ['machines/interpreter.ts', 'machines/hub/lifecycle.ts', 'src/cli/commands/inspect.ts', 'src/cli/modules/libraries.ts'];
+    allowed.push('machines/resource/actor.ts', 'machines/resource/children.ts');
     const strays = files.filter((file) => isIn(file, 'machines', 'src') && !allowed.includes(file) && /\b(createActor|getNextSnapshot|initialTransition)\b|\btransition\(/.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });

@@ -9,7 +9,7 @@ export interface HubClock {
 }
 
 /** The platform's timers fire at once if the delay is longer than this (24.8 days). */
-const MAX_DELAY_MS = 2 ** 31 - 1;
+export const MAX_DELAY_MS = 2 ** 31 - 1;
 
 interface SystemTimer {
   handle?: ReturnType<typeof setTimeout>;

@@ -123,7 +123,9 @@ function hearRoom(draft: Draft, { session, route }: ResourceState, { type, room 
     draft.send({ to: 'directed', event: roomEvents.told, room });
     draft.effects.pop(); // No `routePresence`: the room has the presence already.
   }
+  // The route wouldn't wait for the goodbye that follows a welcome to the former session.
+  const isFormerWelcome = type === 'room.entered' && !draft.owesGoodbye(room);
   // The answer is first, because it may be the last thing for which the route waits.
-  if (route.value !== 'closed') draft.perform({ type: 'deliverAnswer', room });
+  if (route.value !== 'closed' && !isFormerWelcome) draft.perform({ type: 'deliverAnswer', room });
   draft.send({ to: 'farewell', event: { type }, room });
 }

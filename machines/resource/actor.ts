@@ -1,0 +1,126 @@
+/** `stepResource` as XState actor logic, and its hook for an inspector. The actor takes the same pure step, so it has
+ *  no rule of its own. Not here: the children that an inspector draws (children.ts). @module */
+import { createActor } from 'xstate';
+import type { ActorLogic, ActorRef, AnyActorRef, AnyActorScope, InspectionEvent, Observer, Snapshot } from 'xstate';
+import { MAX_DELAY_MS, stoppedClock } from '../hub/platform.ts';
+import type { ResourceEffect, ResourceEvent, ResourceObserver, ResourceState, ResourceTimer } from './api.ts';
+import { startChildren, updateChildren } from './children.ts';
+import { checked, initialResource, stepResource } from './step.ts';
+
+/** The snapshot of a resource's actor. The actor is done when its route has closed, with its last state as output. */
+export type ResourceSnapshot = Snapshot<ResourceState> & {
+  readonly context: ResourceState;
+  /** An actor for each machine, which repeats its transitions for an inspector. Send these nothing. */
+  readonly children: Readonly<Record<string, AnyActorRef>>;
+};
+
+/** Makes actor logic of {@link stepResource}, for `createActor`, `invoke` or `spawn`. Its optional input is the state
+ *  in which it begins. The actor runs its own timers, and a restored one starts its timer anew.
+ *  @typeParam Event the events, if yours carry more, such as `ResourceEvent & { stanza?: Element }`
+ *  @param perform is called for each effect, when `getSnapshot()` already has the new state. It has nothing to do for
+ *  `startTimer` and `cancelTimer`. If it throws, the actor fails.
+ *  @param delays in milliseconds: `drainTimeout` is 5 seconds unless given, and `resumptionTimeout` 10 minutes
+ *  @throws RangeError if a delay is not from 0 to 2³¹ - 1
+ *  @example
+ *  import { createActor } from 'xstate';
+ *  const effects: string[] = [];
+ *  const balcony = createActor(fromResource(({ type }) => effects.push(type))).start();
+ *  balcony.send({ type: 'stream.ended' });
+ *  effects; // ['endDirected', 'closeRoute']
+ *  balcony.getSnapshot().status; // 'done' */
+export function fromResource<Event extends ResourceEvent = ResourceEvent>(
+  perform: (
+    effect: ResourceEffect,
+    step: { readonly event: Event; readonly state: ResourceState; readonly self: ActorRef<ResourceSnapshot, Event> },
+  ) => void,
+  delays: Readonly<Partial<Record<ResourceTimer, number>>> = {},
+): ActorLogic<ResourceSnapshot, Event, ResourceState | undefined> {
+  const { drainTimeout = 5_000, resumptionTimeout = 600_000 } = delays;
+  const delaysMs = { drainTimeout, resumptionTimeout };
+  for (const [timer, ms] of Object.entries(delaysMs)) {
+    if (!(ms >= 0 && ms <= MAX_DELAY_MS)) throw new RangeError(`${timer} must be 0 to ${MAX_DELAY_MS} milliseconds.`);
+  }
+  const startTimer = ({ self, system }: AnyActorScope, timer: ResourceTimer): void => {
+    const expired: ResourceEvent = { type: 'timer.expired', timer };
+    system.scheduler.schedule(self, self, expired, delaysMs[timer], timer);
+  };
+
+  return {
+    getInitialSnapshot: (_, state) => snapshotOf(state ?? initialResource()),
+    getPersistedSnapshot: (snapshot) => ({ ...snapshot, children: {} }),
+    restoreSnapshot: (snapshot) => snapshotOf((snapshot as ResourceSnapshot).context),
+    start({ context, children }, scope) {
+      startChildren({ scope, children, delaysMs }, context);
+      if (context.route.value === 'draining') startTimer(scope, 'drainTimeout');
+      if (context.session.value === 'detached') startTimer(scope, 'resumptionTimeout');
+    },
+    transition(snapshot, event, scope) {
+      const { self, system, defer } = scope;
+      const { context, children } = snapshot;
+      if ((event.type as string) === 'xstate.stop') {
+        defer(() => Object.values(children).forEach(scope.stopChild));
+        return { status: 'stopped', output: undefined, error: undefined, context, children };
+      }
+      // A child that reaches its final state says so.
+      if (event.type.startsWith('xstate.')) return snapshot;
+      const { state, effects, ignored } = stepResource(context, event, (step) =>
+        defer(() => updateChildren({ scope, children, delaysMs }, step.transitions, step.state)),
+      );
+      // XState runs what is deferred after it has kept the new snapshot.
+      defer(() => {
+        for (const effect of effects) {
+          if (effect.type === 'startTimer') startTimer(scope, effect.timer);
+          if (effect.type === 'cancelTimer') system.scheduler.cancel(self, effect.timer);
+          perform(effect, { event, state, self });
+        }
+      });
+      return ignored ? snapshot : snapshotOf(state, children);
+    },
+  };
+}
+
+function snapshotOf(context: ResourceState, children: ResourceSnapshot['children'] = {}): ResourceSnapshot {
+  return checked(context).route.value === 'closed'
+    ? { status: 'done', output: context, error: undefined, context, children }
+    : { status: 'active', output: undefined, error: undefined, context, children };
+}
+
+/** Shows one resource in an inspector for XState. Keep the result, and pass it to each {@link stepResource} of that
+ *  resource. It runs actors beside the steps, so use it in development.
+ *  @param name what the inspector calls the resource, such as its full JID
+ *  @param inspect XState's option of that name, such as `inspect` of the inspector's `Actors`
+ *  @param state what is shown until the first step
+ *  @example
+ *  const seen: string[] = [];
+ *  const observer = inspectResource('juliet@capulet.lit/balcony', (event) => {
+ *    if (event.type === '@xstate.action') seen.push(event.action.type);
+ *  });
+ *  stepResource(initialResource(), { type: 'stream.ended' }, observer);
+ *  seen; // ['endPresence', 'drainRoute', 'endDirected', 'closeRoute'] */
+export function inspectResource(
+  name: string,
+  inspect: Observer<InspectionEvent> | ((event: InspectionEvent) => void),
+  state: ResourceState = initialResource(),
+): ResourceObserver {
+  const logic = fromResource(() => {});
+  // The inspector groups actors by their ids up to the last slash. The caller has the timers, and sends their events.
+  const options = { id: `${name}/resource`, src: 'resource', clock: stoppedClock, inspect };
+  let actor = createActor(logic, { ...options, input: state }).start();
+  return ({ before, event }) => {
+    if (before.route.value === 'closed') return void actor.stop();
+    // Another process may have taken steps on a stored state.
+    if (canonical(before) !== canonical(actor.getSnapshot().context)) {
+      actor.stop();
+      actor = createActor(logic, { ...options, input: before }).start();
+    }
+    actor.send(event);
+  };
+}
+
+/** JSON with sorted keys, since a database may reorder them. */
+const canonical = (state: ResourceState): string =>
+  JSON.stringify(state, (_, value: unknown) =>
+    typeof value === 'object' && value !== null
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );

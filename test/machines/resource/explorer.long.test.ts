@@ -1,0 +1,100 @@
+/** What people embed is what the explorer checks. Both run `dispatch`, but only the explorer has a stream machine, and
+ *  each keeps states in its own way. So this test steps both through all states of a resource. @module */
+import { expect, test } from 'vitest';
+import { initialResource, stepResource } from '../../../machines/index.ts';
+import type { ResourceEffect, ResourceEvent, ResourceState } from '../../../machines/index.ts';
+import { Generations, events } from '../../../properties/checker/generation.ts';
+import type { Generation, Variant } from '../../../properties/checker/generation.ts';
+import { alphabet } from './events.ts';
+
+const room = 'garden';
+
+/** Whether the explorer has the event. Its room refuses and removes nobody; here it owes two visits at most. */
+function canHappen({ session, rooms: [only] }: ResourceState, event: ResourceEvent): boolean {
+  const { visits = 0, former = 0, requests = 0, isLeaving = false } = only?.farewell.context ?? {};
+  if (('room' in event && event.room !== room) || event.type === 'room.refused') return false;
+  if (event.type === 'room.entered') return only !== undefined;
+  if (event.type === 'room.left') return isLeaving || visits + former > 1;
+  if (event.type === 'directed.available' && (visits + former > 1 || requests > 0)) return false;
+  return session.value !== 'detached' || !/^(presence|directed)\./.test(event.type);
+}
+
+function take(explorer: Generations, { session }: ResourceState, event: ResourceEvent): unknown {
+  switch (event.type) {
+    case 'directed.available':
+    case 'directed.unavailable':
+      return explorer.processes(false) && explorer.directed(0, event.type === events.told.type ? events.told : event);
+    case 'room.entered':
+    case 'room.refused':
+    case 'room.left':
+      return explorer.hear(0, event.type === 'room.left');
+    case 'stream.ended':
+      return session.value === 'detached' ? explorer.session({ type: 'session.abandoned' }) : explorer.stream(event);
+    case 'stream.lost':
+      return explorer.stream(event);
+    case 'resource.replaced':
+      return explorer.route(events.replaced);
+    case 'acks.enabled':
+    case 'resumption.enabled':
+      return [events.acknowledging, event].forEach((each) => explorer.session(each));
+    case 'session.resumed':
+      explorer.session(events.claimed);
+      return explorer.taken.length > 0 && explorer.resume();
+    case 'timer.expired':
+      return event.timer === 'drainTimeout' ? explorer.expire() : explorer.session(events.timeout);
+    default:
+      return explorer.processes(true) && explorer.presence(event);
+  }
+}
+
+/** The explorer, with its effects as `stepResource` names them. */
+class Recording extends Generations {
+  effects: ResourceEffect[] = [];
+
+  override perform(...[effect, cause]: Parameters<Generations['perform']>): void {
+    this.effects.push('room' in effect ? { ...effect, room } : effect);
+    super.perform(effect, cause);
+  }
+
+  override hear(number: number, isGoodbye: boolean): void {
+    // The one difference: `stepResource` doesn't pass on a welcome to the former session.
+    if (this.at.isRouted && (isGoodbye || this.hasVisit(this.at.farewell[0]!)))
+      this.effects.push({ type: 'deliverAnswer', room });
+    super.hear(number, isGoodbye);
+  }
+}
+
+/** @returns the number of states */
+function compare(variant: Variant): number {
+  const explorer = new Recording({ remote: 1, local: 0 }, variant);
+  const pairs = new Map<string, readonly [ResourceState, Generation]>();
+  const reach = (...pair: [ResourceState, Generation]) => pairs.set(JSON.stringify(pair), pair);
+  reach(initialResource(), explorer.bind());
+  for (const [before, generation] of pairs.values()) {
+    if (before.route.value === 'closed') reach(initialResource(before), explorer.bind(generation));
+    for (const event of alphabet.filter((each) => canHappen(before, each))) {
+      const { state, effects } = stepResource(before, event);
+      explorer.begin(generation);
+      explorer.effects = [];
+      take(explorer, before, event);
+      const machines = (['session', 'presence', 'route'] as const).map((name) => {
+        const { value, context } = explorer.tables[name].state(explorer.at[name]);
+        return { value, context };
+      });
+      const ours = JSON.stringify([effects, state.session, state.presence, state.route]);
+      const theirs = JSON.stringify([explorer.effects, ...machines]);
+      if (ours !== theirs) throw new Error(`They differ on ${JSON.stringify([before, event])}:\n${ours}\n${theirs}`);
+      reach(state, explorer.at);
+    }
+  }
+  return pairs.size;
+}
+
+test('stepResource and the explorer have the same effects and states after every history', () => {
+  expect(compare({})).toBe(1_440);
+});
+
+test.each<Variant>([{ deadline: 'silent' }, { former: 'forgotten' }, { closeRoute: 'forgotten' }])(
+  'the wrong composition %j is told apart',
+  (variant) => expect(() => compare(variant)).toThrow('They differ'),
+);
