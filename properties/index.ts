@@ -13,7 +13,7 @@ export { explore } from './checker/explore.ts';
 export type { Exploration, ExploreOptions, Move, System } from './checker/explore.ts';
 export { replayers } from './replay.ts';
 export type { Replayer } from './replay.ts';
-export { checkServer, serverTheorems } from './server/check.ts';
+export { checkServer, serverTheorems, serverTheoremsWith } from './server/check.ts';
 export type { ServerCheckOptions } from './server/check.ts';
 export { webSocketServer } from './server/web-socket.ts';
 export type { WebSocketServerOptions } from './server/web-socket.ts';

@@ -8,7 +8,7 @@ import { maySee } from './presence/sight.ts';
 import type { Theorem } from './theorem.ts';
 import type { Session } from './world/run.ts';
 
-const isOwn = (session: Session, item: Session['heard'][number]): boolean =>
+export const isOwn = (session: Session, item: Session['heard'][number]): boolean =>
   item !== 'closed' && item.name === 'presence' && item.attrs.from === session.jid && [session.jid.split('/')[0], session.jid, undefined].includes(item.attrs.to);
 
 /** Some servers address a resource's own presence to its full JID, so the judges are not told where that went. */

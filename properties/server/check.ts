@@ -8,6 +8,8 @@ import { goodbyeFirst, noGhosts, noLeak } from '../presence.property.ts';
 import { list, shrinkAsync } from '../shrink.ts';
 import type { Theorem, Verdict } from '../theorem.ts';
 import type { Run } from '../world/run.ts';
+import { ownPresence, roomGoodbye } from './optional.ts';
+import type { RoomTheorem } from './optional.ts';
 import { ending, playOn } from './play.ts';
 import type { Awaitable, TestedServer } from './tested-server.ts';
 
@@ -16,6 +18,20 @@ import type { Awaitable, TestedServer } from './tested-server.ts';
  *  @example
  *  serverTheorems[0]?.name; // 'presence does not decide whether a message is delivered' */
 export const serverTheorems: readonly Theorem[] = [presenceDecidesNothing, reached, oneFate, inOrder, goodbyeFirst, noGhosts, noLeak];
+
+/** {@link serverTheorems}, and a theorem for each optional step that you name.
+ *  @param steps `selfPresence`: a client hears its own presence, and its goodbye only once. `room`: the bare JID of a
+ *  room that the three users can join; each must hear its goodbye before the stream closes.
+ *  @throws TypeError if `room` is not a bare JID
+ *  @public
+ *  @example
+ *  serverTheoremsWith({ selfPresence: true, room: 'garden@rooms.localhost' }).length - serverTheorems.length; // 2 */
+export function serverTheoremsWith(
+  steps: { readonly selfPresence?: boolean; readonly room?: string },
+): readonly Theorem[] {
+  const { selfPresence = false, room } = steps;
+  return serverTheorems.concat(selfPresence ? ownPresence : [], room === undefined ? [] : roomGoodbye(room));
+}
 
 /** How long, and from which seed, to look.
  *  @public */
@@ -57,7 +73,7 @@ export async function checkServer(theorem: Theorem, makeServer: () => Awaitable<
 async function judgeOn(makeServer: () => Awaitable<TestedServer>, theorem: Theorem, history: History): Promise<{ readonly run?: Run; readonly fault?: string }> {
   let run: Run | undefined;
   try {
-    run = await playOn(await makeServer(), history);
+    run = await playOn(await makeServer(), history, (theorem as Partial<RoomTheorem>).room);
     const beside: Run[] = [];
     for (const each of theorem.beside?.(history) ?? []) beside.push(await playOn(await makeServer(), each));
     const fault = theorem.fault(run, history, beside);

@@ -9,10 +9,13 @@ import { turnsOf } from '../arbitrary/turns.ts';
 import { itemOf } from '../world/parse.ts';
 import type { MessageFate, Run, SentMessage, Session, Shown } from '../world/run.ts';
 import { stanzaOf } from '../world/stanza.ts';
+import { answersIn, isInside, isWayOut, joinOf } from './optional.ts';
 import type { TestedClient, TestedServer } from './tested-server.ts';
 
 /** After this time everything that an act brings about has come. */
 const settleMs = 100;
+/** How often that time may pass before a room has answered. */
+const roomRounds = 100;
 /** The resource of those who log in at the end to see what was stored. */
 const collector = 'collector';
 /** What every history ends with. */
@@ -32,9 +35,10 @@ export function partakersOf(history: History): readonly string[] {
 }
 
 /** Plays a history to its end.
- *  @param server is stopped afterwards, whatever happens */
-export async function playOn(server: TestedServer, history: History): Promise<Run> {
-  const play = new Play(server);
+ *  @param server is stopped afterwards, whatever happens
+ *  @param room directed presence goes to this room, and each act waits for its answer */
+export async function playOn(server: TestedServer, history: History, room?: string): Promise<Run> {
+  const play = new Play(server, room);
   try {
     return await play.run(history);
   } finally {
@@ -44,6 +48,7 @@ export async function playOn(server: TestedServer, history: History): Promise<Ru
 
 class Play {
   readonly #server: TestedServer;
+  readonly #room: string | undefined;
   readonly #sessions: LiveSession[] = [];
   readonly #live = new Map<string, LiveSession>();
   readonly #messages: SentMessage[] = [];
@@ -56,7 +61,8 @@ class Play {
   /** How many messages had been sent before the act at hand. */
   #sentBefore = 0;
 
-  constructor(server: TestedServer) {
+  constructor(server: TestedServer, room?: string) {
+    this.#room = room;
     this.#server = server;
   }
 
@@ -87,7 +93,22 @@ class Play {
     const jid = jidOf(act.by);
     const session = this.#live.get(jid);
     if (session === undefined) await this.#connect(jid);
-    else await this.#do(session, deed, act.by.name);
+    else if (this.#room === undefined) await this.#do(session, deed, act.by.name);
+    else await this.#visit(session, deed, act.by.name, this.#room);
+  }
+
+  async #visit(session: LiveSession, deed: AnyDeed, name: string, room: string): Promise<void> {
+    const before = answersIn(session.heard, room);
+    // Rooms differ in whether they answer a second join, or a leave of somebody who is not there.
+    if (deed.do === 'directed' && deed.isAvailable === isInside(before)) return;
+    const isJoin = deed.do === 'directed' && deed.isAvailable;
+    await (isJoin ? session.client.send(joinOf(deed.to)) : this.#do(session, deed, name));
+    if (deed.do === 'close' || !(isJoin || (isWayOut(deed) && isInside(before)))) return;
+    await this.#advanceUntil(() => answersIn(session.heard, room).length > before.length);
+  }
+
+  async #advanceUntil(isDone: () => boolean): Promise<void> {
+    for (let round = 0; round < roomRounds && !isDone(); round += 1) await this.#server.advance(settleMs);
   }
 
   async #do(session: LiveSession, deed: AnyDeed, name: string): Promise<void> {
@@ -118,6 +139,7 @@ class Play {
   async #close(session: LiveSession): Promise<void> {
     this.#live.delete(session.jid);
     await session.client.send('</stream:stream>');
+    if (this.#room !== undefined) await this.#advanceUntil(() => session.heard.includes('closed'));
   }
 
   #note(jid: string, { attrs: { id = '', type } }: Element): void {

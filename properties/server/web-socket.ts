@@ -51,8 +51,7 @@ export function webSocketServer(
     const connect = async (jid: string, hear: (xml: string) => void): Promise<Line> => {
       const line = await Line.open(url);
       lines.push(line);
-      await line.logIn(jid, password);
-      line.hear = hear;
+      await line.logIn(jid, password, hear);
       return line;
     };
     const quiet = async (): Promise<void> => {
@@ -132,8 +131,9 @@ class Line implements TestedClient {
     });
   }
 
-  /** Says something, and waits for an answer. */
-  ask(xml: string, isAnswer: (element: Element) => boolean): Promise<Element> {
+  /** Says something, and waits for an answer.
+   *  @param hearNext gets what follows the answer, which may be read before the promise is resolved */
+  ask(xml: string, isAnswer: (element: Element) => boolean, hearNext?: Line['hear']): Promise<Element> {
     // What is inside may be a password.
     const [question = ''] = /^<[\w:]+/.exec(xml) ?? [];
     return new Promise((resolve, reject) => {
@@ -142,6 +142,7 @@ class Line implements TestedClient {
         const element = parse(answer.startsWith('</') ? '<closed/>' : answer);
         if (!isAnswer(element) && !['closed', 'failure', 'stream:error'].includes(element.name)) return;
         clearTimeout(timer);
+        if (hearNext !== undefined) this.hear = hearNext;
         if (isAnswer(element)) resolve(element);
         else reject(new Error(`the server answers ${question}> with ${answer}`));
       };
@@ -149,7 +150,7 @@ class Line implements TestedClient {
     });
   }
 
-  async logIn(jid: string, password: string): Promise<void> {
+  async logIn(jid: string, password: string, hear: Line['hear']): Promise<void> {
     const [, name = '', resource = ''] = /^(.*)@localhost\/(.*)$/.exec(jid) ?? [];
     const hasFeatures = (element: Element): boolean => element.getName() === 'features';
     await this.ask(open, hasFeatures);
@@ -162,6 +163,7 @@ class Line implements TestedClient {
       '<iq xmlns="jabber:client" type="set" id="bind">'
         + `<bind xmlns="${ns.bind}"><resource>${resource}</resource></bind></iq>`,
       ({ attrs }) => attrs.id === 'bind',
+      hear,
     );
   }
 
