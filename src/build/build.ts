@@ -55,10 +55,11 @@ export function build(out = dist): void {
   writeFileSync(join(out, mark), made);
 }
 
-function compile(files: readonly string[], out: string): void {
+export function compile(files: readonly string[], out: string): void {
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile) as { config: { compilerOptions: object } };
   const own = { noEmit: false, outDir: out, rootDir: root, noCheck: true, declaration: true, rewriteRelativeImportExtensions: true, removeComments: false, stripInternal: true };
   const { options } = ts.parseJsonConfigFileContent({ compilerOptions: { ...config.compilerOptions, ...own }, files }, ts.sys, root);
+  options.typeRoots = [join(root, 'node_modules/@types')]; // The default depends on the current folder.
   const program = ts.createProgram(files, options);
   const { diagnostics } = program.emit(undefined, undefined, undefined, false, { after: [() => withoutComments] });
   const found = [...ts.getPreEmitDiagnostics(program), ...diagnostics];
@@ -87,13 +88,13 @@ function publicDeclarations(out: string): ReadonlySet<string> {
 }
 
 /** Declarations name the modules that are there, and the ambient ones beside them: TypeScript rewrites neither. */
-function nameModules(text: string): string {
+export function nameModules(text: string): string {
   return text
     .replaceAll(/(from |import\(|import )(['"])(\.{1,2}\/[^'"]+)\.ts\2/g, '$1$2$3.js$2')
     .replaceAll(/(<reference path=")[^"]*\/src\/(\w+\.d\.ts)" preserve="true"/g, '$1../$2"');
 }
 
-function change(file: string, by: (text: string) => string): void {
+export function change(file: string, by: (text: string) => string): void {
   writeFileSync(file, by(readFileSync(file, 'utf8')));
 }
 

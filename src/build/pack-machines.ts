@@ -1,0 +1,64 @@
+/** `npm run pack:machines`: the package `waystate-machines`, with the machines, the hub and its client, as an archive
+ *  in the current folder. It is made of the same sources as `waystate`, and depends on XState alone. @module */
+import { execSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import whole from '../../package.json' with { type: 'json' };
+import { change, compile, nameModules } from './build.ts';
+
+const root = join(import.meta.dirname, '..', '..');
+
+const entries = Object.entries({
+  '.': whole.exports['./machines'],
+  './hub': whole.exports['./hub'],
+  './client': whole.exports['./client'],
+});
+
+const manifest = {
+  name: 'waystate-machines',
+  version: whole.version,
+  description: 'Session, presence and route as state machines, for a chat server of your own',
+  license: whole.license,
+  type: 'module',
+  sideEffects: false,
+  exports: {
+    ...Object.fromEntries(entries.map(([name, entry]) => [name, { types: entry.types, default: entry.default }])),
+    './package.json': './package.json',
+  },
+  engines: whole.engines,
+  dependencies: { xstate: whole.dependencies.xstate },
+};
+
+/** Names the entry points as this package has them. */
+const renamed = (text: string): string =>
+  text.replaceAll(/waystate\/machines\b/g, manifest.name).replaceAll(/waystate(?=\/(hub|client)[`' ])/g, manifest.name);
+
+function assemble(folder: string): void {
+  const sources = entries.map(([, entry]) => join(root, entry['waystate-source']));
+  compile(sources, join(folder, 'dist'));
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+    if (name.endsWith('.d.ts')) change(join(folder, name), (text) => renamed(nameModules(text)));
+  }
+  const copies = {
+    LICENSE: 'LICENSE',
+    'README.md': 'machines/README.md',
+    'examples/xmpp-server.ts': 'docs/examples/xmpp-server.ts',
+  };
+  for (const [name, source] of Object.entries(copies)) {
+    cpSync(join(root, source), join(folder, name));
+    change(join(folder, name), renamed);
+  }
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'waystate-machines-'));
+try {
+  assemble(folder);
+  execSync('npm pack --silent', { cwd: folder });
+  const archive = `${manifest.name}-${manifest.version}.tgz`;
+  cpSync(join(folder, archive), archive);
+  console.log(archive);
+} finally {
+  rmSync(folder, { recursive: true, force: true });
+}
