@@ -444,7 +444,7 @@ test('a goodbye that a full socket has held is not hasty at the close', async ()
 
 test('a message that arrives behind the closing tag of a blocked link may bounce', async () => {
   const message = { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text' } as const;
-  const fault = await faultOf({ servers: 2 }, {}, [
+  const fault = await faultOf({ seed: 1, servers: 2 }, {}, [
     { do: 'login', by: JULIET, then: 'rest' },
     { ...message, then: 'rest' },
     { do: 'link', how: 'silence', forMs: 500, step: 0, isAtStore: false, server: 0, then: 'moment' },
