@@ -34,6 +34,8 @@ export type Performed =
 export interface Caller {
   /** As the log names the caller: an administrator's address, `command line`, `program` or `token NAME`. */
   readonly by: string;
+  /** The IP address that the request has come from. */
+  readonly address?: string | undefined;
   /** The account of an administrator who calls in person. */
   readonly account?: BareJid | undefined;
   /** The ID of the API token that calls. */
@@ -54,6 +56,5 @@ export interface ConsoleHost {
   readonly operations: ReadonlyMap<string, DescribedOperation>;
   /** The accounts in the key `admins` now. */
   admins(): readonly string[];
-  /** @param address the caller's IP address, for the log */
-  perform(caller: Caller, name: string, input: unknown, address: string): Promise<Performed>;
+  perform(caller: Caller, name: string, input: unknown): Promise<Performed>;
 }

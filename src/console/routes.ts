@@ -75,7 +75,7 @@ function apiRoutes(host: ConsoleHost): readonly Route[] {
     method: 'POST',
     path: `${apiRoot}${pathOf(name)}`,
     async answer({ body, address }: Visit, caller: Caller) {
-      const result = await host.perform(caller, name, body, address);
+      const result = await host.perform({ ...caller, address }, name, body);
       if ('output' in result) return jsonReply(result.output);
       // The caller is logged in, and the page takes 401 for the end of its session.
       throw new Refusal(result.condition, result.message, result.condition === 'not-authorized' ? { status: 403 } : {});

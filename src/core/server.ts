@@ -34,7 +34,7 @@ import { roomsService } from './rooms/service.ts';
 import { secretsOf } from './secrets.ts';
 import type { Service } from './kernel/service.ts';
 import { advanceRoute, advanceSession } from './sessions/end.ts';
-import { expel, lockOut } from './sessions/expel.ts';
+import { expel, revokeSessions } from './sessions/expel.ts';
 import { removeAccount } from './sessions/removal.ts';
 import { request } from './routing/questions.ts';
 import { submit } from './routing/submit.ts';
@@ -289,7 +289,7 @@ function dispatch(
     case 'account.removing':
       return kernel.run(removeAccount(kernel, input.account), (isRemoved) => void (isRemoved && kernel.expel(input.account)), () => {});
     case 'password.changed':
-      return lockOut(kernel, input.account, undefined, input.isDisabled);
+      return revokeSessions(kernel, input.account, undefined, input.isDisabled);
     case 'groups.changed':
       return regroupLater(kernel, input.groups, input.names);
     case 'domains.blocked':

@@ -2,25 +2,26 @@
  *  @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Config } from '../config/config.ts';
-import { accountsOf, audited, removalWarningOf } from '../server/control/accounts.ts';
-import type { ServerParts } from '../server/server-parts.ts';
+import { lockOut } from '../core/accounts/changes.ts';
+import { accountsOf, type Made } from '../server/control/accounts.ts';
+import { makeChange } from '../server/control/change-host.ts';
+import { BackendError } from '../server/operations/backend-error.ts';
+import type { OperatedServer } from '../server/operations/operation.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';
-import type { Log } from '../runtime/log.ts';
 import { localOf } from '../server/control/addresses.ts';
-import type { Calls } from '../server/operations/calls.ts';
 
 /** The accounts of a server. An account is given as `juliet` or `juliet@capulet.lit`. A change is stored when its
  *  promise resolves, and is logged. A malformed name rejects with a `TypeError`, a password that nobody could log in
  *  with by a `RangeError`.
  *  @public */
 export interface ServerAccounts {
-  /** Creates an account. Without a password, only your own authenticator can let it in.
+  /** Creates an account. Without a password, only your own authenticator can let it in. With the key `nodeprep`, a
+   *  name that clients could not reach rejects with a {@link BackendError}.
    *  @returns false, with nothing changed, when it exists */
   create(account: string, password?: string): Promise<boolean>;
-  /** Sets a new password, and ends the sessions unless `keepSessions` is set. With the key `ldap`, logins go on using
-   *  the directory's password.
+  /** Sets a new password, and ends the sessions unless `keepSessions` is set. With the key `ldap`, the directory has the
+   *  passwords: this stores none, logs a warning, and only ends the sessions.
    *  @returns false when there is no such account */
   setPassword(account: string, password: string, options?: { readonly keepSessions?: boolean }): Promise<boolean>;
   /** Ends the sessions and refuses logins. The data stays.
@@ -44,11 +45,11 @@ export interface ServerAccounts {
 }
 
 /** @internal */
-export function serverAccounts(config: Config, parts: ServerParts, calls: Calls, log: Log): ServerAccounts {
-  const { domain } = config;
-  const { store, runtime, engine, deriveCredentials } = parts;
-  const inner = accountsOf(store, runtime);
-  const accounts = audited(engine.accounts?.(inner) ?? inner, log, 'program');
+export function serverAccounts(server: OperatedServer): ServerAccounts {
+  const { store, calls, log, deriveCredentials } = server;
+  const { domain } = server.config();
+  const caller = { by: 'program' };
+  const accounts = accountsOf(server, caller);
   const jidOf = (account: string): BareJid => {
     calls.requireRunning();
     return localOf(account, domain);
@@ -57,22 +58,40 @@ export function serverAccounts(config: Config, parts: ServerParts, calls: Calls,
     if (typeof password !== 'string') throw new TypeError('a password is a string');
     return deriveCredentials(password);
   };
+  const exists = async (account: BareJid): Promise<boolean> =>
+    (await store.perform({ op: 'account.read', account })).exists;
+  const isMade = (account: BareJid, made: Made): boolean => {
+    if (typeof made === 'object') log.warn({ account }, made.warning);
+    return made !== false;
+  };
+  /** Where passwords are refused, programs call `setPassword` to end sessions, so it must not reject. */
+  async function withoutPassword(error: unknown, account: BareJid, keepSessions: boolean): Promise<Made> {
+    if (!(error instanceof BackendError) || error.condition !== 'not-allowed') throw error;
+    if (!(await exists(account))) return false;
+    if (!keepSessions) {
+      await makeChange(server, caller, lockOut, account, 'outdated');
+      server.audit.record(caller, { action: 'end-session', targets: [account] });
+    }
+    return { warning: error.message };
+  }
   return {
-    create: async (account, password = randomBytes(32).toString('base64url')) =>
-      accounts.add(jidOf(account), await credentialsOf(password)),
-    async setPassword(account, password, { keepSessions = false } = {}) {
-      return accounts.changePassword(jidOf(account), await credentialsOf(password), !keepSessions);
+    async create(name, password) {
+      const account = jidOf(name);
+      if (password !== undefined) return isMade(account, await accounts.add(account, await credentialsOf(password)));
+      return (await accounts.add(account, await credentialsOf(randomBytes(32).toString('base64url')))) !== false;
     },
-    disable: async (account) => accounts.setDisabled(jidOf(account), true),
-    enable: async (account) => accounts.setDisabled(jidOf(account), false),
+    async setPassword(name, password, { keepSessions = false } = {}) {
+      const account = jidOf(name);
+      const change = accounts.changePassword(account, await credentialsOf(password), !keepSessions);
+      return isMade(account, await change.catch((error: unknown) => withoutPassword(error, account, keepSessions)));
+    },
+    disable: async (account) => (await accounts.setDisabled(jidOf(account), true)) !== false,
+    enable: async (account) => (await accounts.setDisabled(jidOf(account), false)) !== false,
     async remove(name) {
       const account = jidOf(name);
-      if (!(await accounts.remove(account))) return false;
-      const warning = removalWarningOf(config);
-      if (warning !== undefined) log.warn({ account }, warning);
-      return true;
+      return isMade(account, await accounts.remove(account));
     },
-    exists: async (account) => (await store.perform({ op: 'account.read', account: jidOf(account) })).exists,
+    exists: async (account) => exists(jidOf(account)),
     async list() {
       calls.requireRunning();
       return (await accounts.list(domain)).toSorted();

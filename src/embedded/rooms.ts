@@ -1,9 +1,9 @@
 /** Rooms, for backend code. Not here: the requests to a room (src/server/control/rooms.ts). @module */
 import type { Affiliation } from '../../machines/vocabulary.ts';
-import type { Config } from '../config/config.ts';
+import { memberChangeOf, type MemberChange } from '../server/control/room-members.ts';
 import type { RoomSettings } from '../server/control/room-settings.ts';
-import { Rooms, type RoomDescription, type RoomSummary } from '../server/control/rooms.ts';
-import type { Calls } from '../server/operations/calls.ts';
+import { affiliations, Rooms, type RoomDescription, type RoomSummary } from '../server/control/rooms.ts';
+import type { OperatedServer } from '../server/operations/operation.ts';
 import { messageOf, type MessageContent } from './messages.ts';
 
 export type { RoomDescription, RoomSummary };
@@ -22,7 +22,8 @@ export interface ServerRooms {
   configure(room: string, settings: RoomSettings): Promise<void>;
   /** Changes the affiliations of the given users; others keep theirs. `none` removes a member, and `outcast` bans a
    *  user; whoever may no longer be in the room is removed from it. Up to `rooms.limits.items` changes are made all or
-   *  none, longer lists part by part. */
+   *  none, longer lists part by part. `@example.org` stands for all users of a domain. A user of this server who has
+   *  no account gets the affiliation too, with a warning in the log. */
   setMembers(room: string, members: Readonly<Record<string, Affiliation>>): Promise<void>;
   /** Sends a message to all occupants. It resolves when the message is archived and on its way.
    *  @param message `nick` is the name that it appears under; without it, it comes from the room itself */
@@ -35,13 +36,20 @@ export interface ServerRooms {
 }
 
 /** @internal */
-export function serverRooms(config: Config, calls: Calls): ServerRooms {
-  const rooms = new Rooms(config, calls);
+export function serverRooms(server: OperatedServer): ServerRooms {
+  const rooms = new Rooms(server, { by: 'program' });
   return {
     list: () => rooms.list(),
-    create: (room, settings) => rooms.create(room, settings),
+    // Programs rely on the default that `RoomSettings` states: another would show their users' addresses.
+    create: async (room, settings = {}) => rooms.create(room, { ...settings, whois: settings.whois ?? 'moderators' }),
     configure: (room, settings) => rooms.configure(room, settings),
-    setMembers: (room, members) => rooms.setMembers(room, members),
+    async setMembers(room, members) {
+      // With a program's own authenticator, the first login creates an account.
+      const changed = await rooms.setMembers(room, changesOf(members, server.config().domain), true);
+      const [doubt, ...others] = changed.flatMap(({ warning }) => warning ?? []);
+      if (doubt !== undefined)
+        server.log.warn({ room, doubt, others: others.length }, 'a member of a room may be misspelt');
+    },
     async post(room, { nick, ...content }) {
       if (nick !== undefined && typeof nick !== 'string') throw new TypeError('a nick is a string');
       await rooms.post(room, messageOf(content, { to: rooms.jidOf(room) }), nick);
@@ -49,4 +57,14 @@ export function serverRooms(config: Config, calls: Calls): ServerRooms {
     describe: (room) => rooms.describe(room),
     destroy: async (room, { reason } = {}) => rooms.destroy(room, reason),
   };
+}
+
+function changesOf(members: Readonly<Record<string, Affiliation>>, domain: string): readonly MemberChange[] {
+  if (Object.prototype.toString.call(members) !== '[object Object]')
+    throw new TypeError("members are an object such as { juliet: 'member' }");
+  return Object.entries(members).map(([user, affiliation]) => {
+    if (!affiliations.includes(affiliation))
+      throw new TypeError(`'${affiliation}' is not an affiliation; these are: ${affiliations.join(', ')}`);
+    return memberChangeOf(user, affiliation, domain);
+  });
 }

@@ -6,10 +6,10 @@ import type { Duplex } from 'node:stream';
 import type { Element } from 'ltx';
 import type { Groups } from '../core/groups.ts';
 import { linkFailureText } from '../core/kernel/link-cause.ts';
-import type { AuditEntry, LinkFailureReport } from '../core/kernel/observer.ts';
+import type { LinkFailureReport } from '../core/kernel/observer.ts';
 import type { AnyOrder, Input, StreamId } from '../core/input.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { networkText } from './address.ts';
+import { logAudit, recordOf } from './audit-log.ts';
 import { Authorities } from './tls/authorities.ts';
 import type { KeyAndCertificate } from './tls/certificate.ts';
 import { createDriver } from './driver/driver.ts';
@@ -172,7 +172,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   if (options.sharedHttp === 'http') warnOfNoMechanism(options, ['http']);
   const removals = new Removals(options.core, driver);
   const stopLogging = options.core.observe?.({
-    onAudit: (entry) => logAudit(options, entry),
+    onAudit: (entry) => logAudit(options.log, recordOf(entry)),
     onLinkFailure: (failure) => logLinkFailure(options, failure),
   });
   let stopping: Promise<void> | undefined;
@@ -213,11 +213,6 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
 function logLinkFailure({ log }: ServerOptions, { from, to, condition, cause }: LinkFailureReport): void {
   const facts = { domain: to, from, condition, cause: cause.code, why: linkFailureText(to, cause) };
   log.info(facts, 'could not connect to another server');
-}
-
-function logAudit({ log }: ServerOptions, { by, origin, action, targets }: AuditEntry): void {
-  const sentence = action.startsWith('report-') ? 'abuse report' : 'administrative action';
-  log.info({ address: origin && networkText(origin), by, action, targets }, sentence);
 }
 
 /** A store of the first release goes on working; whoever runs it is to know what its users lack. */

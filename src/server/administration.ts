@@ -8,6 +8,7 @@ import type { ServerOptions } from '../runtime/server.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import { BlockedDomains, BlockList } from './blocked-domains.ts';
 import type { Certificates } from './certificates.ts';
+import { AuditTrail } from './control/audit.ts';
 import { revokeFormerAdmins } from './control/former-admins.ts';
 import { LastLogins } from './control/last-logins.ts';
 import { reportKeeper } from './control/reports.ts';
@@ -48,6 +49,7 @@ export class Administration {
   readonly #parts: AdministeredParts;
   readonly #machine: MachineState;
   readonly #lastLogins: LastLogins;
+  readonly #audit: AuditTrail;
   /** The ports are open before the server can be operated, so a request may have to wait for this. */
   readonly #operated = Promise.withResolvers<OperatedServer>();
   #config: Config;
@@ -64,7 +66,14 @@ export class Administration {
     this.#machine = parts.machine ?? { warnings: () => log.warnings.list(), clearLoginDelay: throttle.clear };
     this.#lastLogins = new LastLogins(store, log);
     engine.driven.core.observe?.({ ...this.#lastLogins.observer, ...reportKeeper(store, config.domain, log) });
+    this.#audit = new AuditTrail(store, config.domain, log);
+    engine.driven.core.observe?.(this.#audit.observer);
     atStop(() => this.#lastLogins.flush());
+  }
+
+  /** The server, once it can be operated. */
+  get operated(): Promise<OperatedServer> {
+    return this.#operated.promise;
   }
 
   /** What the runtime needs for ad-hoc commands, and for the pages of invitations and passwords. */
@@ -84,7 +93,15 @@ export class Administration {
     const { blocked } = this;
     const askNodes = openQueries({ engine, runtime, certificates, data, blocked, machine: this.#machine });
     const { log } = this.#parts;
-    return { ...own, config: () => this.#config, calls: new Calls(own), askNodes, lastLogins: this.#lastLogins, log };
+    return {
+      ...own,
+      config: () => this.#config,
+      calls: new Calls(own),
+      askNodes,
+      lastLogins: this.#lastLogins,
+      audit: this.#audit,
+      log,
+    };
   }
 
   begin(server: OperatedServer): void {

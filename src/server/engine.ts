@@ -1,5 +1,6 @@
 /** The engine behind a server's ports: one core (start-alone.ts), or a member of a cluster
  *  (start-member.ts). @module */
+import type { BareJid } from '../../machines/vocabulary.ts';
 import type { AskAll, Questions } from '../cluster/node/admin-queries.ts';
 import type { NodeState, Status } from '../cluster/node/status.ts';
 import type { CoreConfig } from '../core/config.ts';
@@ -9,7 +10,6 @@ import type { Find } from '../inspector/views/find.ts';
 import type { Log } from '../runtime/log.ts';
 import type { Metric } from '../runtime/driver/metrics.ts';
 import type { ServerOptions } from '../runtime/server.ts';
-import type { Accounts } from './control/accounts.ts';
 import type { OpenedStore } from './data/store.ts';
 import type { Config } from '../config/config.ts';
 
@@ -45,8 +45,13 @@ export interface Engine {
   /** The status of the whole server. */
   status(): Promise<Status>;
   metrics(): Promise<readonly Metric[]>;
-  /** Wraps the account operations so that they reach the other processes. */
-  accounts?(inner: Accounts): Accounts;
+  /** The homes of all processes, where there are several. */
+  readonly homes?: {
+    /** Has them fill their groups again. */
+    regroup(): Promise<void>;
+    /** @throws (rejects) BackendError, which begins with `otherwise`, when no process serves the account */
+    requireHome(account: BareJid, otherwise: string): Promise<void>;
+  };
   /** Whether this process has the first shard, and with it the work that only one process is to do. */
   isFirst?(): boolean;
   /** Listens to a signal of this name from any process.

@@ -2,6 +2,7 @@
  *  and stores a snapshot; every process takes its groups from that snapshot. Not here: the searches and the snapshot
  *  (src/runtime/ldap), what groups do (src/core/presence/groups.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
+import { lockOut } from '../core/accounts/changes.ts';
 import type { DisplayNames, Groups } from '../core/groups.ts';
 import { credentialsFrom } from '../core/store/keys.ts';
 import type { NodeStore } from '../core/store/node-operations.ts';
@@ -9,9 +10,8 @@ import { ServerList } from '../core/store/server-list.ts';
 import type { Directory } from '../runtime/ldap/directory.ts';
 import { nextSnapshot, readSnapshot, writeSnapshot, type StoredSnapshot } from '../runtime/ldap/snapshot.ts';
 import type { Log } from '../runtime/log.ts';
-import type { RunningServer } from '../runtime/server.ts';
 import type { LdapSettings } from '../config/config-logins.ts';
-import { lockOut } from './control/accounts.ts';
+import { makeChange, type ChangedServer } from './control/change-host.ts';
 import type { Engine } from './engine.ts';
 
 /** The server that is kept in step. */
@@ -23,8 +23,6 @@ export interface SyncHost {
   /** Takes the groups, whenever they or the names have changed. */
   readonly regroup: (groups: Groups, names?: DisplayNames) => void;
 }
-
-type Sessions = Pick<RunningServer, 'endSessions' | 'setGroups'>;
 
 /** How often a process looks whether it has missed a snapshot, or has become the one that reads the directory. */
 const pollMs = 5_000;
@@ -47,7 +45,7 @@ export class DirectorySync {
   readonly #announce: (() => Promise<void>) | undefined;
   /** The absent users who have logged in since the last round, at any process. */
   readonly #returned: ServerList | undefined;
-  #server: Sessions | undefined;
+  #server: ChangedServer | undefined;
   #configured: Groups = {};
   #snapshot: StoredSnapshot | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -84,7 +82,7 @@ export class DirectorySync {
 
   /** Reads the directory in the background, now and at each interval.
    *  @returns a function that stops it */
-  keep(server: Sessions): () => void {
+  keep(server: ChangedServer): () => void {
     this.#server = server;
     void this.#enqueue();
     return () => {
@@ -130,7 +128,7 @@ export class DirectorySync {
   }
 
   /** The snapshot is written last: whatever an interruption leaves undone, the next round finds again. */
-  async #synchronize(server: Sessions): Promise<void> {
+  async #synchronize(server: ChangedServer): Promise<void> {
     const { store, domain, log } = this.#host;
     const jids = await store.perform({ op: 'account.list', domain });
     const accounts = new Set(jids.map((account) => account.slice(0, account.indexOf('@'))));
@@ -150,10 +148,7 @@ export class DirectorySync {
     const wereAbsent = new Set(former?.absent);
     const left = snapshot.absent.filter((name) => !wereAbsent.has(name));
     // The account is not marked as disabled: the directory decides its logins, also when its user comes back.
-    await this.#inBatches(left, async (account) => {
-      await lockOut(store, account);
-      server.endSessions(account, 'disabled');
-    });
+    await this.#inBatches(left, (account) => makeChange(server, undefined, lockOut, account, 'disabled'));
     if (left.length > 0) {
       const facts = { count: left.length, accounts: left.slice(0, mostNamed) };
       log.info(facts, 'accounts are not in the directory: their sessions have ended, and their data stays');
@@ -161,7 +156,7 @@ export class DirectorySync {
 
     const isNew = await writeSnapshot(store, domain, snapshot, this.#snapshot?.id);
     if (isNew) await Promise.all([this.#announce?.(), this.load()]);
-    else if (joined.length > 0) server.setGroups();
+    else if (joined.length > 0) server.runtime.setGroups();
     for (const name of returned) await this.#returned?.remove(name);
     const gap = listing.usersGap ?? listing.groupsGap;
     if (gap !== undefined) return this.#say(`the directory answers in part, so what is missing stays: ${gap}`);

@@ -9,7 +9,7 @@ import type { KeptDomain } from '../stores/sqlite/domains.ts';
 import { describe, ownerOf } from '../stores/sqlite/owner.ts';
 import { databaseFile } from '../stores/sqlite/sqlite-database.ts';
 import { removeOffline, sendUnsent } from './control/offline-removal.ts';
-import { accountsOf, audited, externalPasswordsOf, removalWarningOf } from './control/accounts.ts';
+import { accountsOf } from './control/accounts.ts';
 import type { Config } from '../config/config.ts';
 import { openControl } from './control/control.ts';
 import { keyStatus } from './control/keys.ts';
@@ -28,8 +28,6 @@ interface ServedParts {
   readonly operated: OperatedServer;
 }
 
-const invitationsOff = 'The running server accepts no invitations: see its keys invitations.enabled and ldap.';
-
 /** Starts the services.
  *  @param address where clients connect
  *  @returns a function that stops them, to be called before the server stops */
@@ -38,7 +36,7 @@ export async function startOperatorServices(
   { server, engine, store, log, operated }: ServedParts,
   address: string | undefined,
 ): Promise<() => Promise<void>> {
-  const { data, domain, nodes, invitations } = config;
+  const { data, domain, nodes } = config;
   const { url } = config.store;
   // A node may have lost its first lease already. It joins again, and can do without these hints.
   const domains = await domainsOf(store, data).catch((error: unknown) =>
@@ -54,25 +52,14 @@ export async function startOperatorServices(
   }
   await sendUnsent(data, domain, (stanza) => server.send(stanza));
   const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
-  const accounts = accountsOf(store, {
-    endSessions: (account, reason) => server.endSessions(account, reason),
-    setGroups: () => server.setGroups(),
-    removeAccount: (account) =>
-      isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log),
-  });
-  const external = externalPasswordsOf(config);
-  const warning = removalWarningOf(config);
-  const logged = audited(engine.accounts?.(accounts) ?? accounts, log, 'command line');
+  const removeAccount = (account: BareJid): Promise<boolean> =>
+    isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log);
+  const caller = { by: 'command line' };
   const control = await openControl(
     {
-      ...logged,
-      // The command may have read another configuration than the server's.
-      ...(invitations?.enabled !== true && { invite: () => Promise.reject(new Error(invitationsOff)) }),
-      ...(external !== undefined && { changePassword: () => Promise.reject(new Error(external)) }),
-      ...(warning !== undefined && { remove: async (account) => (await logged.remove(account)) && { warning } }),
+      ...accountsOf({ ...operated, runtime: { ...server, removeAccount } }, caller),
       // Loaded only here: most servers never perform an operation.
-      perform: async (name, input) =>
-        (await import('./operations/perform.ts')).perform(operated, { by: 'command line' }, name, input),
+      perform: async (name, input) => (await import('./operations/perform.ts')).perform(operated, caller, name, input),
       status: async () => ({ ...(await engine.status()), ...(await keyStatus(store, config)) }),
     },
     data,

@@ -53,9 +53,9 @@ async function hostOf(server: OperatedServer, shared: SharedWithConsole): Promis
     log: server.log,
     operations: operationsByName,
     admins: () => server.config().admins ?? [],
-    async perform(caller, name, input, address) {
+    async perform(caller, name, input) {
       try {
-        return { output: await perform(server, caller, name, input, address) };
+        return { output: await perform(server, caller, name, input) };
       } catch (error) {
         if (error instanceof BackendError) return { condition: error.condition, message: error.message };
         throw error;

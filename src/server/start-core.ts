@@ -17,6 +17,7 @@ import { version } from '../version.ts';
 import type { ComponentSettings, PubsubSettings, S2sConfig } from '../config/config-federation.ts';
 import type { CallsSettings, Config } from '../config/config.ts';
 import { keptSecret, makeSecret, readSecret } from '../config/secret.ts';
+import { passwordPolicyOf } from './control/change-host.ts';
 import { pagesOriginOf } from './pages/origin.ts';
 
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
@@ -71,7 +72,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...(admins.length > 0 && { admins }),
     disablesAccounts: true,
     storesLastSeen: true,
-    ...(config.ldap && { hasExternalPasswords: true }),
+    ...passwordPolicyOf(config),
     ...invitationsOf(config),
     streamManagement,
     // A page has up to three bytes for each character.

@@ -1,5 +1,6 @@
 /** The parts of a server for the key `ldap`. This file and the LDAP library are loaded only when it is set. @module */
 import { readFile } from 'node:fs/promises';
+import { addAccount } from '../core/accounts/changes.ts';
 import { credentialsFrom } from '../core/store/keys.ts';
 import type { NodeStore } from '../core/store/node-operations.ts';
 import type { Store } from '../core/store/store.ts';
@@ -8,15 +9,15 @@ import { ldapAuthenticator } from '../runtime/ldap/authenticator.ts';
 import { Directory } from '../runtime/ldap/directory.ts';
 import { certificatesOf } from '../runtime/tls/pem.ts';
 import type { LdapSettings } from '../config/config-logins.ts';
-import type { Accounts } from './control/accounts.ts';
+import { makeChange, type ChangedServer } from './control/change-host.ts';
 import { DirectorySync, type SyncHost } from './ldap-sync.ts';
 import { readSecret } from '../config/secret.ts';
+import { succeeds } from './operations/calls.ts';
 
 /** The server that the parts are for. */
 export interface LdapHost extends Omit<SyncHost, 'store'> {
   readonly store: Store;
-  /** Creates an account as an operator does, so that it joins its groups in every process. */
-  readonly add: Accounts['add'];
+  readonly server: Promise<ChangedServer>;
 }
 
 /** Reads the files that the settings name.
@@ -37,7 +38,7 @@ export async function startLdap(
   settings: LdapSettings,
   host: LdapHost,
 ): Promise<{ readonly authenticator: Authenticator; readonly sync: DirectorySync | undefined }> {
-  const { store, log, add } = host;
+  const { store, log } = host;
   const { timeoutMs } = settings;
   const directory = await directoryOf(settings);
   // A program's store that keeps no nodes has been refused with the configuration.
@@ -53,7 +54,8 @@ export async function startLdap(
     timeoutMs,
     async admit(account) {
       // The account has no keys, so no password opens it once the directory is taken out of the configuration.
-      if (!(await store.perform({ op: 'account.read', account })).exists) await add(account, credentialsFrom({}));
+      if (!(await store.perform({ op: 'account.read', account })).exists)
+        await succeeds(makeChange(await host.server, undefined, addAccount, account, credentialsFrom({})), 'conflict');
       await sync?.noteLogin(account);
     },
   });

@@ -87,7 +87,7 @@ export async function startMember(
     state,
     status: () => overview.status(),
     metrics: () => overview.metrics(),
-    accounts: (inner) => overview.accounts(inner),
+    homes: overview,
     isFirst: () => cluster.hasLease() && ['opening', 'serving'].includes(node.stateOf(FIRST_SHARD)),
     openSignal(name, listener) {
       const answer = (): null => {

@@ -17,7 +17,6 @@ import { Administration, commandsOf } from './administration.ts';
 import { startOperatorServices } from './operator-services.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from '../config/config.ts';
-import { accountsOf, type Accounts } from './control/accounts.ts';
 import { cleanUp } from './cleanup.ts';
 import { hasHealthPort, watchingStore, type Engine, type EngineParts, type Phase } from './engine.ts';
 import { Files } from './data/files.ts';
@@ -130,11 +129,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const administration = new Administration(config, { store, engine, log, order, countLogin, machine, atStop });
   const regroup = (groups: Groups, names?: DisplayNames): void =>
     order({ type: 'groups.changed', groups, ...(names && { names }) });
-  const add: Accounts['add'] = (account, credentials) => {
-    const own = accountsOf(store, server);
-    return (engine.accounts?.(own) ?? own).add(account, credentials);
-  };
-  const ldapHost = { domain: config.domain, store, log, engine, add, regroup };
+  const ldapHost = { domain: config.domain, store, log, engine, regroup, server: administration.operated };
   const ldap = config.ldap && await (await import('./start-ldap.ts')).startLdap(config.ldap, ldapHost);
   const setGroups = (read: Groups): void => (ldap?.sync ? ldap.sync.setGroups(read) : regroup(read));
   const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
@@ -169,7 +164,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   await engine.begin?.();
   if (cluster !== undefined) atStop(administration.blocked.keep(log));
   atStop(groups.keep());
-  if (ldap?.sync) atStop(ldap.sync.keep(server));
+  if (ldap?.sync) atStop(ldap.sync.keep(operated));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
   administration.begin(operated);
   if (servesOperators) await administration.revokeFormerAdmins('start');

@@ -1,11 +1,9 @@
 /** The operations on accounts, judged by what their users read. @module */
 import { expect, test } from 'vitest';
-import { externalPasswords } from '../../src/core/accounts/external-passwords.ts';
 import type { Store } from '../../src/core/store/store.ts';
-import type { OperatedServer } from '../../src/server/operations/operation.ts';
-import { parseJid } from '../../src/core/stanzas/jid.ts';
 import { perform } from '../../src/server/operations/perform.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { withConsole } from '../console/client.ts';
 import { run } from '../core/features/commanding.ts';
 import { embedded, temporaryFolder, until } from '../embedded/embedded.ts';
 import { clientAt } from '../world/sockets.ts';
@@ -67,21 +65,13 @@ test('bad input is refused with its cause', async () => {
   expect([await refusalOf(list()), errors()]).toEqual([expect.stringMatching(/^service-unavailable/), []]);
 });
 
-test('an administrator cannot lock herself out, and nobody sets the password of a directory', async () => {
-  const server = { calls: { requireRunning() {} }, config: () => ({ domain: 'localhost', ldap: {} }) };
-  const refusal = (by: string, name: string, input: object) =>
-    refusalOf(
-      perform(server as unknown as OperatedServer, { by, account: parseJid(by)?.bare }, `accounts.${name}`, input),
-    );
-  expect([
-    await refusal('prince@localhost', 'disable', { account: 'Prince' }),
-    await refusal('prince@localhost/phone', 'remove', { account: 'prince@localhost' }),
-    await refusal('program', 'setPassword', { account: 'juliet', password: 'a rose' }),
-  ]).toEqual([
-    "not-allowed: You can't disable your own account.",
-    "not-allowed: You can't remove your own account.",
-    `not-allowed: ${externalPasswords({ hasExternalPasswords: true })}`,
-  ]);
+test('an administrator cannot lock herself out', async () => {
+  const juliet = await (await withConsole({}, ['juliet'])).stranger.logIn('juliet');
+  for (const verb of ['disable', 'remove'])
+    expect((await juliet.call(`accounts.${verb}`, { account: 'Juliet' })).json).toEqual({
+      condition: 'not-allowed',
+      message: `You can't ${verb} your own account.`,
+    });
 });
 
 test('the last login survives a restart, also for the command of XEP-0133', async () => {

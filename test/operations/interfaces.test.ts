@@ -76,7 +76,13 @@ test('a form changes only what was chosen, is logged once, and can be corrected'
   const settings = { name: 'Hall', membersOnly: true, whois: 'anyone', maxUsers: 7, public: false };
   expect(await admin.rooms.describe({ room: 'hall' })).toMatchObject(settings);
   expect(audited().slice(1)).toEqual([
-    { address: '127.0.0.1', by: 'prince@localhost/here', action: 'configure-room', targets: ['hall@rooms.localhost'] },
+    {
+      address: '127.0.0.1',
+      by: 'prince@localhost/here',
+      action: 'configure-room',
+      targets: ['hall@rooms.localhost'],
+      details: { maxUsers: 7, public: false },
+    },
   ]);
   expect((await command(prince, 'rooms.list', {})).fields).toMatchObject({
     items: ['room: hall@rooms.localhost, name: Hall, public: no'],

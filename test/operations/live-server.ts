@@ -106,7 +106,7 @@ export async function show(client: Connection, name: string, resource = 'here'):
 /** Logs in by SASL2 under TLS, as a device with a session that can be resumed: with its password, for which it gets a
  *  token, or with such a token. */
 export async function logInDevice(
-  server: LiveServer,
+  server: Pick<LiveServer, 'c2sTls'>,
   name: string,
   device: 1 | 2,
   token?: string,

@@ -4,9 +4,10 @@ import { expect, test } from 'vitest';
 import { defaultConfig } from '../../src/core/config.ts';
 import { find, idOf, isReserved, issue } from '../../src/core/features/invitations/records.ts';
 import { signUp } from '../../src/core/features/invitations/sign-up.ts';
-import { ask, type Task } from '../../src/core/store/task.ts';
+import type { Store, StoreRequest } from '../../src/core/store/store.ts';
+import { type Derivation, type Task } from '../../src/core/store/task.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
-import { runTask, type TaskPerformer } from '../../src/core/store/run-task.ts';
+import { runTask } from '../../src/core/store/run-task.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 
 const domain = 'localhost';
@@ -18,17 +19,26 @@ async function world() {
   const store = memoryStore();
   let salts = 0;
   const salted = () => ({ ...credentials, 'SCRAM-SHA-256': { ...credentials['SCRAM-SHA-256'], salt: `s${salts++}` } });
-  const perform: TaskPerformer['perform'] = async (request) =>
-    request.op === 'credentials.derive' ? salted() : store.perform(request);
+  const perform = async (request: StoreRequest | Derivation) =>
+    request.op === 'credentials.derive' ? salted() : (store as Store).perform(request);
   await runTask(store, issue(domain, invitation));
   const run = <R>(task: Task<R>) => runTask({ perform }, task);
   return { perform, run, accounts: () => store.perform({ op: 'account.list', domain }) };
 }
 
-const attempt = (username: string, at = 0) =>
-  signUp({ config, at }, invitation, { username, password: 'secret' }, (account, keys) =>
-    ask({ op: 'account.create', account, credentials: keys }),
-  );
+const unused = () => expect.unreachable();
+
+function attempt(username: string, at = 0) {
+  const changes = {
+    policy: {},
+    now: () => at,
+    regroup: () => undefined,
+    audit() {},
+    revokeSessions: unused,
+    erase: unused,
+  };
+  return signUp({ config, changes, audit() {} }, invitation, { username, password: 'secret' });
+}
 
 const attempts = fc.array(
   fc.record({ name: fc.constantFrom('a', 'b', 'c'), crashesAfter: fc.option(fc.nat(14), { freq: 2 }) }),

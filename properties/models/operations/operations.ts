@@ -29,7 +29,7 @@ async function change(state: State, name: string, input: object, call: () => Pro
 
 const setPassword: Step = async (state, name, random) => {
   const password = random.pick([PASSWORD, PASSWORD, PASSWORD, 'another password']);
-  const call = async (): Promise<boolean> => {
+  const call = async (): Promise<unknown> => {
     const keys = await state.site.server.operated.deriveCredentials(password);
     return name === 'control.add'
       ? state.control.add(account, keys)

@@ -35,7 +35,7 @@ export class State extends Stage {
 
   /** What the control socket offers. */
   get control(): Accounts {
-    return accountsOf(this.site.server.operated.store, this.site.server.operated.runtime);
+    return accountsOf(this.site.server.operated, { by: 'operator' });
   }
 
   /** Runs the world until it rests, by which time the work must have ended. */
@@ -108,9 +108,7 @@ export class State extends Stage {
     });
     await run.rest();
     if (account?.isPasswordKnown !== true) this.hasFailedLogins = true;
-    // A token is stored before the server sees that the account is disabled. It is listed, though nobody gets it.
-    else this.withToken.add(device);
-    if (account?.isPasswordKnown === true && !account.isDisabled) connected.add(device);
+    else if (!account.isDisabled) for (const devices of [connected, this.withToken]) devices.add(device);
     run.expect(`${device.name} can log in`, device.session !== undefined, connected.has(device));
     if (!connected.has(device)) return;
     run.expect(`${device.name} is in the room`, isInside(device), isWelcome);

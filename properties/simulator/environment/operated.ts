@@ -11,6 +11,7 @@ import { scramKeys } from '../../../src/runtime/sasl/credentials.ts';
 import type { RunningServer } from '../../../src/runtime/server.ts';
 import { BlockList, BlockedDomains } from '../../../src/server/blocked-domains.ts';
 import type { Certificates } from '../../../src/server/certificates.ts';
+import { AuditTrail } from '../../../src/server/control/audit.ts';
 import { LastLogins } from '../../../src/server/control/last-logins.ts';
 import type { Engine } from '../../../src/server/engine.ts';
 import { openQueries } from '../../../src/server/monitoring/queries.ts';
@@ -52,5 +53,6 @@ export function operatedOf({ config, core, driver, throttle, store, log, loop, e
     machine: { warnings: () => [], clearLoginDelay: throttle.clear },
   });
   const lastLogins = new LastLogins(store, log);
-  return { ...parts, config: () => config, calls: new Calls(parts), askNodes, lastLogins, log };
+  const audit = new AuditTrail(store, config.domain, log);
+  return { ...parts, config: () => config, calls: new Calls(parts), askNodes, lastLogins, audit, log };
 }

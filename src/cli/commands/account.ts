@@ -1,12 +1,14 @@
 /** The accounts of a server, kept from the command line. Not here: who carries it out (account-access.ts), where passwords come from (password.ts).
  *  @module */
 import { existsSync } from 'node:fs';
+import { passwordRefusal } from '../../core/accounts/changes.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
 import { deriveCredentials, familiesFor } from '../../runtime/sasl/credentials.ts';
+import { passwordPolicyOf } from '../../server/control/change-host.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
-import { externalPasswordsOf, removalWarningOf, type Accounts } from '../../server/control/accounts.ts';
+import { type Accounts } from '../../server/control/accounts.ts';
 import type { Config } from '../../config/config.ts';
 import { localServers } from '../../server/control/local-servers.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
@@ -15,7 +17,6 @@ import { ask } from '../terminal/prompt.ts';
 import { withAccounts } from '../../server/control/account-access.ts';
 import { explainStore } from '../../server/data/server-error.ts';
 import { placeOf } from '../../server/data/store.ts';
-import { storedSpellingOf } from '../../server/start-nodeprep.ts';
 
 /** What every account command works on. */
 export interface AccountContext {
@@ -36,19 +37,19 @@ export const addAccount = (context: AccountContext, text: string, options: Passw
   withAccount(text, async (account) => {
     const { config, isByDefault = false } = context;
     const { data } = config;
-    const folded = storedSpellingOf(config, account);
-    if (folded !== account) return failed(`With the key nodeprep, ${account} means ${folded}. Add that account instead.`);
     const isNew = isByDefault && !existsSync(data);
     const other = isByDefault ? await servedElsewhere(data, account) : undefined;
     // A server that runs now is more likely meant than one that is yet to be started here.
     if (isNew && other !== undefined) return failed(`There is no data directory ${data}, and the running server for this domain uses another one. To use that one, add --data ${other}; to create a new one, add --data ${data}`);
     const note = isNew ? `Created the data directory ${data}. Start the server in the current folder, or with --data ${data}`
       : other && `Note: the account is in ${placeOf(config)}, but the running server for this domain uses another data directory: --data ${other}`;
-    const refusal = externalPasswordsOf(config);
-    return withPassword(context, account, options, async (accounts, credentials) =>
-      (await accounts.add(account, credentials))
-        ? done(`Created the account ${account}.`, strangerTo(config, account) ?? note ?? (refusal && `Note: ${refusal}`))
-        : failed(`The account ${account} already exists. To change its password: waystate account passwd ${account}`));
+    return withPassword(context, account, options, async (accounts, credentials) => {
+      const added = await accounts.add(account, credentials);
+      const advice = `To change its password: waystate account passwd ${account}`;
+      if (added === false) return failed(`The account ${account} already exists. ${advice}`);
+      const warning = added === true ? undefined : `Note: ${added.warning}`;
+      return done(`Created the account ${account}.`, strangerTo(config, account) ?? note ?? warning);
+    });
   });
 
 /** `account passwd`: gives an account another password. */
@@ -73,7 +74,7 @@ export const removeAccount = (context: AccountContext, text: string, options: Ac
     return within(context.config, async (accounts) => {
       const removed = await accounts.remove(account);
       if (removed === false) return unknown(context.config, account);
-      const warning = removed === true ? removalWarningOf(context.config) : removed.warning;
+      const warning = removed === true ? undefined : removed.warning;
       return done(`Removed the account ${account}.`, warning);
     });
   });
@@ -165,7 +166,7 @@ async function servedElsewhere(data: string, account: BareJid): Promise<string |
 }
 
 function external(config: Config): Outcome | undefined {
-  const refusal = externalPasswordsOf(config);
+  const refusal = passwordRefusal(passwordPolicyOf(config))?.text;
   return refusal === undefined ? undefined : failed(refusal);
 }
 

@@ -4,7 +4,6 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { Recent } from '../recent.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
-import type { StoreRequest } from '../store/store.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -46,17 +45,10 @@ export const withoutDevice =
   (services) =>
     services.some(({ client }) => client === device) ? services.filter(({ client }) => client !== device) : services;
 
-/** The request that makes a store forget all registrations of an account, for where no core with push is running. */
-export const revocationOf = (account: BareJid): Extract<StoreRequest, { op: 'document.write' }> => ({
-  op: 'document.write',
-  account,
-  ...place,
-  xml: documentOf([]),
-});
-
-/** Forgets all registrations of an account, in a core without push: a later start may have it. */
+/** Forgets all registrations of an account, where no core with push runs: a later one may have it. */
 export function* revokeStored(account: BareJid): Task {
-  if ((yield* ask({ op: 'document.read', account, ...place })) !== null) yield* ask(revocationOf(account));
+  if ((yield* ask({ op: 'document.read', account, ...place })) !== null)
+    yield* ask({ op: 'document.write', account, ...place, xml: documentOf([]) });
 }
 
 /** The push registrations of all accounts of a core. */

@@ -2,23 +2,20 @@
  *  account, after it. Off unless it is among the features. Spec: XEP-0077. @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { addAccount, deleteAccount, setPassword, type Changed } from '../accounts/changes.ts';
 import { credentialsOf } from '../accounts/passwords.ts';
-import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel/kernel.ts';
+import { CoreChangeHost } from '../sessions/change-host.ts';
 import { parseBare, prepareLocalpart } from '../stanzas/jid.ts';
 import type { Feature, Host, IqAnswer, IqHandler, IqRequest } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 import { childElements, ownChildren, ownText } from '../stanzas/stanza.ts';
-import { createAccount } from '../sessions/creation.ts';
-import { lockOut } from '../sessions/expel.ts';
-import { removeAccount } from '../sessions/removal.ts';
 import { StanzaError } from '../stanzas/error.ts';
-import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import { shardOf } from '../shards.ts';
 import { isReserved } from './invitations/records.ts';
-import { resourceOf } from './kernel-of.ts';
+import { kernelOf, resourceOf } from './kernel-of.ts';
 
 /** How many accounts may be made from one place in a time. */
 export interface RegistrationLimit {
@@ -58,18 +55,15 @@ export function register(limit?: RegistrationLimit): Feature {
  *  passwordChange.name; // 'password-change' */
 export const passwordChange: Feature = { name: 'password-change', serverFeatures: [NS.register], iq: [forMembers(false)] };
 
+/** The host of each request's change, which ends sessions once the request is answered. */
+const changeHosts = new WeakMap<Element, CoreChangeHost>();
+
 /** @param mayLeave whether they may remove their account */
 function forMembers(mayLeave: boolean): IqHandler {
   return {
     name: 'query', xmlns: NS.register, types: ['get', 'set'], to: ['server', 'own'],
     answer: (host, request) => (isRemoval(request.payload) && !mayLeave ? new StanzaError('not-allowed') : answerMember(host, request)), // §3.2
-    afterwards(host, { type, payload, resource }, answer) {
-      if (type !== 'set' || answer !== null || resource === undefined) return;
-      const { account } = resource;
-      invariant(host instanceof Kernel, 'sessions belong to the core');
-      if (isRemoval(payload)) host.expel(account.jid);
-      else lockOut(host, account.jid, resourceOf(resource));
-    },
+    afterwards: (_host, { payload }) => changeHosts.get(payload)?.afterwards(),
   };
 }
 
@@ -112,8 +106,8 @@ function* answerStranger(host: Host, type: string | undefined, query: Element, m
   if (!(yield* mayRegister())) return new StanzaError('resource-constraint'); // XEP-0077 §3.1.2: one can ask too often
   const credentials = yield* credentialsOf(wanted.password);
   if (credentials instanceof StanzaError) return credentials;
-  const isNew = yield* createAccount(host, account, credentials);
-  return isNew ? null : new StanzaError('conflict'); // XEP-0077 §3.1.1
+  const outcome = yield* addAccount(new CoreChangeHost(kernelOf(host)), account, credentials);
+  return outcome instanceof StanzaError ? new StanzaError(outcome.condition) : null; // XEP-0077 §3.1.1
 }
 
 /** The answer to a registration of a reserved name. */
@@ -137,18 +131,23 @@ function* answerMember(host: Host, { type, payload, resource }: IqRequest): Task
     form.getChild('username')?.t(local);
     return form;
   }
+  const changeHost = new CoreChangeHost(kernelOf(host), resourceOf(resource));
+  changeHosts.set(payload, changeHost);
   if (isRemoval(payload)) {
     if (childElements(payload).length !== 1) return new StanzaError('bad-request'); // §3.2
-    invariant(host instanceof Kernel, 'accounts belong to the core');
-    return (yield* removeAccount(host, account, resourceOf(resource))) ? null : new StanzaError('registration-required');
+    return answerOf(yield* deleteAccount(changeHost, account));
   }
   const wanted = wantedBy(payload);
   if (wanted instanceof StanzaError) return wanted;
   if (wanted.username !== local) return new StanzaError('bad-request');
   const credentials = yield* credentialsOf(wanted.password);
   if (credentials instanceof StanzaError) return credentials;
-  const isKnown = yield* ask({ op: 'credentials.write', account, credentials });
-  return isKnown ? null : new StanzaError('registration-required');
+  return answerOf(yield* setPassword(changeHost, account, credentials));
+}
+
+function answerOf(outcome: Changed | StanzaError): IqAnswer {
+  if (!(outcome instanceof StanzaError)) return null;
+  return outcome.condition === 'item-not-found' ? new StanzaError('registration-required') : outcome;
 }
 
 /** The form of a registration. */

@@ -1,6 +1,7 @@
 /** A home's handler for each kind of shard request. Not here: what the requests mean (../kernel/shard-request.ts),
  *  their order (request-queue.ts). @module */
 import { exists } from '../accounts/account.ts';
+import { setPassword } from '../accounts/changes.ts';
 import { runCall } from '../backend/calls.ts';
 import { route } from '../kernel/destination.ts';
 import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
@@ -12,8 +13,10 @@ import { takeBackOrphaned } from '../messages/congested.ts';
 import { routeAgain } from '../messages/repeated.ts';
 import { noteReceived } from '../messages/unreceived.ts';
 import { submit } from '../routing/submit.ts';
-import { lockOut } from '../sessions/expel.ts';
+import { CoreChangeHost } from '../sessions/change-host.ts';
+import { revokeSessions } from '../sessions/expel.ts';
 import { forgetNeighbour, forgetRemovedNeighbour, removeAccount } from '../sessions/removal.ts';
+import { StanzaError } from '../stanzas/error.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import { unpack } from '../xml/packed.ts';
@@ -98,7 +101,7 @@ export const handlers: {
     return isRemoved;
   },
   'account.bar'(kernel, { account, outcome, isDisabled }) {
-    lockOut(kernel, account, undefined, isDisabled);
+    revokeSessions(kernel, account, undefined, isDisabled);
     if (outcome !== undefined) kernel.onRemoval?.({ account, outcome });
   },
   // An account that is being removed leaves its groups first: they keep the subscriptions beneath them from changing.
@@ -114,10 +117,9 @@ export const handlers: {
   'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
   'account.gone': (kernel, { account }) => forgetRemovedNeighbour(kernel, account),
   'account.expel': (kernel, { account }) => kernel.expel(account),
+  // Only homes of earlier releases send this request.
   *'account.rekey'(kernel, { account, credentials }) {
-    const isKnown = yield* ask({ op: 'credentials.write', account, credentials });
-    if (isKnown) lockOut(kernel, account);
-    return isKnown;
+    return !((yield* setPassword(new CoreChangeHost(kernel), account, credentials)) instanceof StanzaError);
   },
   'groups.fill': (kernel) => regroup(kernel),
   'registration.count': countRegistration,
@@ -130,7 +132,7 @@ export const handlers: {
   'admin.profile': (kernel, { account, withContacts }) => profileOf(kernel, account, withContacts),
   'admin.dismiss': (kernel, { address }) => dismiss(kernel, jidOf(address)),
   'admin.announce': (kernel, { text }) => tellAll(kernel, text),
-  'admin.audit': (kernel, { by, action, targets }) => audit(kernel, jidOf(by), action, targets),
+  'admin.audit': (kernel, { by, ...change }) => audit(kernel, jidOf(by), change),
   'stranger.admit': (kernel, { account, sender, inviter }) =>
     admitMessage(kernel, account, jidOf(sender), inviter === undefined ? undefined : jidOf(inviter)),
   'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),

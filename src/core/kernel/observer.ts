@@ -47,7 +47,7 @@ export interface LinkFailureReport {
 
 /** An action that belongs into the operator's log. */
 export interface AuditEntry {
-  /** The full JID of the session that has acted. */
+  /** The full JID of the session that has acted, or the account that an invitation has created. */
   readonly by: string;
   /** The `origin` of its stream, unless the session has ended. */
   readonly origin: string | undefined;
@@ -55,6 +55,8 @@ export interface AuditEntry {
   readonly action: string;
   /** The accounts, rooms or other addresses that the action concerns. */
   readonly targets: readonly string[];
+  /** The new values, such as `{ affiliation: 'owner' }`; never a password or the text of a message. */
+  readonly details?: Readonly<Record<string, string | number | boolean>>;
 }
 
 /** A message that has entered the server, with its checked addresses. */

@@ -9,7 +9,7 @@ import type { Channel, Input, StreamId } from '../input.ts';
 import type { NoteOperations } from '../shards.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { Credentials, RoomListing } from '../store/store.ts';
-import type { Removal } from './observer.ts';
+import type { AuditEntry, Removal } from './observer.ts';
 
 /** A stream at the moment when SASL has identified its account. */
 export interface AuthenticatedStream {
@@ -125,7 +125,7 @@ interface FeatureRequests {
   'admin.announce': { request: { readonly text: string }; reply: null };
   /** An action of a session of this home, for the observers. */
   'admin.audit': {
-    request: { readonly by: string; readonly action: string; readonly targets: readonly string[] };
+    request: Omit<AuditEntry, 'origin'>;
     reply: null;
   };
   /** Whether an account takes a message from a sender who may be a stranger to it. */

@@ -95,7 +95,7 @@ class Rooms implements Service, RoomsAtHome {
       serverDomain: kernel.config.domain,
       isServerAdmin: (user) => user === kernel.config.domain || kernel.config.admins?.includes(user) === true,
       // What the server does in its own name is reported as the command that has asked for it.
-      audit: (actor, action, room) => void (actor.local !== undefined && audit(kernel, actor, action, [room])),
+      audit: (actor, change) => void (actor.local !== undefined && audit(kernel, actor, change)),
     };
     this.#directory = new RoomDirectory(kernel, domain, this.#surroundings);
   }

@@ -42,7 +42,7 @@ export function barLogins(kernel: Kernel, account: BareJid): void {
  *  lost telephone could not switch them off.
  *  @param spared the session that has changed it
  *  @param isDisabled the account has been disabled instead, which has the same consequences */
-export function lockOut(kernel: Kernel, account: BareJid, spared?: Resource, isDisabled = false): void {
+export function revokeSessions(kernel: Kernel, account: BareJid, spared?: Resource, isDisabled = false): void {
   // First, since a session that ends may cause a notification.
   if (kernel.home?.owns(account) !== false) {
     if (kernel.push === undefined) kernel.run(revokeStored(account));

@@ -4,6 +4,9 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ItemRecord, NodeStore } from './node-operations.ts';
 import type { Store } from './store.ts';
 
+/** The node of the audit records. */
+export const auditNode = 'urn:waystate:audit';
+
 export class ServerList {
   readonly #store: NodeStore;
   readonly #place: { readonly owner: BareJid; readonly node: string };

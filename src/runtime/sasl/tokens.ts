@@ -7,6 +7,7 @@ import { createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { UserAgent } from '../../core/effect.ts';
 import type { LoginToken } from '../../core/input.ts';
 import { keysIn } from '../../core/store/keys.ts';
@@ -117,9 +118,10 @@ export class Tokens {
     mechanism: string,
     storedKey: () => string | undefined,
   ): SaslExchange {
-    const issue = async (account: BareJid, checked: string): Promise<LoginToken> => {
+    const issue = async (account: BareJid, checked: string): Promise<{ readonly token?: LoginToken }> => {
       const made = this.#make(digest, mechanism, fingerprintOf(checked), name);
-      return this.#shown((await this.#change(account, digest, ({ isUsed }) => isUsed, made)) ?? made);
+      const given = await this.#change(account, digest, ({ isUsed }) => isUsed, made);
+      return given === undefined ? {} : { token: this.#shown(given) };
     };
     return {
       async respond(data) {
@@ -127,7 +129,7 @@ export class Tokens {
         const checked = storedKey();
         return outcome.type !== 'success' || checked === undefined
           ? outcome
-          : { ...outcome, token: await issue(outcome.account, checked) };
+          : { ...outcome, ...(await issue(outcome.account, checked)) };
       },
     };
   }
@@ -202,7 +204,9 @@ export class Tokens {
   ): Promise<Kept | undefined> {
     const { store, limit, lifetimeMs } = this.#options;
     return this.#changes.run(account, async () => {
-      const before = await this.#read(account);
+      const [before, mark] = await Promise.all([this.#read(account), made && store.perform(readDisabled(account))]);
+      // The guard refuses this login (../logins/guard.ts), and a token that nobody gets could displace another.
+      if (isDisabledMark(mark ?? null)) return undefined;
       const all = keptIn(before);
       const own = all.filter((kept) => kept.client === client);
       if (shown !== undefined && !own.some(({ salt }) => salt === shown.salt)) return undefined;

@@ -7,6 +7,8 @@ import type { Log } from '../../runtime/log.ts';
 import { isOwned, ownerOf } from '../../stores/sqlite/owner.ts';
 import { accountsOf, type Accounts } from './accounts.ts';
 import type { Config } from '../../config/config.ts';
+import { AuditTrail } from './audit.ts';
+import type { ChangedServer } from './change-host.ts';
 import { accountsAt } from './control.ts';
 import { openStore } from '../data/store.ts';
 
@@ -58,13 +60,20 @@ async function openAlone(config: Config, log: Log): Promise<Store | Error> {
   }
 }
 
-function alone(store: Store, { data }: Config, log: Log): Accounts {
-  return accountsOf(store, {
+function alone(store: Store, config: Config, log: Log): Accounts {
+  const runtime: ChangedServer['runtime'] = {
     endSessions: () => {},
     setGroups: () => {},
     // Loaded only here: a removal needs a whole core.
-    removeAccount: async (account) => (await import('./offline-removal.ts')).removeOffline(account, store, data, log),
-  });
+    removeAccount: async (account) =>
+      (await import('./offline-removal.ts')).removeOffline(account, store, config.data, log),
+  };
+  const record: AuditTrail['record'] = (caller, change) => {
+    // A command with only --data knows the server's domain from nothing but the account.
+    const [, domain = config.domain] = change.targets[0]?.split('@') ?? [];
+    new AuditTrail(store, domain, log).record(caller, change);
+  };
+  return accountsOf({ store, runtime, engine: {}, audit: { record }, config: () => config }, { by: 'command line' });
 }
 
 /** Whether an error means that no server listens on the control socket. */

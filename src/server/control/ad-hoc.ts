@@ -47,8 +47,8 @@ function fieldOf({ name, schema, isRequired }: Member): OfferedOperation['fields
 export async function performCommand(server: OperatedServer, request: OperationRequest): Promise<OperationReply> {
   const { name, by, origin } = request;
   try {
-    const caller = { by, account: parseJid(by)?.bare };
-    const performing = perform(server, caller, name, inputOf(request), origin && networkText(origin));
+    const caller = { by, account: parseJid(by)?.bare, address: origin && networkText(origin) };
+    const performing = perform(server, caller, name, inputOf(request));
     const fields = entriesOf(await within(timeoutMs, performing, late)).map(resultFieldOf);
     return { xml: serialize(formElement('result', operationNodePrefix + name, fields, { isTyped: true })) };
   } catch (error) {

@@ -8,12 +8,12 @@ import type { OperatedServer } from '../operations/operation.ts';
 
 /** @param by the occasion, for the log
  *  @throws (rejects) when the store fails */
-export async function revokeFormerAdmins({ store, config, log }: OperatedServer, by: string): Promise<void> {
+export async function revokeFormerAdmins({ store, config, audit }: OperatedServer, by: string): Promise<void> {
   const { domain, admins = [], ldap } = config();
   const tokens = ApiTokens.of(store, domain);
   if (tokens === undefined) return;
   const revoke = async (id: string): Promise<void> => {
-    if (await tokens.revoke(id)) log.info({ by, action: 'revoke-token', targets: [id] }, 'administrative action');
+    if (await tokens.revoke(id)) audit.record({ by }, { action: 'revoke-token', targets: [id] });
   };
   await runTask(store, revokeAdminsExcept(domain, admins));
   for (const token of await tokens.list()) {

@@ -2,12 +2,14 @@
  *  (src/cli/commands/invite.ts), how invitations are stored (src/core/features/invitations/records.ts). @module */
 import { randomBytes } from 'node:crypto';
 import type { Config } from '../../config/config.ts';
-import { idOf, issue, spend } from '../../core/features/invitations/records.ts';
+import type { Caller } from '../../console/host.ts';
+import { creationOf, idOf, issue, shortIdOf, spend } from '../../core/features/invitations/records.ts';
 import type { Invitation } from '../../core/features/invitations/records.ts';
 import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
-import type { Store } from '../../core/store/store.ts';
+import { BackendError } from '../operations/backend-error.ts';
 import { storedSpellingOf } from '../start-nodeprep.ts';
+import { backendErrorOf, type ChangedServer } from './change-host.ts';
 
 /** The invitations of a data directory. */
 export interface Invitations {
@@ -17,15 +19,23 @@ export interface Invitations {
   revoke(domain: string, id: string): Promise<boolean>;
 }
 
-/** The invitations of a store. */
-export function invitationsOf(store: Store): Invitations {
+const invitationsOff = 'The running server accepts no invitations: see its keys invitations.enabled and ldap.';
+
+export function invitationsOf({ store, audit, config }: ChangedServer, caller: Caller): Invitations {
   return {
     async invite(domain, invitation) {
+      // The command that has drafted it may have read another configuration than the server's.
+      if (config().invitations?.enabled !== true) throw new BackendError('not-allowed', invitationsOff);
       const refusal = await runTask(store, issue(domain, invitation));
-      if (refusal !== undefined) throw new Error(refusal.text);
+      if (refusal !== undefined) throw backendErrorOf(refusal);
+      audit.record(caller, creationOf(invitation));
       return null;
     },
-    revoke: (domain, id) => runTask(store, spend(domain, id)),
+    async revoke(domain, id) {
+      const wasOpen = await runTask(store, spend(domain, id));
+      if (wasOpen) audit.record(caller, { action: 'revoke-invitation', targets: [shortIdOf(id)] });
+      return wasOpen;
+    },
   };
 }
 

@@ -9,8 +9,6 @@ import type { Driver } from '../../runtime/driver/driver.ts';
 import type { Metric, Metrics } from '../../runtime/driver/metrics.ts';
 import { version } from '../../version.ts';
 import { BackendError } from '../operations/backend-error.ts';
-import { within } from '../operations/nodes.ts';
-import type { Accounts } from './accounts.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
 
 interface Questions {
@@ -32,7 +30,6 @@ interface Own {
 
 /** The deadline of a query: half of Prometheus's default timeout. */
 const answerMs = 5_000;
-const removalMs = 60_000;
 
 export class Overview {
   /** The member's driver; set before the ports open. */
@@ -65,41 +62,11 @@ export class Overview {
     return clusterMetrics(status, answers);
   }
 
-  /** Wraps the account operations. A shard request waits for a home however long that takes; an operator gets an error
-   *  instead. */
-  accounts(inner: Accounts): Accounts {
-    return {
-      ...inner,
-      add: async (account, credentials) => {
-        const isNew = await inner.add(account, credentials);
-        if (isNew) await this.#ask('regroup', null);
-        return isNew;
-      },
-      changePassword: async (account, credentials, endsSessions) => {
-        const isKnown = await inner.changePassword(account, credentials, endsSessions);
-        // The query travels behind the request that ends the sessions.
-        if (isKnown && endsSessions)
-          await this.#requireHome(account, 'The password is changed, but open sessions may go on');
-        return isKnown;
-      },
-      setDisabled: async (account, isDisabled) => {
-        const isKnown = await inner.setDisabled(account, isDisabled);
-        if (isKnown && isDisabled)
-          await this.#requireHome(account, 'The account is disabled, but open sessions may go on');
-        return isKnown;
-      },
-      remove: async (account) => {
-        await this.#requireHome(account, 'Nothing was removed');
-        return within(
-          removalMs,
-          inner.remove(account),
-          `The home of ${account} has not confirmed the removal. See waystate status, then try again.`,
-        );
-      },
-    };
+  async regroup(): Promise<void> {
+    await this.#ask('regroup', null);
   }
 
-  async #requireHome(account: BareJid, otherwise: string): Promise<void> {
+  async requireHome(account: BareJid, otherwise: string): Promise<void> {
     const shard = shardOf(account, this.#own.shards);
     const { shards } = await this.status();
     if (shards[shard]?.state !== 'serving')

@@ -1,14 +1,19 @@
-/** An operator's operations on rooms. Each is a request of the server to the room, which takes it in its turn among
- *  those of its occupants. Not here: what the room does (src/core/rooms/use-cases). @module */
+/** An operator's changes of rooms, with their checks and audit records. Each is a request of the server to the room,
+ *  which takes it in its turn among those of its occupants. Not here: what the room does (src/core/rooms/use-cases).
+ *  @module */
 import { Element, parse } from 'ltx';
 import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import type { Config } from '../../config/config.ts';
+import type { Caller } from '../../console/host.ts';
+import type { AuditedChange } from '../../core/kernel/audit.ts';
 import type { RoomListing } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { BackendError } from '../operations/backend-error.ts';
 import { succeeds, type Calls } from '../operations/calls.ts';
-import { localOf, userOf } from './addresses.ts';
+import { localOf } from './addresses.ts';
+import type { ChangedServer } from './change-host.ts';
+import { resolved, type MemberChange } from './room-members.ts';
 import { formOf, settingsIn, type RoomSettings } from './room-settings.ts';
 
 /** A room as it is now.
@@ -30,19 +35,34 @@ export interface RoomSummary {
   readonly public: boolean;
 }
 
+/** @internal */
+export interface ChangedMember {
+  readonly jid: BareJid;
+  /** Why this may not be whom the caller has meant. */
+  readonly warning: string | undefined;
+}
+
 export const affiliations = ['owner', 'admin', 'member', 'none', 'outcast'] as const satisfies Affiliation[];
 
 export const noRoom = (room: string): BackendError => new BackendError('item-not-found', `There is no room ${room}.`);
+
+/** What the changes need of a server.
+ *  @internal */
+export interface RoomServer extends Pick<ChangedServer, 'store' | 'audit' | 'config'> {
+  readonly calls: Pick<Calls, 'make'>;
+}
 
 /** The rooms of a server. `ServerRooms` in src/embedded/rooms.ts describes the methods.
  *  @internal */
 export class Rooms {
   readonly #config: Config;
-  readonly #calls: Pick<Calls, 'make'>;
+  readonly #server: RoomServer;
+  readonly #caller: Caller;
 
-  constructor(config: Config, calls: Pick<Calls, 'make'>) {
-    this.#config = config;
-    this.#calls = calls;
+  constructor(server: RoomServer, caller: Caller) {
+    this.#config = server.config();
+    this.#server = server;
+    this.#caller = caller;
   }
 
   /** @throws TypeError when the text names no room of this server; BackendError when rooms are off */
@@ -54,26 +74,58 @@ export class Rooms {
 
   async list(): Promise<RoomSummary[]> {
     const address = this.#config.domain;
-    const listings = await this.#calls.make<readonly RoomListing[]>({ type: 'rooms.list', address });
+    const listings = await this.#server.calls.make<readonly RoomListing[]>({ type: 'rooms.list', address });
     const all = listings.map(({ room, name, isPublic }) => ({ jid: room, name, public: isPublic }));
     return all.sort((one, other) => (one.jid < other.jid ? -1 : 1));
   }
 
-  async create(room: string, settings: RoomSettings = {}): Promise<boolean> {
-    if (settings.persistent === false) throw new TypeError('an empty room must be persistent');
+  async create(room: string, given: RoomSettings): Promise<boolean> {
+    if (given.persistent === false) throw new TypeError('an empty room must be persistent');
+    // Clients encrypt only where members see each other's addresses (XEP-0384).
+    const settings = given.membersOnly === true ? { ...given, whois: given.whois ?? 'anyone' } : given;
     const form = formOf({ ...settings, persistent: true });
-    return succeeds(this.#ask(room, elementOf('create', NS.roomsBackend, [form])), 'conflict');
+    const isNew = await succeeds(this.#ask(room, elementOf('create', NS.roomsBackend, [form])), 'conflict');
+    if (isNew) this.#audit({ action: 'create-room', targets: [this.jidOf(room)], details: detailsOf(settings) });
+    return isNew;
   }
 
   async configure(room: string, settings: RoomSettings): Promise<void> {
     await this.#ask(room, elementOf('query', NS.mucOwner, [formOf(settings)]));
+    this.#audit({ action: 'configure-room', targets: [this.jidOf(room)], details: detailsOf(settings) });
   }
 
-  async setMembers(room: string, members: Readonly<Record<string, Affiliation>>): Promise<void> {
-    const { domain, rooms } = this.#config;
-    const items = itemsOf(members, domain);
-    for (let from = 0; from < items.length; from += rooms.limits.items)
-      await this.#ask(room, elementOf('query', NS.mucAdmin, items.slice(from, from + rooms.limits.items)));
+  /** @param allowMissing whether a user of this server without an account may become an owner or an admin
+   *  @returns whom each change has concerned */
+  async setMembers(
+    room: string,
+    wanted: readonly MemberChange[],
+    allowMissing: boolean,
+  ): Promise<readonly ChangedMember[]> {
+    // Without a doubt the request goes out at once, so a program's calls keep their order.
+    const isCertain = allowMissing && wanted.every(({ alternative }) => alternative === undefined);
+    const listed = isCertain ? undefined : await this.members(room);
+    const resolve = async (change: MemberChange): Promise<MemberChange> =>
+      resolved(change, { listed: listed ?? {}, isMissing: await this.isMissing(change.jid), allowMissing });
+    const changes = isCertain ? wanted : await Promise.all(wanted.map(resolve));
+    const { items: most } = this.#config.rooms.limits;
+    for (let from = 0; from < changes.length; from += most)
+      await this.#affiliate(room, changes.slice(from, from + most));
+    return Promise.all(
+      changes.map(async (change) => ({ jid: change.jid, warning: await this.#warningOf(change, listed) })),
+    );
+  }
+
+  /** @throws (rejects) BackendError when there is no such room */
+  async members(room: string): Promise<RoomDescription['members']> {
+    const description = await this.describe(room);
+    if (description === undefined) throw noRoom(this.jidOf(room));
+    return description.members;
+  }
+
+  /** Whether an address is one of this server's users, and has no account. */
+  async isMissing(jid: string): Promise<boolean> {
+    if (!jid.endsWith(`@${this.#config.domain}`)) return false;
+    return !(await this.#server.store.perform({ op: 'account.read', account: jid as BareJid })).exists;
   }
 
   async post(room: string, message: Element, nick: string | undefined): Promise<void> {
@@ -95,14 +147,37 @@ export class Rooms {
   async destroy(room: string, reason: string | undefined): Promise<boolean> {
     const destroy = new Element('destroy');
     if (reason !== undefined) destroy.c('reason').t(String(reason));
-    return succeeds(this.#ask(room, elementOf('query', NS.mucOwner, [destroy])), 'item-not-found');
+    const existed = await succeeds(this.#ask(room, elementOf('query', NS.mucOwner, [destroy])), 'item-not-found');
+    if (existed) this.#audit({ action: 'destroy-room', targets: [this.jidOf(room)] });
+    return existed;
+  }
+
+  async #affiliate(room: string, changes: readonly MemberChange[]): Promise<void> {
+    const items = changes.map(({ jid, affiliation }) => new Element('item', { jid, affiliation }));
+    await this.#ask(room, elementOf('query', NS.mucAdmin, items));
+    for (const [affiliation, alike] of Map.groupBy(changes, (change) => change.affiliation)) {
+      const targets = [this.jidOf(room), ...alike.map(({ jid }) => jid)];
+      this.#audit({ action: 'set-room-member', targets, details: { affiliation } });
+    }
+  }
+
+  /** @param before the room's affiliations before the change, if they were read */
+  async #warningOf({ jid, affiliation }: MemberChange, before: object | undefined): Promise<string | undefined> {
+    if (affiliation === 'none')
+      return before === undefined || Object.hasOwn(before, jid) ? undefined : `${jid} was in none of the room's lists.`;
+    if (!(await this.isMissing(jid))) return undefined;
+    return `There is no account ${jid}. Whoever gets that name has this affiliation.`;
+  }
+
+  #audit(change: AuditedChange): void {
+    this.#server.audit.record(this.#caller, change);
   }
 
   async #ask(room: string, payload: Element): Promise<string | null> {
     const [address, iq] = [this.jidOf(room), new Element('iq', { type: 'set' })];
     iq.cnode(payload);
     try {
-      return await this.#calls.make({ type: 'room.request', address, xml: serialize(iq) });
+      return await this.#server.calls.make({ type: 'room.request', address, xml: serialize(iq) });
     } catch (error) {
       const isMissing = error instanceof BackendError && ['item-not-found', 'gone'].includes(error.condition);
       throw isMissing ? noRoom(address) : error;
@@ -116,12 +191,8 @@ function elementOf(name: string, xmlns: string, children: readonly Element[], at
   return element;
 }
 
-function itemsOf(members: Readonly<Record<string, Affiliation>>, domain: string): readonly Element[] {
-  if (Object.prototype.toString.call(members) !== '[object Object]')
-    throw new TypeError("members are an object such as { juliet: 'member' }");
-  return Object.entries(members).map(([user, affiliation]) => {
-    if (!affiliations.includes(affiliation))
-      throw new TypeError(`'${affiliation}' is not an affiliation; these are: ${affiliations.join(', ')}`);
-    return new Element('item', { jid: userOf(user, domain), affiliation });
-  });
+/** The given settings for an audit record, which must not have the password. */
+function detailsOf({ password, ...settings }: RoomSettings): NonNullable<AuditedChange['details']> {
+  const given = Object.entries(settings).filter(([, value]) => value !== undefined);
+  return { ...Object.fromEntries(given), ...(password !== undefined && { passwordProtected: password !== '' }) };
 }

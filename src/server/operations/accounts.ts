@@ -1,13 +1,13 @@
-/** Operations on accounts. Not here: how an account is changed (../control/accounts.ts). @module */
+/** Operations on accounts. Not here: how an account is changed (src/core/accounts/changes.ts). @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { addAccount, deleteAccount, setDisabled, setPassword } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { readAccountPage } from '../../core/store/account-pages.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
-import { accountsOf, externalPasswordsOf, removalWarningOf, type Accounts } from '../control/accounts.ts';
-import { storedSpellingOf } from '../start-nodeprep.ts';
-import { accountIn, accountName, noAccount } from './addresses.ts';
+import { makeChange } from '../control/change-host.ts';
+import { accountIn, accountName, existingAccountIn } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
 import { operation, type Context } from './operation.ts';
 import { defaultPageLength, pageOf, paging } from './page.ts';
@@ -29,7 +29,7 @@ const listed = object(
 /** The audit entry and the node of the command of XEP-0133 that does the same. */
 const sameAs = (action: string) => ({
   node: `${NS.admin}#${action}`,
-  audit: { action, targets: (_input: unknown, { account }: { readonly account: string }) => [account] },
+  audit: { action },
 });
 
 export const accountOperations = {
@@ -51,11 +51,7 @@ export const accountOperations = {
     description: 'Shows the state and the last login of one account.',
     input: named,
     output: listed,
-    async run(context, { account: name }) {
-      const account = accountIn(context, name);
-      if (!(await context.store.perform({ op: 'account.read', account })).exists) throw noAccount(account);
-      return describe(context, account);
-    },
+    run: async (context, { account }) => describe(context, await existingAccountIn(context, account)),
   }),
   add: operation({
     title: 'Add an account',
@@ -68,18 +64,11 @@ export const accountOperations = {
     ...sameAs('add-user'),
     async run(context, { account: name, password }) {
       const account = accountIn(context, name);
-      const stored = storedSpellingOf(context.config(), account);
-      if (stored !== account)
-        throw new BackendError(
-          'not-acceptable',
-          `With the key nodeprep, ${account} means ${stored}. Add that instead.`,
-        );
       const credentials = await credentialsOf(context, password ?? randomBytes(32).toString('base64url'));
-      if (!(await accountsIn(context).add(account, credentials)))
-        throw new BackendError('conflict', `The account ${account} already exists.`);
-      const external = externalPasswordsOf(context.config());
-      if (password !== undefined) return { account, ...(external !== undefined && { warning: external }) };
-      return { account, ...(external === undefined && { warning: 'The account has no password yet.' }) };
+      const added = await makeChange(context, context, addAccount, account, credentials);
+      if (password !== undefined) return { account, ...added };
+      // The change warns that a password has no effect. Then the account needs none.
+      return { account, ...(added.warning === undefined && { warning: 'The account has no password yet.' }) };
     },
   }),
   remove: operation({
@@ -90,10 +79,8 @@ export const accountOperations = {
     isDestructive: true,
     ...sameAs('delete-user'),
     async run(context, { account: name }) {
-      const account = otherAccountIn(context, name, 'remove');
-      if (!(await accountsIn(context).remove(account))) throw noAccount(account);
-      const warning = removalWarningOf(context.config());
-      return { account, ...(warning !== undefined && { warning }) };
+      const account = accountIn(context, name);
+      return { account, ...(await makeChange(context, context, deleteAccount, account)) };
     },
   }),
   disable: operation({
@@ -103,8 +90,9 @@ export const accountOperations = {
     output: changed,
     ...sameAs('disable-user'),
     async run(context, { account: name }) {
-      const account = otherAccountIn(context, name, 'disable');
-      return found(account, await accountsIn(context).setDisabled(account, true));
+      const account = accountIn(context, name);
+      await makeChange(context, context, setDisabled, [account], true);
+      return { account };
     },
   }),
   enable: operation({
@@ -115,7 +103,8 @@ export const accountOperations = {
     ...sameAs('reenable-user'),
     async run(context, { account: name }) {
       const account = accountIn(context, name);
-      return found(account, await accountsIn(context).setDisabled(account, false));
+      await makeChange(context, context, setDisabled, [account], false);
+      return { account };
     },
   }),
   setPassword: operation({
@@ -125,19 +114,13 @@ export const accountOperations = {
     output: changed,
     ...sameAs('change-user-password'),
     async run(context, { account: name, password }) {
-      const external = externalPasswordsOf(context.config());
-      if (external !== undefined) throw new BackendError('not-allowed', external);
       const account = accountIn(context, name);
       const credentials = await credentialsOf(context, password);
-      return found(account, await accountsIn(context).changePassword(account, credentials, true));
+      await makeChange(context, context, setPassword, account, credentials);
+      return { account };
     },
   }),
 };
-
-function accountsIn({ store, runtime, engine }: Context): Accounts {
-  const own = accountsOf(store, runtime);
-  return engine.accounts?.(own) ?? own;
-}
 
 /** Names are stored in lower case, and people paste whole addresses. */
 function searchedName(search: string, domain: string): string {
@@ -155,18 +138,6 @@ async function describe(context: Context, account: BareJid): Promise<ValueOf<typ
     isAdmin: context.config().admins?.includes(account) === true,
     ...(at !== undefined && { lastLogin: new Date(at).toISOString() }),
   };
-}
-
-/** An administrator who has locked herself out may have no other way in. */
-function otherAccountIn(context: Context, name: string, verb: string): BareJid {
-  const account = accountIn(context, name);
-  if (context.account !== account) return account;
-  throw new BackendError('not-allowed', `You can't ${verb} your own account.`);
-}
-
-function found(account: BareJid, exists: boolean): ValueOf<typeof changed> {
-  if (!exists) throw noAccount(account);
-  return { account };
 }
 
 async function credentialsOf({ deriveCredentials }: Context, password: string): Promise<Credentials> {

@@ -1,6 +1,8 @@
 /** The addresses in the input of operations. Not here: how they are read (../control/addresses.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { noSuchAccount } from '../../core/accounts/changes.ts';
 import { localOf } from '../control/addresses.ts';
+import { backendErrorOf } from '../control/change-host.ts';
 import { BackendError } from './backend-error.ts';
 import type { OperatedServer } from './operation.ts';
 import { text } from './schema.ts';
@@ -23,5 +25,11 @@ export function addressIn<T>(read: () => T): T {
 export const accountIn = (server: OperatedServer, name: string): BareJid =>
   addressIn(() => localOf(name, server.config().domain));
 
-export const noAccount = (account: string): BackendError =>
-  new BackendError('item-not-found', `There is no account ${account}.`);
+export const noAccount = (account: string): BackendError => backendErrorOf(noSuchAccount(account));
+
+/** @throws (rejects) BackendError unless the name is that of an existing account */
+export async function existingAccountIn(server: OperatedServer, name: string): Promise<BareJid> {
+  const account = accountIn(server, name);
+  if (!(await server.store.perform({ op: 'account.read', account })).exists) throw noAccount(account);
+  return account;
+}

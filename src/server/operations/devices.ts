@@ -1,21 +1,14 @@
 /** Operations on devices: the installations of clients that log in with a token in place of the password.
  *  Spec: XEP-0484. @module */
-import type { BareJid } from '../../../machines/vocabulary.ts';
 import { devicesOf, revokeTokens } from '../../runtime/sasl/tokens.ts';
 import { tokenLifetimeOf } from '../start-runtime.ts';
-import { accountIn, accountName, noAccount } from './addresses.ts';
+import { accountName, existingAccountIn } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
 import { gatheredPageOf, timeText, within } from './nodes.ts';
-import { operation, type OperatedServer } from './operation.ts';
+import { operation } from './operation.ts';
 import { cutPage, paging } from './page.ts';
 import { object, text, time } from './schema.ts';
 import { endingMs, gatherSessions } from './sessions.ts';
-
-async function existingAccountIn(server: OperatedServer, name: string): Promise<BareJid> {
-  const account = accountIn(server, name);
-  if (!(await server.store.perform({ op: 'account.read', account })).exists) throw noAccount(account);
-  return account;
-}
 
 export const deviceOperations = {
   list: operation({

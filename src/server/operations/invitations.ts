@@ -1,10 +1,10 @@
 /** Operations on invitations. Not here: how they are stored (src/core/features/invitations), the landing page
  *  (../pages). @module */
 import { landingUrlOf, uriOf } from '../../core/features/invitations/link.ts';
-import { issue, listOpen, spend, type Invitation } from '../../core/features/invitations/records.ts';
+import { listOpen, shortIdOf, type Invitation } from '../../core/features/invitations/records.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
-import { draftInvitation } from '../control/invitations.ts';
+import { draftInvitation, invitationsOf } from '../control/invitations.ts';
 import { pagesOriginOf } from '../pages/origin.ts';
 import { BackendError } from './backend-error.ts';
 import { issuerOf } from './issuer.ts';
@@ -14,9 +14,6 @@ import { boolean, integer, object, text, time } from './schema.ts';
 
 const id = text('Names the invitation in lists. Nobody can accept it with this.');
 const expires = time('When the invitation expires.');
-
-/** The beginning of the token's hash. */
-const shortIdOf = (invitation: Invitation): string => invitation.id.replace('invitation-', '').slice(0, 16);
 
 /** A server without invitations may have a store that can't keep any. */
 async function openInvitations(server: OperatedServer): Promise<readonly Invitation[]> {
@@ -45,21 +42,19 @@ export const invitationOperations = {
       { url: text('The landing page, for a person without an app. It is missing if browsers can reach none.') },
     ),
     node: `${NS.invite}#create-account`,
-    audit: { action: 'create-account', targets: ({ name }, made) => [made.id, ...(name === undefined ? [] : [name])] },
+    audit: { action: 'create-account' },
     async run(server, terms) {
       const config = server.config();
       const draft = draftInvitation(config, terms);
       if (typeof draft === 'string')
         throw new BackendError(config.invitations?.enabled === true ? 'bad-request' : 'not-allowed', draft);
       const { token, invitation } = draft;
-      const issuer = await issuerOf(server);
-      const refusal = await runTask(server.store, issue(config.domain, { ...invitation, issuer }));
-      if (refusal !== undefined) throw new BackendError(refusal.condition, refusal.text ?? refusal.condition);
+      await invitationsOf(server, server).invite(config.domain, { ...invitation, issuer: await issuerOf(server) });
       const uri = uriOf(config.domain, token, invitation);
       const origin = pagesOriginOf(config, server.runtime.addresses);
       const url = landingUrlOf({ ...config.invitations, origin }, token, uri);
       return {
-        id: shortIdOf(invitation),
+        id: shortIdOf(invitation.id),
         uri,
         ...(url !== undefined && { url }),
         expires: new Date(invitation.expires).toISOString(),
@@ -85,7 +80,7 @@ export const invitationOperations = {
     ),
     async run(server, page) {
       const items = (await openInvitations(server)).map((each) => ({
-        id: shortIdOf(each),
+        id: shortIdOf(each.id),
         created: new Date(each.at).toISOString(),
         expires: new Date(each.expires).toISOString(),
         createsAccount: each.mayRegister,
@@ -102,10 +97,11 @@ export const invitationOperations = {
     description: 'Makes the link of an invitation useless, and frees its name.',
     input: object({ id }),
     output: object({}),
-    audit: { action: 'revoke-invitation', targets: (input) => [input.id] },
+    audit: { action: 'revoke-invitation' },
     async run(server, input) {
-      const found = (await openInvitations(server)).find((each) => shortIdOf(each) === input.id);
-      if (found !== undefined && (await runTask(server.store, spend(server.config().domain, found.id)))) return {};
+      const found = (await openInvitations(server)).find((each) => shortIdOf(each.id) === input.id);
+      if (found !== undefined && (await invitationsOf(server, server).revoke(server.config().domain, found.id)))
+        return {};
       throw new BackendError('item-not-found', 'There is no such invitation. It may have been used, or have expired.');
     },
   }),

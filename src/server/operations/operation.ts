@@ -4,7 +4,9 @@
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
+import type { AuditedChange } from '../../core/kernel/audit.ts';
 import type { Log } from '../../runtime/log.ts';
+import type { AuditTrail } from '../control/audit.ts';
 import type { LastLogins } from '../control/last-logins.ts';
 import type { NodeQueries } from '../monitoring/queries.ts';
 import type { ServerParts } from '../server-parts.ts';
@@ -19,6 +21,7 @@ export interface OperatedServer extends ServerParts {
   /** Asks every worker or node about its memory; a server of one process asks itself. */
   readonly askNodes: AskAll<NodeQueries>;
   readonly lastLogins: LastLogins;
+  readonly audit: AuditTrail;
   readonly log: Log;
 }
 
@@ -34,8 +37,13 @@ export interface Operation<Input = never, Output = unknown> {
   readonly description: string;
   readonly input: Schema<unknown>;
   readonly output: Schema<unknown>;
-  /** Only an operation that changes something has this: what the log says of it. */
-  readonly audit?: { readonly action: string; targets(input: Input, output: Output): readonly string[] };
+  /** Only an operation that changes something has this. `perform` makes the audit record of it. Without `targets` the
+   *  change makes its own, because other interfaces than this table offer it too. */
+  readonly audit?: {
+    readonly action: string;
+    targets?(input: Input, output: Output): readonly string[];
+    details?(input: Input, output: Output): AuditedChange['details'];
+  };
   /** Whether it deletes data for good, so that people are asked to confirm it. */
   readonly isDestructive?: boolean;
   /** The node of an ad-hoc command of the core that does the same. Clients are offered only that command. */

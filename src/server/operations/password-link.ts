@@ -1,6 +1,7 @@
 /** The operation that lets a user set a new password. Not here: the link and its page (../pages). @module */
+import { passwordRefusal } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
-import { externalPasswordsOf } from '../control/accounts.ts';
+import { backendErrorOf, passwordPolicyOf } from '../control/change-host.ts';
 import { pagesOriginOf } from '../pages/origin.ts';
 import { issuePasswordLink } from '../pages/password-links.ts';
 import { accountIn, accountName, noAccount } from './addresses.ts';
@@ -28,12 +29,16 @@ export const passwordLinkOperations = {
       url: text('The link. Whoever has it can take the account.'),
       expires: time('When the link expires.'),
     }),
-    audit: { action: 'create-password-link', targets: (_input, { account }) => [account] },
+    audit: {
+      action: 'create-password-link',
+      targets: (_input, { account }) => [account],
+      details: (_input, { expires }) => ({ expires }),
+    },
     async run(server, { account: given, hours = defaultHours }) {
       const { store, runtime } = server;
       const config = server.config();
-      const external = externalPasswordsOf(config);
-      if (external !== undefined) throw new BackendError('not-allowed', external);
+      const refusal = passwordRefusal(passwordPolicyOf(config));
+      if (refusal !== undefined) throw backendErrorOf(refusal);
       const origin = pagesOriginOf(config, runtime.addresses);
       if (origin === undefined) throw new BackendError('not-allowed', noPages);
       const account = accountIn(server, given);

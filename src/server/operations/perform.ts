@@ -11,16 +11,9 @@ const mostCharacters = 10_000;
 /** What XML can't carry (XML 1.0 §2.2). In an announcement or a room's name it would end the streams of clients. */
 const forbiddenCharacter = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;
 
-/** @param address the IP address that the request has come from, for the log
- *  @throws (rejects) BackendError: `item-not-found` for an unknown name, `bad-request` for an invalid input,
+/** @throws (rejects) BackendError: `item-not-found` for an unknown name, `bad-request` for an invalid input,
  *    `internal-server-error` for a failure, which is logged, or what the operation refuses */
-export async function perform(
-  server: OperatedServer,
-  caller: Caller,
-  name: string,
-  input: unknown,
-  address?: string,
-): Promise<unknown> {
+export async function perform(server: OperatedServer, caller: Caller, name: string, input: unknown): Promise<unknown> {
   const { by } = caller;
   const operation = operationsByName.get(name);
   if (operation === undefined) throw new BackendError('item-not-found', `There is no operation ${name}.`);
@@ -36,12 +29,9 @@ export async function perform(
     throw new BackendError('internal-server-error', `${name} has failed. The log of the server has the cause.`);
   }
   const { audit } = operation;
-  if (audit !== undefined) {
-    const targets = audit.targets(input as never, output);
-    server.log.info(
-      { ...(address !== undefined && { address }), by, action: audit.action, targets },
-      'administrative action',
-    );
+  if (audit?.targets !== undefined) {
+    const [targets, details] = [audit.targets(input as never, output), audit.details?.(input as never, output)];
+    server.audit.record(caller, { action: audit.action, targets, ...(details && { details }) });
   }
   return output;
 }

@@ -1,5 +1,5 @@
 /** Operations on rooms. Not here: the requests to a room (../control/rooms.ts). @module */
-import { userOf } from '../control/addresses.ts';
+import { memberChangeOf } from '../control/room-members.ts';
 import type { RoomSettings } from '../control/room-settings.ts';
 import { Rooms, affiliations, noRoom, type RoomDescription } from '../control/rooms.ts';
 import { addressIn } from './addresses.ts';
@@ -14,7 +14,7 @@ const late = 'A node does not answer. It carries out a change when it does.';
 
 const roomName = text('The room, as lobby or lobby@rooms.example.org.', { minLength: 1 });
 const address = text('The address of the room.');
-const user = text('The address of the user.');
+const user = text('The address of the user, or a domain that stands for all its users.');
 
 const settings = {
   name: text('The name that clients show.'),
@@ -41,11 +41,6 @@ const described = object({
   hasPassword: boolean('Whether joining needs a password.'),
 });
 
-const auditOf = (action: string) => ({
-  action,
-  targets: (_input: unknown, { room }: { readonly room: string }) => [room],
-});
-
 export const roomOperations = {
   list: operation({
     title: 'Search rooms',
@@ -64,10 +59,12 @@ export const roomOperations = {
   }),
   create: operation({
     title: 'Create a room',
-    description: 'Creates a persistent room. It has no owner until you set one.',
+    description:
+      'Creates a persistent room. It has no owner until you set one. A room for members only allows encryption, '
+      + 'unless you set "whois".',
     input: object({ room: roomName }, { ...settings, password }),
     output: changed,
-    audit: auditOf('create-room'),
+    audit: { action: 'create-room' },
     async run(context, { room: name, ...given }) {
       const room = roomIn(context, name);
       if (!(await roomsOf(context).create(room, given as RoomSettings)))
@@ -91,7 +88,7 @@ export const roomOperations = {
     description: 'Changes the given settings of a room, and tells its occupants. The others stay as they are.',
     input: object({ room: roomName }, { ...settings, persistent, password }),
     output: changed,
-    audit: auditOf('configure-room'),
+    audit: { action: 'configure-room' },
     async run(context, { room: name, ...given }) {
       const room = roomIn(context, name);
       await roomsOf(context).configure(room, given as RoomSettings);
@@ -102,28 +99,43 @@ export const roomOperations = {
     title: 'List the members of a room',
     description: 'Lists the owners, admins, members and banned users (outcasts) of a room.',
     input: object({ room: roomName }, paging),
-    output: pageOf(object({ account: user, affiliation: oneOf('What the user is in the room.', affiliations) })),
-    async run(context, { room, ...page }) {
-      const { members } = await descriptionOf(context, room);
-      const all = Object.entries(members).map(([account, affiliation]) => ({ account, affiliation }));
-      return cutPage(all, ({ account }) => account, page);
+    output: pageOf(
+      object(
+        { account: user, affiliation: oneOf('What the user is in the room.', affiliations) },
+        { isMissing: boolean('Set if the user is of this server, and has no account.') },
+      ),
+    ),
+    async run(context, { room, ...wanted }) {
+      const rooms = roomsOf(context);
+      const page = cutPage(Object.entries(await rooms.members(roomIn(context, room))), ([account]) => account, wanted);
+      const items = page.items.map(async ([account, affiliation]) => ({
+        account,
+        affiliation,
+        ...((await rooms.isMissing(account)) && { isMissing: true }),
+      }));
+      return { ...page, items: await Promise.all(items) };
     },
   }),
   setMember: operation({
     title: 'Set a member of a room',
     description: 'Sets the affiliation of a user. Whoever may no longer be in the room is removed from it.',
-    input: object({
-      room: roomName,
-      account: text('The user, as juliet or as an address of any server.', { minLength: 1 }),
-      affiliation: oneOf('"none" removes a member, and "outcast" bans the user.', affiliations),
-    }),
-    output: object({ room: address, account: user }),
-    audit: { action: 'set-room-member', targets: (_input, { room, account }) => [room, account] },
-    async run(context, { room: name, account: given, affiliation }) {
+    input: object(
+      {
+        room: roomName,
+        account: text('The user, as juliet or juliet@example.org, or a whole domain, as @example.org.', {
+          minLength: 1,
+        }),
+        affiliation: oneOf('"none" removes a member, and "outcast" bans the user.', affiliations),
+      },
+      { allowMissing: boolean('Whether a user whose account is created later may become an owner or an admin.') },
+    ),
+    output: object({ room: address, account: user }, { warning: text('Why this may not be whom you meant.') }),
+    audit: { action: 'set-room-member' },
+    async run(context, { room: name, account, affiliation, allowMissing = false }) {
       const room = roomIn(context, name);
-      const account = addressIn(() => userOf(given, context.config().domain));
-      await roomsOf(context).setMembers(room, { [account]: affiliation });
-      return { room, account };
+      const change = addressIn(() => memberChangeOf(account, affiliation, context.config().domain));
+      const [made] = await roomsOf(context).setMembers(room, [change], allowMissing);
+      return { room, account: made?.jid ?? change.jid, ...(made?.warning && { warning: made.warning }) };
     },
   }),
   destroy: operation({
@@ -132,7 +144,7 @@ export const roomOperations = {
     input: object({ room: roomName }, { reason: text('What the occupants are told.') }),
     output: changed,
     isDestructive: true,
-    audit: auditOf('destroy-room'),
+    audit: { action: 'destroy-room' },
     node: 'urn:waystate:admin#destroy-room',
     async run(context, { room: name, reason }) {
       const room = roomIn(context, name);
@@ -142,10 +154,10 @@ export const roomOperations = {
   }),
 };
 
-const roomsOf = ({ config, calls }: Context): Rooms =>
-  new Rooms(config(), { make: (call) => within(timeoutMs, calls.make(call), late) });
+export const roomsOf = (context: Context): Rooms =>
+  new Rooms({ ...context, calls: { make: (call) => within(timeoutMs, context.calls.make(call), late) } }, context);
 
-const roomIn = (context: Context, name: string): string => addressIn(() => roomsOf(context).jidOf(name));
+export const roomIn = (context: Context, name: string): string => addressIn(() => roomsOf(context).jidOf(name));
 
 async function descriptionOf(context: Context, name: string): Promise<RoomDescription> {
   const room = roomIn(context, name);

@@ -31,7 +31,7 @@ export const tokenOperations = {
       + 'administrator ends when she is removed or disabled, or her password changes.',
     input: object({ name }),
     output: object({ id, token: text('The secret for "Authorization: Bearer". It is shown only this once.') }),
-    audit: { action: 'create-token', targets: (input) => [input.name] },
+    audit: { action: 'create-token', targets: (input) => [input.name], details: (_input, made) => ({ id: made.id }) },
     async run(context, input) {
       const { by, tokenId } = context;
       // The new token would outlive the revocation of its maker, and the removal of that token's administrator.

@@ -4,16 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { tokenIn } from '../../core/features/invitations/link.ts';
 import { accountAt, find, type Invitation } from '../../core/features/invitations/records.ts';
-import { signUp, type SignUpRefusal } from '../../core/features/invitations/sign-up.ts';
+import { signUp, type SignUpHost, type SignUpRefusal } from '../../core/features/invitations/sign-up.ts';
 import { runTask, type TaskPerformer } from '../../core/store/run-task.ts';
-import { ask } from '../../core/store/task.ts';
-import { accountsOf } from '../control/accounts.ts';
+import { performCommand } from '../control/ad-hoc.ts';
+import { changeHostOf } from '../control/change-host.ts';
 import { nameIn } from '../control/invitations.ts';
 import type { OperatedServer } from '../operations/operation.ts';
 import { coreConfigWith } from '../start-core.ts';
 import { storedSpellingOf } from '../start-nodeprep.ts';
 import { createdView, invalidView, landingView, type InvitationLink } from './invitation-views.ts';
-import type { LinkPage } from './link-page.ts';
+import type { LinkPage, Visit } from './link-page.ts';
 import { passwordIn, unusablePassword, type FormErrors } from './password-fields.ts';
 
 /** How long the invitee waits for the inviter's node, which may be down. */
@@ -50,7 +50,7 @@ export const invitationPage: LinkPage<InvitationLink> = {
     const password = passwordIn(form);
     if (typeof password !== 'string') return refused(password);
 
-    const outcome = await createAccount(server, invitation, { username, password });
+    const outcome = await createAccount(visit, invitation, { username, password });
     if (outcome !== 'created') {
       // The name may have been taken by this very invitation, after a double click.
       const isSpent = outcome === 'spent' || (await this.find(visit)) === undefined;
@@ -87,31 +87,22 @@ function complaintAbout(name: string): string {
 }
 
 function createAccount(
-  server: OperatedServer,
+  { server, client: address }: Visit,
   invitation: Invitation,
   wanted: Parameters<typeof signUp>[2],
 ): Promise<'created' | SignUpRefusal> {
-  const { store, runtime, engine, deriveCredentials } = server;
-  const own = accountsOf(store, runtime);
   const performer: TaskPerformer = {
     perform(request) {
-      if (request.op === 'credentials.derive') return deriveCredentials(request.password);
-      // This way every process adds the account to its groups.
-      if (request.op === 'account.create')
-        return (engine.accounts?.(own) ?? own).add(request.account, request.credentials);
-      return store.perform(request);
+      if (request.op === 'credentials.derive') return server.deriveCredentials(request.password);
+      return request.op === 'operation.perform' ? performCommand(server, request) : server.store.perform(request);
     },
   };
-  const host = {
+  const host: SignUpHost = {
     config: coreConfigWith(server.config(), {}),
-    get at() {
-      return Date.now();
-    },
+    changes: changeHostOf(server, undefined),
+    audit: (by, change) => server.audit.record({ by, address }, change),
   };
-  const task = signUp(host, invitation, wanted, (account, credentials) =>
-    ask({ op: 'account.create', account, credentials }),
-  );
-  return runTask(performer, task);
+  return runTask(performer, signUp(host, invitation, wanted));
 }
 
 /** Makes the two contacts. The account exists by now, so a failure is only logged.

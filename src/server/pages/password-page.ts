@@ -1,34 +1,32 @@
 /** The page on which a user sets a new password. Not here: the link in the store (password-links.ts). @module */
-import { externalPasswordsOf, lockOut } from '../control/accounts.ts';
+import { passwordRefusal, setPassword, type ChangeHost } from '../../core/accounts/changes.ts';
+import { runTask } from '../../core/store/run-task.ts';
+import type { Credentials } from '../../core/store/store.ts';
+import { changeHostOf, passwordPolicyOf } from '../control/change-host.ts';
 import { loginDetails } from './apps.ts';
 import { field, html, type Page } from './html.ts';
-import type { LinkPage } from './link-page.ts';
+import type { LinkPage, Visit } from './link-page.ts';
 import { passwordFields, passwordIn, type FormErrors } from './password-fields.ts';
 import { findPasswordLink, type PasswordLink } from './password-links.ts';
 
 export const passwordPage: LinkPage<PasswordLink> = {
   async find({ server, path }) {
     const config = server.config();
-    return externalPasswordsOf(config) === undefined ? findPasswordLink(server.store, config, path) : undefined;
+    return passwordRefusal(passwordPolicyOf(config)) === undefined
+      ? findPasswordLink(server.store, config, path)
+      : undefined;
   },
 
   show: (_visit, { account }) => formPage(account),
 
-  async submit(visit, { account, previous }, form) {
-    const { store, runtime, log, deriveCredentials } = visit.server;
+  async submit(visit, link, form) {
+    const { account } = link;
     const password = passwordIn(form);
     if (typeof password !== 'string') return formPage(account, password);
-    const credentials = await deriveCredentials(password);
+    const credentials = await visit.server.deriveCredentials(password);
     // The link may have ended while the keys were derived.
     if ((await this.find(visit)) === undefined) return this.invalid(visit, form);
-    if (!(await store.perform({ op: 'credentials.write', account, credentials, previous })))
-      return this.invalid(visit, form);
-    log.info({ address: visit.client, account }, 'password set by a link');
-    // The password is set by now, so the user must be told so, and the open sessions must end.
-    await lockOut(store, account).catch((error: unknown) =>
-      log.error({ err: error, account }, 'the push notifications of an account could not be ended'),
-    );
-    runtime.endSessions(account);
+    if (!(await redeem(visit, link, credentials))) return this.invalid(visit, form);
     return {
       status: 200,
       title: 'Your new password is set',
@@ -45,6 +43,27 @@ ${form !== undefined && html`<p>If you pressed the button twice, your password i
 <p>If you need a new link, ask the person who sent you this one.</p>`,
   }),
 };
+
+/** @returns false if the link has been used meanwhile */
+async function redeem({ server, client }: Visit, { account, previous }: PasswordLink, credentials: Credentials) {
+  let isSet = false;
+  const audit: ChangeHost['audit'] = (change) => {
+    isSet = true;
+    server.log.info({ address: client, account }, 'password set by a link');
+    server.audit.record({ by: 'password link', address: client }, change);
+  };
+  try {
+    await runTask(
+      server.store,
+      setPassword({ ...changeHostOf(server, undefined), audit }, account, credentials, { previous }),
+    );
+  } catch (error) {
+    // Once the password is set, the user must be told so.
+    if (!isSet) throw error;
+    server.log.error({ err: error, account }, 'the push notifications of an account could not be ended');
+  }
+  return isSet;
+}
 
 function formPage(account: string, errors?: FormErrors): Page {
   // A password manager needs this field to know which entry to change.

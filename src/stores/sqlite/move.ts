@@ -2,6 +2,7 @@
  *  it back. Not here: what an address looks like in what is kept (addresses.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { auditNode } from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { Addresses } from './addresses.ts';
 import { own } from './owner.ts';
@@ -72,6 +73,7 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   };
   for (const [name, change] of Object.entries(functions))
     database.function(name, { deterministic: true }, (text) => change(String(text)));
+  mergeAuditRecords(database, from, to);
   refuseTaken(database);
   const change = (sql: string): number => Number(database.prepare(sql).run().changes);
   // Nobody's copy of a roster is good any more (RFC 6121 §2.6).
@@ -97,6 +99,15 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   );
   change('UPDATE room SET jid = new_jid(jid), record = new_room(record), listing = new_listing(listing)');
   return { accounts, rooms, contacts, messages, strangers };
+}
+
+/** Any change under the new domain has begun a second list of audit records, which must not prevent the move. */
+function mergeAuditRecords(database: DatabaseSync, from: string, to: string): void {
+  const find = database.prepare('SELECT id FROM node WHERE owner = ? AND name = ?');
+  const [former, later] = [from, to].map((owner) => find.get(owner, auditNode)?.['id']);
+  if (former === undefined || later === undefined || former === later) return;
+  database.prepare('UPDATE item SET node = ? WHERE node = ?').run(later, former);
+  database.prepare('DELETE FROM node WHERE id = ?').run(former);
 }
 
 /** Counts the offline messages whose text is in an archive and will be rewritten. */

@@ -3,6 +3,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { parseConfig } from '../../../src/config/config.ts';
 import type { Service } from '../../../src/core/kernel/service.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { accountsOf } from '../../../src/server/control/accounts.ts';
@@ -510,7 +511,9 @@ describe('a new password ends the notifications of a lost phone (§9)', () => {
   test('when the command line changes it while no server runs', async () => {
     const stopped = { endSessions() {}, setGroups() {}, removeAccount: async () => false };
     const credentials = await world.store.perform({ op: 'credentials.read', account });
-    await accountsOf(world.store, stopped).changePassword(account, credentials!, true);
+    const config = () => parseConfig('{}', 'waystate.json');
+    const server = { store: world.store, runtime: stopped, engine: {}, audit: { record() {} }, config };
+    await accountsOf(server, { by: 'command line' }).changePassword(account, credentials!, true);
     expect(await world.store.perform({ op: 'document.read', account, space: NS.push, key: '' })).not.toContain('n1');
   });
 

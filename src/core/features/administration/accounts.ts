@@ -1,30 +1,19 @@
-/** Administrators make accounts, remove them, give them other passwords, and end their sessions, as the operator does
- *  on the command line. Spec: XEP-0133 §4.1, §4.2, §4.5, §4.7. @module */
+/** The commands with which administrators change accounts and end sessions. Spec: XEP-0133 §4.1, §4.2, §4.3, §4.4,
+ *  §4.5, §4.7. Not here: the changes themselves (../../accounts/changes.ts). @module */
 import type { BareJid, StreamErrorContent } from '../../../../machines/vocabulary.ts';
+import { addAccount, deleteAccount, setDisabled, setPassword, type Changed } from '../../accounts/changes.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
-import { externalPasswords, removalWarning } from '../../accounts/external-passwords.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
+import { CoreChangeHost } from '../../sessions/change-host.ts';
+import { isAdmin } from '../commands/commands.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import type { Resource } from '../../state/resources.ts';
-import { createAccount } from '../../sessions/creation.ts';
-import { endSessions, lockOut } from '../../sessions/expel.ts';
-import { removeAccount } from '../../sessions/removal.ts';
+import { endSessions } from '../../sessions/expel.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import type { Jid } from '../../stanzas/jid.ts';
-import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
-import {
-  accountField,
-  accountsField,
-  accountsIn,
-  addressesIn,
-  adminCommand,
-  formOf,
-  noSuch,
-  unknown,
-} from './fields.ts';
+import { accountField, accountsField, accountsIn, addressesIn, adminCommand, formOf, unknown } from './fields.ts';
 
 const password: FormField = { var: 'password', type: 'text-private', label: 'Password', isRequired: true };
 const again: FormField = { var: 'password-verify', type: 'text-private', label: 'Repeat the password' };
@@ -34,13 +23,26 @@ const ended: StreamErrorContent = { condition: 'undefined-condition', text: 'An 
 
 type Outcome = Task<CommandResult | StanzaError>;
 
+type Run = (host: CoreChangeHost, accounts: readonly [BareJid, ...BareJid[]], values: CommandCall['values']) => Outcome;
+
+/** A command with a rule of its own is not audited as a whole, so only the changes that are made get a record. */
+const changeCommand = (node: string, name: string, fields: readonly FormField[], run: Run): Command =>
+  adminCommand(node, name, {
+    mayRun: isAdmin,
+    form: formOf(...fields),
+    *run(core, call) {
+      const accounts = accountsIn(core, call);
+      if (accounts instanceof StanzaError) return accounts;
+      const host = new CoreChangeHost(kernelOf(core), call.resource && resourceOf(call.resource), call.from);
+      const result = yield* run(host, accounts, call.values);
+      return result instanceof StanzaError ? result : { ...result, afterwards: host.afterwards };
+    },
+  });
+
 export const accountCommands: readonly Command[] = [
-  adminCommand('add-user', 'Add an account', { form: formOf(accountField, password, again), run: add }),
-  adminCommand('delete-user', 'Remove accounts', { form: formOf(accountsField), run: remove }),
-  adminCommand('change-user-password', 'Change the password of an account', {
-    form: formOf(accountField, password),
-    run: changePassword,
-  }),
+  changeCommand('add-user', 'Add an account', [accountField, password, again], add),
+  changeCommand('delete-user', 'Remove accounts', [accountsField], remove),
+  changeCommand('change-user-password', 'Change the password of an account', [accountField, password], changePassword),
   adminCommand('end-user-session', 'End sessions', {
     form: () => ({
       instructions: 'The address of an account ends all its sessions, an address with a resource only that one.',
@@ -50,68 +52,43 @@ export const accountCommands: readonly Command[] = [
   }),
 ];
 
-function* add(host: Host, call: CommandCall): Outcome {
-  const accounts = accountsIn(host, call);
-  if (accounts instanceof StanzaError) return accounts;
-  const [account] = accounts;
-  const [chosen = ''] = call.values.get('password') ?? [];
-  const [repeated = ''] = call.values.get('password-verify') ?? [];
+export const disablingCommands: readonly Command[] = [
+  changeCommand('disable-user', 'Disable accounts', [accountsField], function* (host, accounts) {
+    return resultOf(yield* setDisabled(host, accounts, true), `Disabled ${accounts.join(', ')}.`);
+  }),
+  changeCommand('reenable-user', 'Enable accounts again', [accountsField], function* (host, accounts) {
+    return resultOf(yield* setDisabled(host, accounts, false), `Enabled ${accounts.join(', ')}.`);
+  }),
+];
+
+function* add(...[host, [account], values]: Parameters<Run>): Outcome {
+  const [chosen = ''] = values.get('password') ?? [];
+  const [repeated = ''] = values.get('password-verify') ?? [];
   if (repeated !== '' && repeated !== chosen) return new StanzaError('not-acceptable', 'The two passwords differ.');
   const credentials = yield* credentialsOf(chosen);
   if (credentials instanceof StanzaError) return credentials;
-  const isNew = yield* createAccount(host, account, credentials);
-  if (!isNew) return new StanzaError('conflict', `The account ${account} already exists.`);
-  const note = `Created the account ${account}.`;
-  const external = externalPasswords(host.config);
-  return external === undefined ? { note } : { note: `${note} ${external}`, isWarning: true };
+  return resultOf(yield* addAccount(host, account, credentials), `Created the account ${account}.`);
 }
 
-function* changePassword(host: Host, call: CommandCall): Outcome {
-  const external = externalPasswords(host.config);
-  if (external !== undefined) return new StanzaError('not-allowed', external);
-  const accounts = accountsIn(host, call);
-  if (accounts instanceof StanzaError) return accounts;
-  const [account] = accounts;
-  const credentials = yield* credentialsOf(call.values.get('password')?.[0] ?? '');
+function* changePassword(...[host, [account], values]: Parameters<Run>): Outcome {
+  const credentials = yield* credentialsOf(values.get('password')?.[0] ?? '');
   if (credentials instanceof StanzaError) return credentials;
-  const { home } = kernelOf(host);
   const note = `Changed the password of ${account}. Its sessions have ended.`;
-  if (home?.owns(account) === false)
-    return (yield* home.askAt(account, { type: 'account.rekey', account, credentials }))
-      ? { note }
-      : unknown([account]);
-  if (!(yield* ask({ op: 'credentials.write', account, credentials }))) return unknown([account]);
-  // An administrator who changes their own password keeps the current session (XEP-0077 §3.3).
-  return { note, afterwards: () => lockOut(kernelOf(host), account, ownClient(call, account)) };
+  return resultOf(yield* setPassword(host, account, credentials), note);
 }
-
-/** The client that runs the command, if it is one of this account's. */
-const ownClient = ({ resource }: CommandCall, account: BareJid): Resource | undefined =>
-  resource?.account.jid === account ? resourceOf(resource) : undefined;
 
 /** Removes the named accounts that exist, even if others don't. */
-function* remove(host: Host, call: CommandCall): Outcome {
-  const accounts = accountsIn(host, call);
-  if (accounts instanceof StanzaError) return accounts;
-  const kernel = kernelOf(host);
-  const removed: BareJid[] = [];
+function* remove(host: CoreChangeHost, accounts: readonly BareJid[]): Outcome {
+  const removed = new Map<BareJid, Changed>();
   for (const account of accounts) {
-    if (kernel.home?.owns(account) === false) {
-      if (yield* kernel.home.askAt(account, { type: 'account.remove', account })) removed.push(account);
-      continue;
-    }
-    if (!(yield* removeAccount(kernel, account, ownClient(call, account)))) continue;
-    removed.push(account);
-    // The administrator's own sessions end only after the result is sent.
-    if (account !== call.from.bare) host.expel(account);
+    const outcome = yield* deleteAccount(host, account);
+    if (!(outcome instanceof StanzaError)) removed.set(account, outcome);
   }
-  if (removed.length === 0) return unknown(accounts);
-  const result = resultOf('Removed', removed, accounts);
-  const warning = removalWarning(host.config);
-  return {
-    ...(warning === undefined ? result : { note: `${result.note} ${warning}`, isWarning: true }),
-    afterwards: () => void (removed.includes(call.from.bare) && host.expel(call.from.bare)),
-  };
+  const missing = unknown(accounts.filter((account) => !removed.has(account)));
+  const [first] = removed.values();
+  if (first === undefined) return missing;
+  const warning = [removed.size < accounts.length && missing.text, first.warning].filter(Boolean).join(' ');
+  return resultOf(warning === '' ? {} : { warning }, `Removed ${[...removed.keys()].join(', ')}.`);
 }
 
 function* end(host: Host, call: CommandCall): Outcome {
@@ -154,8 +131,7 @@ function endSession(kernel: Kernel, { bare, resource: name }: Jid): void {
   else if (name === undefined) endSessions(kernel, bare, ended);
 }
 
-function resultOf(deed: string, done: readonly string[], wanted: readonly string[]): CommandResult {
-  const others = wanted.filter((each) => !done.includes(each));
-  const note = `${deed} ${done.join(', ')}.`;
-  return others.length === 0 ? { note } : { note: `${note} ${noSuch(others)}`, isWarning: true };
+function resultOf(outcome: Changed | StanzaError, note: string): CommandResult | StanzaError {
+  if (outcome instanceof StanzaError) return outcome;
+  return outcome.warning === undefined ? { note } : { note: `${note} ${outcome.warning}`, isWarning: true };
 }

@@ -4,9 +4,8 @@ import type { CoreConfig } from '../../config.ts';
 import type { Feature } from '../../kernel/feature.ts';
 import { parseBare } from '../../stanzas/jid.ts';
 import { NS } from '../../xml/namespaces.ts';
-import { accountCommands } from './accounts.ts';
+import { accountCommands, disablingCommands } from './accounts.ts';
 import { announcements } from './announcements.ts';
-import { disablingCommands } from './disabling.ts';
 import { overviewCommands } from './overview.ts';
 import { roomCommands } from './rooms.ts';
 

@@ -1,5 +1,6 @@
 /** The fields that commands of the administration have in common: accounts and texts. Spec: XEP-0133 §8.2. @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { noSuchAccount } from '../../accounts/changes.ts';
 import type { Command, CommandCall, CommandForm, Host } from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
@@ -49,6 +50,4 @@ export function accountsIn(host: Host, call: CommandCall): readonly [BareJid, ..
 }
 
 /** The error for accounts that don't exist. */
-export const unknown = (accounts: readonly string[]): StanzaError =>
-  new StanzaError('item-not-found', noSuch(accounts));
-export const noSuch = (accounts: readonly string[]): string => `There is no account ${accounts.join(', ')}.`;
+export const unknown = (accounts: readonly string[]): StanzaError => noSuchAccount(accounts.join(', '));

@@ -34,7 +34,7 @@ export function* forwardReports(kernel: Kernel, reporter: Jid, block: Element): 
     if (!quota.take(reporter.bare, kernel.at)) return;
     const address = reported.full ?? reported.bare;
     const reason = report.attrs.reason === 'urn:xmpp:reporting:spam' ? 'spam' : 'abuse';
-    audit(kernel, reporter, `report-${reason}`, [address]);
+    audit(kernel, reporter, { action: `report-${reason}`, targets: [address] });
     const comment = report.getChildText('text') ?? '';
     const ending = comment === '' ? '.' : `: ${quoted(comment)}`;
     const lines = [`${reporter.bare} has reported ${address} for ${reason}${ending}`];

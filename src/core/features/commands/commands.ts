@@ -146,7 +146,7 @@ function auditCommand(
 ): void {
   const fields = form?.fields.filter(({ type }) => type === 'jid-single' || type === 'jid-multi') ?? [];
   const targets = fields.flatMap((field) => values.get(field.var) ?? []);
-  audit(kernelOf(host), from, node.slice(node.lastIndexOf('#') + 1), targets);
+  audit(kernelOf(host), from, { action: node.slice(node.lastIndexOf('#') + 1), targets });
 }
 
 /** The submitted values, or an error that names a missing required field. */

@@ -6,6 +6,7 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { grantFor } from '../../accounts/grant.ts';
 import { registerAdmin, type Issuer } from '../../accounts/issuer.ts';
 import type { CoreConfig } from '../../config.ts';
+import { audit } from '../../kernel/audit.ts';
 import type { Command, CommandResult, Host } from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { booleanOf } from '../../stanzas/forms.ts';
@@ -14,8 +15,9 @@ import type { Jid } from '../../stanzas/jid.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { isAdmin } from '../commands/commands.ts';
+import { kernelOf } from '../kernel-of.ts';
 import { landingUrlOf, uriOf } from './link.ts';
-import { idOf, invitationLimits, issue } from './records.ts';
+import { creationOf, idOf, invitationLimits, issue } from './records.ts';
 import type { Invitation } from './records.ts';
 
 const formType = `${NS.invite}#invitation`;
@@ -41,6 +43,7 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
     const invitation = { ...terms, issuer, id: idOf(token), at, expires: at + time };
     const refusal = yield* issue(config.domain, invitation, asAdmin ? Infinity : invitationLimits.perUser);
     if (refusal !== undefined) return refusal;
+    if (asAdmin) audit(kernelOf(host), from, creationOf(invitation));
     const uri = uriOf(config.domain, token, invitation);
     const url = landingUrlOf(pages, token, uri);
     const fields = [
@@ -65,6 +68,7 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
       node: `${NS.invite}#create-account`,
       name: 'Invite a new user',
       formType,
+      mayRun: isAdmin,
       form: () => ({
         fields: [
           { var: 'username', type: 'text-single', label: 'User name (leave it empty to let the user choose)' },

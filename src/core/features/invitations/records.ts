@@ -7,6 +7,7 @@ import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../accounts/disabled.ts';
 import { hasAuthority, isRevoked, issuerIn, withIssuer, type Issuer } from '../../accounts/issuer.ts';
 import type { CoreConfig } from '../../config.ts';
+import type { AuditedChange } from '../../kernel/audit.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { ItemRecord } from '../../store/node-operations.ts';
 import { ask } from '../../store/task.ts';
@@ -49,6 +50,15 @@ const most = 2 * invitationLimits.total;
 
 /** The name under which the invitation of a token is stored. */
 export const idOf = (token: string): string => `invitation-${bytesToHex(sha256(utf8ToBytes(token)))}`;
+
+/** What lists and audit records call an invitation: the beginning of its token's hash. */
+export const shortIdOf = (id: string): string => id.replace('invitation-', '').slice(0, 16);
+
+/** The audit record of a new invitation. */
+export function creationOf({ id, name, contact, expires }: Invitation): AuditedChange {
+  const details = { ...(contact && { contact }), expires: new Date(expires).toISOString() };
+  return { action: 'create-account', targets: [shortIdOf(id), ...(name === undefined ? [] : [name])], details };
+}
 
 /** The account of a localpart. */
 export const accountAt = (domain: string, name: string): BareJid => `${name}@${domain}` as BareJid;

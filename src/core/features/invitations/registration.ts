@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Feature, Host, IqAnswer } from '../../kernel/feature.ts';
-import { createAccount } from '../../sessions/creation.ts';
+import { CoreChangeHost } from '../../sessions/change-host.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { childIn } from '../../stanzas/stanza.ts';
 import { StoreFailure } from '../../store/task.ts';
@@ -15,7 +15,7 @@ import { befriend } from './contacts.ts';
 import { accountAt, find } from './records.ts';
 import type { Invitation } from './records.ts';
 import { signUp } from './sign-up.ts';
-import type { SignUpRefusal } from './sign-up.ts';
+import type { SignUpHost, SignUpRefusal } from './sign-up.ts';
 
 const invalid = new StanzaError('item-not-found', 'The invitation is not valid, has expired, or has been used.');
 
@@ -33,31 +33,37 @@ export function invitedRegistration(isOpen: boolean): NonNullable<Feature['befor
     return null;
   }
 
-  function* answer(host: Host, iq: Element, query: Element, stream: object): Task<IqAnswer> {
+  function* answer(host: Host, iq: Element, query: Element, origin: string, stream: object): Task<IqAnswer> {
     const invitation = accepted.get(stream);
     if (invitation === undefined) return new StanzaError('not-allowed', 'You need an invitation to register here.');
     if (iq.attrs.type === 'get') return formOf();
     if (iq.attrs.type !== 'set') return new StanzaError('bad-request');
-    const outcome = yield* register(host, invitation, query);
+    const outcome = yield* register(host, invitation, query, origin);
     if (outcome === null) accepted.delete(stream);
     return outcome;
   }
 
-  return (host, iq, _origin, stream = {}) => {
+  return (host, iq, origin, stream = {}) => {
     const preauth = childIn(iq, 'preauth', NS.preauth);
     if (preauth !== undefined) return accept(host, iq, preauth.attrs.token ?? '', stream);
     const query = childIn(iq, 'query', NS.register);
     // A client without an invitation asks for the form, and is told why there is none. One that registers all the same
     // has sent a stanza before its login, which ends the stream (RFC 6120 §4.9.3.12).
     const isOurs = accepted.has(stream) || (!isOpen && iq.attrs.type === 'get');
-    return query !== undefined && isOurs ? answer(host, iq, query, stream) : undefined;
+    return query !== undefined && isOurs ? answer(host, iq, query, origin, stream) : undefined;
   };
 }
 
-function* register(host: Host, invitation: Invitation, query: Element): Task<IqAnswer> {
+function* register(host: Host, invitation: Invitation, query: Element, origin: string): Task<IqAnswer> {
   const wanted = wantedBy(query);
   if (wanted instanceof StanzaError) return wanted;
-  const outcome = yield* signUp(host, invitation, wanted, (...account) => createAccount(host, ...account));
+  const kernel = kernelOf(host);
+  const audit: SignUpHost['audit'] = (by, change) => kernel.onAudit?.({ by, origin, ...change });
+  const outcome = yield* signUp(
+    { config: host.config, changes: new CoreChangeHost(kernel), audit },
+    invitation,
+    wanted,
+  );
   if (outcome !== 'created') return errorOf(outcome, invitation);
   const { domain } = host.config;
   if (invitation.contact !== undefined)

@@ -2,7 +2,9 @@
  *  invitation creates one account, however many processes try at once, and wherever one of them stops. Spec: XEP-0445
  *  §4, §5. @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { addAccount, type ChangeHost } from '../../accounts/changes.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
+import type { AuditedChange } from '../../kernel/audit.ts';
 import type { Host } from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { Credentials } from '../../store/store.ts';
@@ -11,7 +13,7 @@ import type { Task } from '../../store/task.ts';
 import { isNameReserved } from '../register.ts';
 import { claimsOn, isFulfilled, withdraw, writeClaim } from './claims.ts';
 import type { Claim } from './claims.ts';
-import { accountAt, isAuthorized, isStored, spend } from './records.ts';
+import { accountAt, isAuthorized, isStored, shortIdOf, spend } from './records.ts';
 import type { Invitation } from './records.ts';
 
 /** Why no account was created. `in-use`: a registration of another name is under way, or has just failed. */
@@ -22,36 +24,57 @@ const claimMs = 60_000;
 /** How often a registration looks whether its rivals have given way. Each of them needs two requests for that. */
 const mostReads = 2_000;
 
-/** @param wanted its `username` is a prepared localpart
- *  @param create creates the account, and returns false if it exists */
+/** The server at which an invitee signs up. */
+export interface SignUpHost {
+  readonly config: Host['config'];
+  readonly changes: ChangeHost;
+  /** Takes the audit record, whose actor is the new account. */
+  audit(by: BareJid, change: AuditedChange): void;
+}
+
+/** @param wanted its `username` is a prepared localpart */
 export function* signUp(
-  host: Pick<Host, 'config' | 'at'>,
+  host: SignUpHost,
   invitation: Invitation,
   { username: name, password }: { readonly username: string; readonly password: string },
-  create: (account: BareJid, credentials: Credentials) => Task<boolean>,
 ): Task<'created' | SignUpRefusal> {
-  const { domain } = host.config;
+  const { config, changes } = host;
+  const { domain } = config;
   const account = accountAt(domain, name);
   if (invitation.name !== undefined && invitation.name !== name) return 'other-name';
-  const isReserved = invitation.name === undefined && (yield* isNameReserved(host, account));
+  const isReserved = invitation.name === undefined && (yield* isNameReserved({ config, at: changes.now() }, account));
   const earlier = yield* claimsOn(domain, invitation);
   // The claim of an attempt that has failed reserves the name for this very invitation.
   if (isReserved && !earlier.some((claim) => claim.name === name)) return 'reserved';
   if ((yield* ask({ op: 'account.read', account })).exists) return 'taken';
-  if (rivalsAmong(earlier, { name, at: host.at }).length > 0) return 'in-use';
+  if (rivalsAmong(earlier, { name, at: changes.now() }).length > 0) return 'in-use';
   const credentials = yield* credentialsOf(password);
   if (credentials instanceof StanzaError) return 'unusable-password';
   // A stream may have presented the token long before it registers.
-  if (!(yield* isAuthorized(host.config, invitation))) return 'spent';
+  if (!(yield* isAuthorized(config, invitation))) return 'spent';
 
   // The salt is the only random value at hand.
   const id = `${invitation.id}.${credentials['SCRAM-SHA-256'].salt}`;
-  const claim = { id, name, at: host.at, expires: invitation.expires };
+  const claim = { id, name, at: changes.now(), expires: invitation.expires };
   yield* writeClaim(domain, claim);
   // If the store fails from here on, the claim stays: the account may have been created all the same.
-  const refusal = (yield* awaitTurn(domain, invitation, claim)) ?? ((yield* create(account, credentials)) || 'taken');
-  yield* unlessFailed(refusal === true ? finish(domain, invitation) : withdraw(domain, [claim]));
-  return refusal === true ? 'created' : refusal;
+  const refusal =
+    (yield* awaitTurn(domain, invitation, claim)) ?? (yield* create(host, invitation, account, credentials));
+  yield* unlessFailed(refusal === undefined ? finish(domain, invitation) : withdraw(domain, [claim]));
+  return refusal ?? 'created';
+}
+
+function* create(
+  host: SignUpHost,
+  invitation: Invitation,
+  account: BareJid,
+  credentials: Credentials,
+): Task<'taken' | undefined> {
+  if ((yield* addAccount(host.changes, account, credentials)) instanceof StanzaError) return 'taken';
+  const invitedBy = invitation.issuer?.grant?.account;
+  const targets = [shortIdOf(invitation.id), account];
+  host.audit(account, { action: 'accept-invitation', targets, ...(invitedBy && { details: { invitedBy } }) });
+  return undefined;
 }
 
 /** Claims for the same name are no rivals: the store creates an account only once. */

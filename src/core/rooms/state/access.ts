@@ -2,6 +2,7 @@
  *  §7.10, §9.5, §10.5, §10.8. Not here: who may enter (enter.ts), who may change a role or an affiliation
  *  (affiliations.ts). @module */
 import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
+import type { AuditedChange } from '../../kernel/audit.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { isAdministrator } from './affiliations.ts';
 import type { Standing } from './affiliations.ts';
@@ -70,9 +71,9 @@ export function authorityOf(room: Room, user: BareJid): Affiliation {
 }
 
 /** Reports a change that an administrator of the server makes in somebody else's room. */
-export function auditOverride(room: Room, actor: Jid, action: string): void {
+export function auditOverride(room: Room, actor: Jid, action: string, details?: AuditedChange['details']): void {
   if (authorityOf(room, actor.bare) !== affiliationOf(room, actor.bare)) {
-    room.surroundings.audit?.(actor, action, room.jid.bare);
+    room.surroundings.audit?.(actor, { action, targets: [room.jid.bare], ...(details && { details }) });
   }
 }
 

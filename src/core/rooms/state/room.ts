@@ -7,6 +7,7 @@ import type { occupantMachine } from '../../../../machines/occupant.ts';
 import { stepRoom } from '../../../../machines/room.ts';
 import type { Step, Stepper } from '../../../../machines/step.ts';
 import type { Affiliation, BareJid, FullJid, Role, StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
+import type { AuditedChange } from '../../kernel/audit.ts';
 import type { FateReason } from '../../kernel/reason.ts';
 import type { ArchiveIds } from '../../archive/ids.ts';
 import type { Secrets } from '../../kernel/secrets.ts';
@@ -104,7 +105,7 @@ export interface Surroundings {
   /** Whether a user administers the server. The server itself does, too. */
   isServerAdmin?(user: BareJid): boolean;
   /** Reports what a user has done to a room as an administrator of the server. */
-  audit?(actor: Jid, action: string, room: BareJid): void;
+  audit?(actor: Jid, change: AuditedChange): void;
   /** Advances a machine, in sight of whoever watches. */
   transit<M extends AnyStateMachine>(machine: string, of: string, step: Stepper<M>, state: SnapshotFrom<M>, event: EventFrom<M>): Step<M>;
 }

@@ -40,7 +40,8 @@ export function receiveAdmin(room: Room, received: Received, query: Element): re
   }
   const fault = faultOf(room, changes);
   if (fault !== undefined) return refuse(received, fault);
-  if (changes.some((change) => 'user' in change)) auditOverride(room, received.from, 'change-affiliations');
+  const users = changes.flatMap((change) => ('user' in change ? [[change.user, change.to.affiliation] as const] : []));
+  if (users.length > 0) auditOverride(room, received.from, 'change-affiliations', Object.fromEntries(users));
   const actor = actorOf(room, received)?.nick;
   const sent = changes.flatMap((change) => apply(room, received, change, actor));
   if (changes.some((change) => 'user' in change)) noteChange(room);

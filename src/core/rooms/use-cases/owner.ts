@@ -57,7 +57,10 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   if (configuration instanceof StanzaError) return refuse(received, configuration);
   const changes = listed(room, submitted);
   if (changes instanceof StanzaError) return refuse(received, changes);
-  auditOverride(room, received.from, 'configure-room');
+  auditOverride(room, received.from, 'configure-room', {
+    ...changedOptions(room.configuration, configuration),
+    ...Object.fromEntries([...changes].map(([user, to]) => [user, to.affiliation])),
+  });
   const wasLocked = room.isLocked;
   const before = room.configuration;
   room.configuration = configuration;
@@ -65,6 +68,14 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   sent.push(...adapt(room), ...(wasLocked ? [] : announcement(room, before)));
   advanceRoom(room, { type: 'configuration.submitted', persistent: configuration.isPersistent, occupied: room.occupants.size > 0 });
   return [...confirm(received), ...sent];
+}
+
+/** The options that differ, for the audit record, which must not have the password. */
+function changedOptions(before: Configuration, { password, ...after }: Configuration): Record<string, string> {
+  const changed = Object.entries(after)
+    .map(([name, value]) => [name, String(value)] as const)
+    .filter(([name, value]) => value !== String(before[name as keyof Configuration]));
+  return { ...Object.fromEntries(changed), ...(password !== before.password && { passwordChanged: 'true' }) };
 }
 
 /** What the lists of admins and owners in a form change: who is an owner no more is an admin, who is an admin no more is a

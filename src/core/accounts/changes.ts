@@ -1,0 +1,132 @@
+/** The changes of an account, each with its checks, its consequences and its audit record. Every interface runs these
+ *  tasks: inside a core (../sessions/change-host.ts), or beside one (src/server/control/change-host.ts). Tokens and
+ *  links need no step, since each use compares them with the account (grant.ts).
+ *  Spec: XEP-0133 §4.1, §4.2, §4.3, §4.4, §4.7. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { CoreConfig } from '../config.ts';
+import type { AuditedChange } from '../kernel/audit.ts';
+import { StanzaError } from '../stanzas/error.ts';
+import type { Credentials } from '../store/store.ts';
+import { ask, type Task } from '../store/task.ts';
+import { writeDisabled } from './disabled.ts';
+import { writeLockout, type Lockout } from './lockout.ts';
+import { revokeStored } from './push-services.ts';
+
+export type PasswordPolicy = Pick<CoreConfig, 'hasExternalPasswords'>;
+
+/** Who makes a change, and how it reaches the running server. */
+export interface ChangeHost {
+  readonly policy: PasswordPolicy;
+  /** The account of whoever asks, and whether the request has come over one of its XMPP sessions. */
+  readonly actor?: { readonly account: BareJid; readonly isInBand: boolean } | undefined;
+  /** In milliseconds since the epoch. */
+  now(): number;
+  /** The address under which clients reach an account. A core is given only such addresses. */
+  spellingOf?(account: BareJid): string;
+  /** Fills the shared groups again. */
+  regroup(): Task | undefined;
+  /** Ends the sessions and push notifications of an account, but those of the session that asks. */
+  revokeSessions(account: BareJid, lockout: Lockout): Task;
+  /** @returns false when there is no such account */
+  erase(account: BareJid): Task<boolean>;
+  audit(change: AuditedChange): void;
+}
+
+/** A change is made. Whoever has asked for it must be told the warning. */
+export interface Changed {
+  readonly warning?: string;
+}
+
+export type Change = Task<Changed | StanzaError>;
+
+const externalPasswords = new StanzaError(
+  'not-allowed',
+  'Logins are checked by the directory of the key ldap, so the password has to be set there.',
+);
+
+const mayReturn =
+  'A user whom the directory of the key ldap still accepts can log in again, even if the account was disabled. '
+  + 'To prevent that, disable the entry there, or add the account again and disable it.';
+
+export const noSuchAccount = (account: string): StanzaError =>
+  new StanzaError('item-not-found', `There is no account ${account}.`);
+
+/** Why {@link setPassword} refuses every password. An interface asks this before it has somebody type one. */
+export const passwordRefusal = ({ hasExternalPasswords }: PasswordPolicy): StanzaError | undefined =>
+  hasExternalPasswords === true ? externalPasswords : undefined;
+
+export function* addAccount(host: ChangeHost, account: BareJid, credentials: Credentials): Change {
+  const spelling = host.spellingOf?.(account) ?? account;
+  if (spelling !== account && !(yield* ask({ op: 'account.read', account })).exists)
+    return new StanzaError('not-acceptable', `With the key nodeprep, ${account} means ${spelling}. Add that instead.`);
+  if (!(yield* ask({ op: 'account.create', account, credentials })))
+    return new StanzaError('conflict', `The account ${account} already exists.`);
+  host.audit({ action: 'add-user', targets: [account] });
+  yield* host.regroup() ?? [];
+  const warning = passwordRefusal(host.policy)?.text;
+  return warning === undefined ? {} : { warning };
+}
+
+interface PasswordOptions {
+  readonly keepsSessions?: boolean;
+  /** The credentials to replace. If the account has others by now, it counts as missing. */
+  readonly previous?: Credentials;
+}
+
+export function* setPassword(
+  host: ChangeHost,
+  account: BareJid,
+  credentials: Credentials,
+  { keepsSessions = false, previous }: PasswordOptions = {},
+): Change {
+  const refusal = passwordRefusal(host.policy);
+  if (refusal !== undefined) return refusal;
+  if (!(yield* ask({ op: 'credentials.write', account, credentials, ...(previous && { previous }) })))
+    return noSuchAccount(account);
+  host.audit({
+    action: 'change-user-password',
+    targets: [account],
+    ...(keepsSessions && { details: { keepsSessions } }),
+  });
+  return keepsSessions ? {} : yield* lockOut(host, account, 'outdated');
+}
+
+/** Disables or enables all of the accounts, or none. */
+export function* setDisabled(host: ChangeHost, accounts: readonly BareJid[], isDisabled: boolean): Change {
+  for (const account of accounts) {
+    // An administrator who has locked herself out may have no other way in.
+    if (isDisabled && host.actor?.account === account)
+      return new StanzaError('not-allowed', "You can't disable your own account.");
+    if (!(yield* ask({ op: 'account.read', account })).exists) return noSuchAccount(account);
+  }
+  for (const account of accounts) {
+    yield* ask(writeDisabled(account, isDisabled));
+    host.audit({ action: isDisabled ? 'disable-user' : 'reenable-user', targets: [account] });
+    if (isDisabled) yield* lockOut(host, account, 'disabled');
+  }
+  return {};
+}
+
+export function* deleteAccount(host: ChangeHost, account: BareJid): Change {
+  // From her own client a user may cancel her account (XEP-0077 §3.2).
+  if (host.actor?.account === account && !host.actor.isInBand)
+    return new StanzaError('not-allowed', "You can't remove your own account.");
+  if (!(yield* host.erase(account))) return noSuchAccount(account);
+  host.audit({ action: 'delete-user', targets: [account] });
+  return passwordRefusal(host.policy) === undefined ? {} : { warning: mayReturn };
+}
+
+/** Ends all that earlier logins have obtained: open and saved sessions, push notifications, and grants. The open
+ *  sessions end even if the store fails. */
+export function* lockOut(host: ChangeHost, account: BareJid, lockout: Lockout): Task<Changed> {
+  try {
+    // These notes are for a core that starts later, and can't spare the session that asks.
+    if (host.actor?.account !== account || !host.actor.isInBand) {
+      yield* ask(writeLockout(account, host.now()));
+      yield* revokeStored(account);
+    }
+  } finally {
+    yield* host.revokeSessions(account, lockout);
+  }
+  return {};
+}

@@ -1,0 +1,53 @@
+/** The audit trail: each administrative change goes to the log, and the latest ones stay in the store. @module */
+import { randomUUID } from 'node:crypto';
+import { Element, parse } from 'ltx';
+import type { Caller } from '../../console/host.ts';
+import type { AuditedChange } from '../../core/kernel/audit.ts';
+import type { Observer } from '../../core/kernel/observer.ts';
+import { auditNode, ServerList } from '../../core/store/server-list.ts';
+import type { Store } from '../../core/store/store.ts';
+import { serialize } from '../../core/xml/writer.ts';
+import { isAbuseReport, logAudit, recordOf, type AuditRecord } from '../../runtime/audit-log.ts';
+import type { Log } from '../../runtime/log.ts';
+
+/** Beyond so many records the store drops the oldest. */
+export const mostRecords = 5_000;
+
+export interface StoredRecord extends AuditRecord {
+  readonly id: string;
+  /** In milliseconds since the epoch. */
+  readonly at: number;
+}
+
+export class AuditTrail {
+  readonly #records: ServerList | undefined;
+  readonly #log: Log;
+
+  /** Stores what a core reports. The runtime logs it. */
+  readonly observer: Observer = { onAudit: (entry) => void (isAbuseReport(entry) || this.#store(recordOf(entry))) };
+
+  constructor(store: Store, domain: string, log: Log) {
+    this.#records = ServerList.of(store, domain, auditNode, mostRecords);
+    this.#log = log;
+  }
+
+  record({ by, address }: Caller, change: AuditedChange): void {
+    const record = { ...(address !== undefined && { address }), by, ...change };
+    logAudit(this.#log, record);
+    this.#store(record);
+  }
+
+  /** The records, the oldest first; undefined for a program's own store that keeps no nodes. */
+  async read(): Promise<readonly StoredRecord[] | undefined> {
+    const items = await this.#records?.read();
+    return items?.map(({ id, at, xml }) => ({ id, at, ...(JSON.parse(parse(xml).getText()) as AuditRecord) }));
+  }
+
+  /** The change is made by now, so it neither waits for this write nor fails with it. */
+  #store(record: AuditRecord): void {
+    const xml = serialize(new Element('record', { xmlns: auditNode }).t(JSON.stringify(record)));
+    this.#records
+      ?.write({ id: randomUUID(), at: Date.now(), xml })
+      .catch((error: unknown) => this.#log.warn({ err: error }, 'an audit record is only in the log'));
+  }
+}

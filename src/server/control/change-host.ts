@@ -1,0 +1,75 @@
+/** A server, or its store alone, as the host of changes that are asked for outside the core. Not here: the changes
+ *  (src/core/accounts/changes.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Config } from '../../config/config.ts';
+import type { Caller } from '../../console/host.ts';
+import type { Change, Changed, ChangeHost } from '../../core/accounts/changes.ts';
+import { StanzaError } from '../../core/stanzas/error.ts';
+import { awaiting, runTask } from '../../core/store/run-task.ts';
+import type { Store } from '../../core/store/store.ts';
+import type { RunningServer } from '../../runtime/server.ts';
+import type { Engine } from '../engine.ts';
+import { BackendError } from '../operations/backend-error.ts';
+import { within } from '../operations/nodes.ts';
+import { storedSpellingOf } from '../start-nodeprep.ts';
+import type { AuditTrail } from './audit.ts';
+
+/** What a change needs of a server. */
+export interface ChangedServer {
+  readonly store: Store;
+  readonly runtime: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>;
+  readonly engine: Pick<Engine, 'homes'>;
+  readonly audit: Pick<AuditTrail, 'record'>;
+  config(): Config;
+}
+
+const removalMs = 60_000;
+
+export const passwordPolicyOf = ({ ldap }: Config): ChangeHost['policy'] =>
+  ldap === undefined ? {} : { hasExternalPasswords: true };
+
+export const backendErrorOf = ({ condition, text = condition }: StanzaError): BackendError =>
+  new BackendError(condition, text);
+
+/** @param caller undefined for what the server does by itself, which is not audited */
+export function changeHostOf(server: ChangedServer, caller: Caller | undefined): ChangeHost {
+  const { runtime, engine, audit } = server;
+  const { homes } = engine;
+  return {
+    policy: passwordPolicyOf(server.config()),
+    actor: caller?.account && { account: caller.account, isInBand: false },
+    now: Date.now,
+    spellingOf: (account) => storedSpellingOf(server.config(), account),
+    regroup: () => (homes === undefined ? void runtime.setGroups() : awaiting(homes.regroup())),
+    *revokeSessions(account, lockout) {
+      runtime.endSessions(account, lockout === 'disabled' ? lockout : undefined);
+      if (homes === undefined || caller === undefined) return;
+      const done = lockout === 'disabled' ? 'The account is disabled' : 'The password is changed';
+      // The query travels behind the request that ends the sessions.
+      yield* awaiting(homes.requireHome(account, `${done}, but open sessions may go on`));
+    },
+    erase: (account) => awaiting(erase(server, account)),
+    audit: (change) => caller && audit.record(caller, change),
+  };
+}
+
+/** Makes a change of an account.
+ *  @throws (rejects) BackendError when it is refused; the store's error when that fails */
+export async function makeChange<Arguments extends readonly unknown[]>(
+  server: ChangedServer,
+  caller: Caller | undefined,
+  change: (host: ChangeHost, ...given: Arguments) => Change,
+  ...given: Arguments
+): Promise<Changed> {
+  const outcome = await runTask(server.store, change(changeHostOf(server, caller), ...given));
+  if (outcome instanceof StanzaError) throw backendErrorOf(outcome);
+  return outcome;
+}
+
+/** A shard request waits for a home however long that takes; an operator gets an error instead. */
+async function erase({ runtime, engine: { homes } }: ChangedServer, account: BareJid): Promise<boolean> {
+  if (homes === undefined) return runtime.removeAccount(account);
+  await homes.requireHome(account, 'Nothing was removed');
+  const late = `The home of ${account} has not confirmed the removal. See waystate status, then try again.`;
+  return within(removalMs, runtime.removeAccount(account), late);
+}
