@@ -48,6 +48,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/config', 'src/core', 'src/stores', 'src/runtime', 'machines', 'src/printable.ts'],
   [
     'src/server', 'src/config', 'src/core', 'src/stores', 'src/runtime', 'src/cluster', 'src/monitors', 'src/inspector',
+    'src/counted.ts',
     'src/console', 'src/version.ts', 'src/node-version.ts', 'src/node-http.ts', 'machines', 'properties/checker', 'properties/mutants/list.ts',
   ],
   ['src/cli', 'src', 'machines', 'properties'],

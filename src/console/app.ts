@@ -2,6 +2,7 @@
  *  identified. Not here: the port (listener.ts), the routes (routes.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { safeHeaders, type Gate } from '../inspector/http/gate.ts';
+import { DirectoryFailure } from '../runtime/ldap/failure.ts';
 import { TrustedProxies } from '../runtime/listeners/proxies.ts';
 import { Callers } from './callers.ts';
 import type { ConsoleHost, Exposure } from './host.ts';
@@ -62,6 +63,11 @@ export class ConsoleApp {
   #refusal(error: unknown): Refusal {
     if (error instanceof Refusal) return error;
     this.#host.log.error({ err: error }, 'the console could not answer a request');
+    if (error instanceof DirectoryFailure)
+      return new Refusal(
+        'service-unavailable',
+        "The LDAP directory can't be used, so no password can be checked. Run waystate check for the cause.",
+      );
     return new Refusal('internal-server-error', 'The server could not answer. Its log has the reason.');
   }
 }

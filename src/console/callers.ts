@@ -64,7 +64,7 @@ export class Callers {
   }
 
   async #byToken(token: string, address: string): Promise<Caller> {
-    const found = await this.#tokens?.find(token);
+    const found = this.#tokens && (await this.#host.awaitStore(this.#tokens.find(token), true));
     if (found !== undefined && (await this.#isInForce(found.grant)))
       return { by: `token ${found.name}`, tokenId: found.id, grant: found.grant };
     // A token can't be guessed, so the failure is logged like any other, but delays nothing.
@@ -73,7 +73,8 @@ export class Callers {
   }
 
   async #isInForce(grant: Grant | undefined): Promise<boolean> {
-    return grant === undefined || runTask(this.#host.store, isInForce(grant, this.#host.admins()));
+    const host = this.#host;
+    return grant === undefined || host.awaitStore(runTask(host.store, isInForce(grant, host.admins())), false);
   }
 
   /** All values of the name: a page on another port can add one of its own, which must not hide ours. */

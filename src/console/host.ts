@@ -56,5 +56,9 @@ export interface ConsoleHost {
   readonly operations: ReadonlyMap<string, DescribedOperation>;
   /** The accounts in the key `admins` now. */
   admins(): readonly string[];
+  /** Waits for work that needs the store.
+   *  @throws (rejects) Refusal with the cause, once the store is found to be away
+   *  @param isStranger whether to leave out the names of hosts and files */
+  awaitStore<T>(work: Promise<T>, isStranger: boolean): Promise<T>;
   perform(caller: Caller, name: string, input: unknown): Promise<Performed>;
 }

@@ -59,7 +59,10 @@ function sessionRoutes(host: ConsoleHost, callers: Callers): readonly Route[] {
       throw new Refusal('bad-request', 'Give an account and a password.');
     const isWanted = (): boolean => !request.socket.destroyed;
     // The keyboards of phones add a space behind a completed word.
-    const grant = await passwords.logIn({ account: account.trim(), password, address, isWanted });
+    const grant = await host.awaitStore(
+      passwords.logIn({ account: account.trim(), password, address, isWanted }),
+      true,
+    );
     return jsonReply({ domain, by: nameOf(grant) }, { 'Set-Cookie': callers.openSession(request, grant) });
   };
   const logOut = ({ request }: Visit): Reply => jsonReply({}, { 'Set-Cookie': callers.closeSession(request) });

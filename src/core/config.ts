@@ -193,6 +193,9 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the time at which a user was last seen (XEP-0012) is stored, so that it outlasts a restart. That takes a
    *  `document.write` when the user comes, and one when the user goes. False unless given. */
   readonly storesLastSeen?: boolean;
+  /** Whether the store has groups and display names that administrators have set. Then the removal of an account
+   *  deletes its own, which needs a store that keeps nodes. False unless given. */
+  readonly storesGroups?: boolean;
   /** Whether logins ignore stored passwords, as with a directory. Then administrators can't change a password. */
   readonly hasExternalPasswords?: boolean;
   /** How many messages an account takes from strangers in an hour; any number unless given. */

@@ -35,9 +35,11 @@ export interface OperationRequest {
   readonly xml: string;
 }
 
-/** The result as a form, or why the operation was refused. */
+/** The result as a form, or why the operation was refused. A trace hides the form, so what the core acts on stands
+ *  beside it: the `room` of the result. */
 export type OperationReply =
-  { readonly xml: string } | { readonly condition: StanzaErrorCondition; readonly text: string };
+  | { readonly xml: string; readonly room?: string }
+  | { readonly condition: StanzaErrorCondition; readonly text: string };
 
 export const isOperationRequest = (request: { readonly op: string }): request is OperationRequest =>
   request.op === 'operation.perform';

@@ -20,8 +20,8 @@ export interface ServerAccounts {
    *  name that clients could not reach rejects with a {@link BackendError}.
    *  @returns false, with nothing changed, when it exists */
   create(account: string, password?: string): Promise<boolean>;
-  /** Sets a new password, and ends the sessions unless `keepSessions` is set. With the key `ldap`, the directory has the
-   *  passwords: this stores none, logs a warning, and only ends the sessions.
+  /** Sets a new password, and ends the sessions unless `keepSessions` is set. With the key `ldap`, the directory has
+   *  the passwords: this stores none, logs a warning, and only ends the sessions.
    *  @returns false when there is no such account */
   setPassword(account: string, password: string, options?: { readonly keepSessions?: boolean }): Promise<boolean>;
   /** Ends the sessions and refuses logins. The data stays.

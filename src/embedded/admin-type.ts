@@ -21,7 +21,7 @@ export interface ServerAdmin {
   readonly accounts: {
     /** Lists the accounts by address, with their last logins. */
     readonly list: (input?: {
-      /** Lists only the accounts whose names contain this text. */
+      /** Lists only the accounts whose names or display names contain this text. */
       readonly search?: string | undefined;
       /** Where the page begins: the value of "next" in the page before it. */
       readonly after?: string | undefined;
@@ -32,12 +32,19 @@ export interface ServerAdmin {
       readonly items: readonly {
         /** The address of the account. */
         readonly account: string;
-        /** Whether its logins are refused. */
+        /** Whether an administrator has disabled it. */
         readonly isDisabled: boolean;
         /** Whether the key admins names it. */
         readonly isAdmin: boolean;
         /** When it last logged in, if the server knows. */
         readonly lastLogin?: string | undefined;
+        /** Its display name. */
+        readonly name?: string | undefined;
+        /** Where it comes from. Only what an administrator has set can be changed here. */
+        readonly nameSource?: 'configuration' | 'directory' | 'administrator' | undefined;
+        /** With the key ldap. absent: it has no enabled entry, and can't log in. unknown: the directory is
+         *  down. */
+        readonly directory?: 'present' | 'absent' | 'unknown' | undefined;
       }[];
       /** How many items all pages have together. */
       readonly total: number;
@@ -51,12 +58,19 @@ export interface ServerAdmin {
     }) => Promise<{
       /** The address of the account. */
       readonly account: string;
-      /** Whether its logins are refused. */
+      /** Whether an administrator has disabled it. */
       readonly isDisabled: boolean;
       /** Whether the key admins names it. */
       readonly isAdmin: boolean;
       /** When it last logged in, if the server knows. */
       readonly lastLogin?: string | undefined;
+      /** Its display name. */
+      readonly name?: string | undefined;
+      /** Where it comes from. Only what an administrator has set can be changed here. */
+      readonly nameSource?: 'configuration' | 'directory' | 'administrator' | undefined;
+      /** With the key ldap. absent: it has no enabled entry, and can't log in. unknown: the directory is
+       *  down. */
+      readonly directory?: 'present' | 'absent' | 'unknown' | undefined;
     }>;
     /** Creates an account. */
     readonly add: (input: {
@@ -95,6 +109,8 @@ export interface ServerAdmin {
     }) => Promise<{
       /** The address of the account. */
       readonly account: string;
+      /** Why its logins are still refused. */
+      readonly warning?: string | undefined;
     }>;
     /** Sets the password of an account, and ends its sessions. */
     readonly setPassword: (input: {
@@ -105,6 +121,20 @@ export interface ServerAdmin {
     }) => Promise<{
       /** The address of the account. */
       readonly account: string;
+    }>;
+    /** Sets the name under which the members of its groups see an account, and by which a search finds it. */
+    readonly setName: (input: {
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+      /** The display name. Without one, the account has none. */
+      readonly name?: string | undefined;
+    }) => Promise<{
+      /** The address of the account. */
+      readonly account: string;
+      /** Its display name, or an empty text. */
+      readonly name: string;
+      /** The workers or nodes that have not answered, and whose part is missing. */
+      readonly silent: readonly string[];
     }>;
     /** Makes a link with which the user sets a new password, once. It replaces an earlier link. The old
      *  password works until the link is used. */
@@ -120,6 +150,184 @@ export interface ServerAdmin {
       readonly url: string;
       /** When the link expires. */
       readonly expires: string;
+    }>;
+    /** Lists the unused password links. They can't be shown again: only a hash is stored. */
+    readonly passwordLinks: (input?: {
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account?: string | undefined;
+      /** Where the page begins: the value of "next" in the page before it. */
+      readonly after?: string | undefined;
+      /** The most items of a page. Default: `50`. */
+      readonly limit?: number | undefined;
+    }) => Promise<{
+      /** The items of this page. */
+      readonly items: readonly {
+        /** The address of the account. */
+        readonly account: string;
+        /** Who has made the link. */
+        readonly by: string;
+        /** When the link expires. */
+        readonly expires: string;
+      }[];
+      /** How many items all pages have together. */
+      readonly total: number;
+      /** The value of "after" for the next page. The last page has none. */
+      readonly next?: string | undefined;
+    }>;
+    /** Makes the password link of an account useless. The password stays. */
+    readonly revokePasswordLink: (input: {
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+    }) => Promise<{
+      /** The address of the account. */
+      readonly account: string;
+    }>;
+  };
+  /** The operations on the groups. */
+  readonly groups: {
+    /** Lists the groups of the configuration, the directory and the administrators. */
+    readonly list: (input?: {
+      /** Lists only the groups of this account. */
+      readonly account?: string | undefined;
+      /** Where the page begins: the value of "next" in the page before it. */
+      readonly after?: string | undefined;
+      /** The most items of a page. Default: `50`. */
+      readonly limit?: number | undefined;
+    }) => Promise<{
+      /** The items of this page. */
+      readonly items: readonly {
+        /** The name of the group, as contact lists show it. */
+        readonly group: string;
+        /** Where its members come from. */
+        readonly sources: readonly ('configuration' | 'directory' | 'administrator')[];
+        /** How many members it names. */
+        readonly members: number;
+        /** Whether all accounts are members. */
+        readonly hasEverybody: boolean;
+        /** The address of its room. */
+        readonly room?: string | undefined;
+      }[];
+      /** How many items all pages have together. */
+      readonly total: number;
+      /** The value of "after" for the next page. The last page has none. */
+      readonly next?: string | undefined;
+    }>;
+    /** Shows the size, the room and the sources of one group. */
+    readonly describe: (input: {
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+    }) => Promise<{
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** Where its members come from. */
+      readonly sources: readonly ('configuration' | 'directory' | 'administrator')[];
+      /** How many members it names. */
+      readonly members: number;
+      /** Whether all accounts are members. */
+      readonly hasEverybody: boolean;
+      /** The address of its room. */
+      readonly room?: string | undefined;
+    }>;
+    /** Lists the members that a group names, by address. */
+    readonly members: (input: {
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** Where the page begins: the value of "next" in the page before it. */
+      readonly after?: string | undefined;
+      /** The most items of a page. Default: `50`. */
+      readonly limit?: number | undefined;
+    }) => Promise<{
+      /** The items of this page. */
+      readonly items: readonly {
+        /** The address of the account. */
+        readonly account: string;
+        /** Where it comes from. Only what an administrator has set can be changed here. */
+        readonly source: 'configuration' | 'directory' | 'administrator';
+        /** Its display name. */
+        readonly name?: string | undefined;
+      }[];
+      /** How many items all pages have together. */
+      readonly total: number;
+      /** The value of "after" for the next page. The last page has none. */
+      readonly next?: string | undefined;
+    }>;
+    /** Creates a group, whose members are each other's contacts and members of its room. */
+    readonly create: (input: {
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The room of the group, such as design. It is created for members only, unless it exists. */
+      readonly room?: string | undefined;
+    }) => Promise<{
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The workers or nodes that have not answered, and whose part is missing. */
+      readonly silent: readonly string[];
+      /** The room that the change has reached too. */
+      readonly room?: string | undefined;
+      /** What to check in the room. */
+      readonly warning?: string | undefined;
+    }>;
+    /** Gives a group another room, or none, and admits its members there. The former room keeps its members. */
+    readonly setRoom: (input: {
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The room of the group, such as design. It is created for members only, unless it exists. */
+      readonly room?: string | undefined;
+    }) => Promise<{
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The workers or nodes that have not answered, and whose part is missing. */
+      readonly silent: readonly string[];
+      /** The room that the change has reached too. */
+      readonly room?: string | undefined;
+      /** What to check in the room. */
+      readonly warning?: string | undefined;
+    }>;
+    /** Removes a group, and revokes its invitations. Its room stays, with its members. */
+    readonly remove: (input: {
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+    }) => Promise<{
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The workers or nodes that have not answered, and whose part is missing. */
+      readonly silent: readonly string[];
+    }>;
+    /** Adds an account to a group and to the members of the group's room. */
+    readonly addMember: (input: {
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+    }) => Promise<{
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The address of the account. */
+      readonly account: string;
+      /** The workers or nodes that have not answered, and whose part is missing. */
+      readonly silent: readonly string[];
+      /** The room that the change has reached too. */
+      readonly room?: string | undefined;
+      /** What to check in the room. */
+      readonly warning?: string | undefined;
+    }>;
+    /** Takes an account out of a group, and out of its room unless it has another right to be there. */
+    readonly removeMember: (input: {
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+    }) => Promise<{
+      /** The name of the group, as contact lists show it. */
+      readonly group: string;
+      /** The address of the account. */
+      readonly account: string;
+      /** The workers or nodes that have not answered, and whose part is missing. */
+      readonly silent: readonly string[];
+      /** The room that the change has reached too. */
+      readonly room?: string | undefined;
+      /** What to check in the room. */
+      readonly warning?: string | undefined;
     }>;
   };
   /** The operations on the sessions. */
@@ -216,6 +424,8 @@ export interface ServerAdmin {
       readonly name?: string | undefined;
       /** An account that the invitee gets as a contact, and that the landing page names as the inviter. */
       readonly contact?: string | undefined;
+      /** A group that the invitee joins, with its room. */
+      readonly group?: string | undefined;
       /** For how many days the link is valid; invitations.days by default. */
       readonly days?: number | undefined;
     }) => Promise<{
@@ -249,6 +459,8 @@ export interface ServerAdmin {
         readonly name?: string | undefined;
         /** The invitee's first contact. */
         readonly contact?: string | undefined;
+        /** The group that the invitee joins. */
+        readonly group?: string | undefined;
       }[];
       /** How many items all pages have together. */
       readonly total: number;
@@ -286,7 +498,8 @@ export interface ServerAdmin {
       /** The value of "after" for the next page. The last page has none. */
       readonly next?: string | undefined;
     }>;
-    /** Creates a persistent room. It has no owner until you set one. */
+    /** Creates a persistent room. It has no owner until you set one. A room for members only allows
+     *  encryption, unless you set "whois". */
     readonly create: (input: {
       /** The room, as lobby or lobby\@rooms.example.org. */
       readonly room: string;
@@ -403,10 +616,37 @@ export interface ServerAdmin {
     }) => Promise<{
       /** The items of this page. */
       readonly items: readonly {
-        /** The address of the user. */
+        /** The address of the user, or a domain that stands for all its users. */
         readonly account: string;
         /** What the user is in the room. */
         readonly affiliation: 'owner' | 'admin' | 'member' | 'none' | 'outcast';
+        /** Set if the user is of this server, and has no account. */
+        readonly isMissing?: boolean | undefined;
+      }[];
+      /** How many items all pages have together. */
+      readonly total: number;
+      /** The value of "after" for the next page. The last page has none. */
+      readonly next?: string | undefined;
+    }>;
+    /** Lists who is in a room now, by nick. */
+    readonly occupants: (input: {
+      /** The room, as lobby or lobby\@rooms.example.org. */
+      readonly room: string;
+      /** Where the page begins: the value of "next" in the page before it. */
+      readonly after?: string | undefined;
+      /** The most items of a page. Default: `50`. */
+      readonly limit?: number | undefined;
+    }) => Promise<{
+      /** The items of this page. */
+      readonly items: readonly {
+        /** The name in the room. */
+        readonly nick: string;
+        /** The address of the user. */
+        readonly account: string;
+        /** moderator, participant or visitor. */
+        readonly role: string;
+        /** owner, admin, member or none. */
+        readonly affiliation: string;
       }[];
       /** How many items all pages have together. */
       readonly total: number;
@@ -417,15 +657,19 @@ export interface ServerAdmin {
     readonly setMember: (input: {
       /** The room, as lobby or lobby\@rooms.example.org. */
       readonly room: string;
-      /** The user, as juliet or as an address of any server. */
+      /** The user, as juliet or juliet\@example.org, or a whole domain, as \@example.org. */
       readonly account: string;
       /** "none" removes a member, and "outcast" bans the user. */
       readonly affiliation: 'owner' | 'admin' | 'member' | 'none' | 'outcast';
+      /** Whether a user whose account is created later may become an owner or an admin. */
+      readonly allowMissing?: boolean | undefined;
     }) => Promise<{
       /** The address of the room. */
       readonly room: string;
-      /** The address of the user. */
+      /** The address of the user, or a domain that stands for all its users. */
       readonly account: string;
+      /** Why this may not be whom you meant. */
+      readonly warning?: string | undefined;
     }>;
     /** Removes the occupants of a room, and deletes it with its archive. */
     readonly destroy: (input: {
@@ -589,11 +833,11 @@ export interface ServerAdmin {
       }[];
       /** How many messages all pages have together: at most 200. */
       readonly total: number;
-      /** Whether more messages match than the pages have. */
+      /** Whether more messages may match than the pages have. */
       readonly hasMore: boolean;
       /** Since when all failures are known. */
       readonly failuresSince: string;
-      /** Since when all stored messages are known. */
+      /** Since when it is known why messages were stored. */
       readonly storedSince: string;
       /** Since when deliveries are known. */
       readonly deliveriesSince: string;
@@ -601,6 +845,8 @@ export interface ServerAdmin {
       readonly silent: readonly string[];
       /** The value of "after" for the next page. The last page has none. */
       readonly next?: string | undefined;
+      /** Why stored messages are missing. */
+      readonly warning?: string | undefined;
     }>;
   };
   /** The operations on the server. */
@@ -649,6 +895,20 @@ export interface ServerAdmin {
           }
         | undefined;
     }>;
+    /** Runs the checks of waystate check with the configuration in use. It may take ten seconds. */
+    readonly check: () => Promise<{
+      /** The results. */
+      readonly findings: readonly {
+        /** Configuration, Certificate, DNS, Store, LDAP or Proxy. */
+        readonly subject: string;
+        /** error: users are kept out, or the next start fails. */
+        readonly level: 'ok' | 'warning' | 'error';
+        /** What was found. */
+        readonly text: string;
+        /** What to do. */
+        readonly fix?: string | undefined;
+      }[];
+    }>;
     /** Lists the latest warnings and errors of the log since the server's start, the newest first. */
     readonly warnings: (input?: {
       /** Where the page begins: the value of "next" in the page before it. */
@@ -664,7 +924,7 @@ export interface ServerAdmin {
         readonly level: 'warn' | 'error';
         /** The sentence of the log. */
         readonly message: string;
-        /** The facts of its last occurrence, such as address=192.0.2.7. The log has more. */
+        /** The cause and the facts of its last occurrence, such as address=192.0.2.7. The log has more. */
         readonly details: string;
         /** How often it was logged. */
         readonly count: number;
@@ -711,6 +971,40 @@ export interface ServerAdmin {
         readonly reported: string;
         /** What the address is reported for. */
         readonly reason: 'spam' | 'abuse';
+      }[];
+      /** How many items all pages have together. */
+      readonly total: number;
+      /** The value of "after" for the next page. The last page has none. */
+      readonly next?: string | undefined;
+    }>;
+    /** Lists the last 5000 administrative actions, newest first. */
+    readonly audit: (input?: {
+      /** Lists only the records that contain this text. */
+      readonly search?: string | undefined;
+      /** Where the page begins: the value of "next" in the page before it. */
+      readonly after?: string | undefined;
+      /** The most items of a page. Default: `50`. */
+      readonly limit?: number | undefined;
+    }) => Promise<{
+      /** The items of this page. */
+      readonly items: readonly {
+        /** When it was done. */
+        readonly at: string;
+        /** Who has done it. */
+        readonly by: string;
+        /** What was done, such as disable-user. */
+        readonly action: string;
+        /** What it was done to. */
+        readonly targets: readonly string[];
+        /** The new values. */
+        readonly details: readonly {
+          /** Such as affiliation. */
+          readonly name: string;
+          /** Its value. */
+          readonly value: string;
+        }[];
+        /** The IP address that the request came from. */
+        readonly ip?: string | undefined;
       }[];
       /** How many items all pages have together. */
       readonly total: number;
@@ -767,13 +1061,26 @@ export interface ServerAdmin {
 /** The verbs of each subject, so that a server starts without loading the operations.
  *  @internal */
 export const verbsBySubject = {
-  accounts: ['list', 'describe', 'add', 'remove', 'disable', 'enable', 'setPassword', 'passwordLink'],
+  accounts: [
+    'list',
+    'describe',
+    'add',
+    'remove',
+    'disable',
+    'enable',
+    'setPassword',
+    'setName',
+    'passwordLink',
+    'passwordLinks',
+    'revokePasswordLink',
+  ],
+  groups: ['list', 'describe', 'members', 'create', 'setRoom', 'remove', 'addMember', 'removeMember'],
   sessions: ['list', 'end'],
   devices: ['list', 'revoke'],
   invitations: ['create', 'list', 'revoke'],
-  rooms: ['list', 'create', 'describe', 'configure', 'members', 'setMember', 'destroy'],
+  rooms: ['list', 'create', 'describe', 'configure', 'members', 'occupants', 'setMember', 'destroy'],
   links: ['list', 'test', 'block', 'unblock', 'blocked'],
   messages: ['explain'],
-  server: ['health', 'warnings', 'clearLoginDelay', 'announce', 'reports'],
+  server: ['health', 'check', 'warnings', 'clearLoginDelay', 'announce', 'reports', 'audit'],
   tokens: ['create', 'list', 'revoke'],
 };

@@ -20,11 +20,13 @@ import { Calls } from './operations/calls.ts';
 import type { OperatedServer } from './operations/operation.ts';
 import { pageHandler } from './pages/handler.ts';
 import type { ServerParts } from './server-parts.ts';
+import { GroupRegistry } from './shared-groups/registry.ts';
+import { StoredGroups } from './shared-groups/stored.ts';
 import type { RunningConsole, SharedWithConsole } from './start-console.ts';
 import { throttleOptionsOf } from './start-runtime.ts';
 
 /** What there is of a server before its ports are open. */
-export interface AdministeredParts extends Pick<EngineParts, 'atStop'> {
+export interface AdministeredParts extends Pick<EngineParts, 'atStop'>, Pick<OperatedServer, 'isEmbedded'> {
   readonly store: OpenedStore;
   readonly engine: Engine;
   readonly log: ReturnType<typeof withWarnings>;
@@ -46,6 +48,7 @@ export async function commandsOf({ admins = [] }: Config): Promise<Pick<CoreConf
 export class Administration {
   readonly countLogin: CountAttempt;
   readonly blocked: BlockedDomains;
+  readonly groups: GroupRegistry;
   readonly #parts: AdministeredParts;
   readonly #machine: MachineState;
   readonly #lastLogins: LastLogins;
@@ -61,13 +64,16 @@ export class Administration {
     const blockList = config.s2s.enabled ? BlockList.of(store, config.domain) : undefined;
     this.countLogin = parts.countLogin ?? throttle;
     this.blocked = new BlockedDomains(blockList, (domains) => order({ type: 'domains.blocked', domains }));
+    this.groups = new GroupRegistry(StoredGroups.of(store, config.domain), log, (groups, names) =>
+      order({ type: 'groups.changed', groups, ...(names && { names }) }),
+    );
     this.#parts = parts;
     this.#config = config;
     this.#machine = parts.machine ?? { warnings: () => log.warnings.list(), clearLoginDelay: throttle.clear };
     this.#lastLogins = new LastLogins(store, log);
     engine.driven.core.observe?.({ ...this.#lastLogins.observer, ...reportKeeper(store, config.domain, log) });
     this.#audit = new AuditTrail(store, config.domain, log);
-    engine.driven.core.observe?.(this.#audit.observer);
+    engine.driven.core.observe?.({ ...this.#audit.observer, ...this.groups.observer });
     atStop(() => this.#lastLogins.flush());
   }
 
@@ -87,12 +93,21 @@ export class Administration {
 
   /** Answers the queries of other processes from now on.
    *  @returns the server for operations; pass it to {@link begin} when the engine has begun */
-  open(own: ServerParts, certificates: Certificates): OperatedServer {
+  open(own: ServerParts, certificates: Certificates, ldap: OperatedServer['ldap']): OperatedServer {
     const { engine, runtime } = own;
     const data = this.#config.memory ? undefined : this.#config.data;
-    const { blocked } = this;
-    const askNodes = openQueries({ engine, runtime, certificates, data, blocked, machine: this.#machine });
-    const { log } = this.#parts;
+    const { blocked, groups } = this;
+    const askNodes = openQueries({
+      engine,
+      runtime,
+      certificates,
+      data,
+      blocked,
+      groups,
+      ldap,
+      machine: this.#machine,
+    });
+    const { log, isEmbedded } = this.#parts;
     return {
       ...own,
       config: () => this.#config,
@@ -100,6 +115,9 @@ export class Administration {
       askNodes,
       lastLogins: this.#lastLogins,
       audit: this.#audit,
+      groups,
+      ldap,
+      isEmbedded,
       log,
     };
   }

@@ -3,7 +3,6 @@
  *  (src/runtime/ldap), what groups do (src/core/presence/groups.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { lockOut } from '../core/accounts/changes.ts';
-import type { DisplayNames, Groups } from '../core/groups.ts';
 import { credentialsFrom } from '../core/store/keys.ts';
 import type { NodeStore } from '../core/store/node-operations.ts';
 import { ServerList } from '../core/store/server-list.ts';
@@ -13,6 +12,7 @@ import type { Log } from '../runtime/log.ts';
 import type { LdapSettings } from '../config/config-logins.ts';
 import { makeChange, type ChangedServer } from './control/change-host.ts';
 import type { Engine } from './engine.ts';
+import type { GroupRegistry } from './shared-groups/registry.ts';
 
 /** The server that is kept in step. */
 export interface SyncHost {
@@ -20,8 +20,7 @@ export interface SyncHost {
   readonly store: NodeStore;
   readonly log: Log;
   readonly engine: Pick<Engine, 'isFirst' | 'openSignal'>;
-  /** Takes the groups, whenever they or the names have changed. */
-  readonly regroup: (groups: Groups, names?: DisplayNames) => void;
+  readonly groups: Pick<GroupRegistry, 'setDirectory'>;
 }
 
 /** How often a process looks whether it has missed a snapshot, or has become the one that reads the directory. */
@@ -46,8 +45,8 @@ export class DirectorySync {
   /** The absent users who have logged in since the last round, at any process. */
   readonly #returned: ServerList | undefined;
   #server: ChangedServer | undefined;
-  #configured: Groups = {};
   #snapshot: StoredSnapshot | undefined;
+  #isListed = new Map<string, boolean>();
   #timer: NodeJS.Timeout | undefined;
   /** When the directory is to be read next, by `performance.now()`. */
   #dueAt = 0;
@@ -65,10 +64,14 @@ export class DirectorySync {
     this.#announce = host.engine.openSignal?.('directory', () => void this.#enqueue());
   }
 
-  /** Takes the groups of the configuration. */
-  setGroups(groups: Groups): void {
-    this.#configured = groups;
-    this.#regroup();
+  /** What was wrong in the last round of this process. */
+  get problem(): string | undefined {
+    return this.#host.engine.isFirst?.() === false ? undefined : this.#said;
+  }
+
+  /** Whether the directory had a user at the last round; undefined for an account that is newer. */
+  has(localpart: string): boolean | undefined {
+    return this.#isListed.get(localpart);
   }
 
   /** Takes the stored snapshot, if it is a new one.
@@ -77,7 +80,9 @@ export class DirectorySync {
     const snapshot = await readSnapshot(this.#host.store, this.#host.domain, this.#snapshot?.id);
     if (snapshot === undefined) return;
     this.#snapshot = snapshot;
-    this.#regroup();
+    this.#isListed = new Map(snapshot.users.map(([name]) => [name, true]));
+    for (const name of snapshot.absent) this.#isListed.set(name, false);
+    this.#regroup(snapshot);
   }
 
   /** Reads the directory in the background, now and at each interval.
@@ -172,22 +177,13 @@ export class DirectorySync {
     }
   }
 
-  /** Joins the directory's groups with those of the configuration, in which `@all` means the directory's users. */
-  #regroup(): void {
-    if (this.#snapshot === undefined) return this.#host.regroup(this.#configured);
-    const { users, groups: listed } = this.#snapshot;
-    const everybody = users.map(([name]) => this.#jidOf(name));
-    const groups = new Map<string, readonly string[]>(
-      Object.entries(this.#configured).map(([name, members]) => [
-        name,
-        members.flatMap((member) => (member === '@all' ? everybody : member)),
-      ]),
-    );
+  #regroup({ users, groups }: StoredSnapshot): void {
     // The snapshot may be older than the configuration.
-    for (const [name, members] of this.#settings.groupBase === undefined ? [] : listed)
-      groups.set(name, [...(groups.get(name) ?? []), ...members.map((member) => this.#jidOf(member))]);
-    const names = users.filter(([, shown]) => shown !== '').map(([name, shown]) => [this.#jidOf(name), shown] as const);
-    this.#host.regroup(Object.fromEntries(groups), Object.fromEntries(names));
+    const wanted = this.#settings.groupBase === undefined ? [] : groups;
+    this.#host.groups.setDirectory({
+      users: new Map(users.map(([name, shown]) => [this.#jidOf(name), shown])),
+      groups: Object.fromEntries(wanted.map(([name, members]) => [name, members.map((member) => this.#jidOf(member))])),
+    });
   }
 
   #jidOf(localpart: string): BareJid {

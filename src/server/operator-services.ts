@@ -60,7 +60,14 @@ export async function startOperatorServices(
       ...accountsOf({ ...operated, runtime: { ...server, removeAccount } }, caller),
       // Loaded only here: most servers never perform an operation.
       perform: async (name, input) => (await import('./operations/perform.ts')).perform(operated, caller, name, input),
-      status: async () => ({ ...(await engine.status()), ...(await keyStatus(store, config)) }),
+      async status() {
+        const [status, keys, ofLogins] = await Promise.all([
+          engine.status(),
+          keyStatus(store, config),
+          operated.ldap?.problem(),
+        ]);
+        return { ...status, ...keys, problems: status.problems.concat(ofLogins ?? []) };
+      },
     },
     data,
   ).catch((error: unknown) => {

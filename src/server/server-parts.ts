@@ -1,14 +1,15 @@
 /** The parts of a started server that backend code and operations work with. @module */
-import type { Credentials, Store } from '../core/store/store.ts';
+import type { Credentials } from '../core/store/store.ts';
 import type { Driver } from '../runtime/driver/driver.ts';
 import type { RunningServer } from '../runtime/server.ts';
+import type { OpenedStore } from './data/store.ts';
 import type { Engine } from './engine.ts';
 
 /** The parts of a started server. */
 export interface ServerParts {
   readonly runtime: RunningServer;
   readonly engine: Engine;
-  readonly store: Store;
+  readonly store: OpenedStore;
   readonly feed: Driver['feed'];
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
 }

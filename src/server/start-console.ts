@@ -2,9 +2,11 @@
 import type { Config } from '../config/config.ts';
 import type { ConsoleSettings } from '../config/config-console.ts';
 import type { ConsoleHost } from '../console/host.ts';
+import { Refusal } from '../console/http.ts';
 import { openConsole, type ConsoleListener } from '../console/listener.ts';
 import type { ServerOptions } from '../runtime/server.ts';
 import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
+import { outageOf, unlessOutage } from './monitoring/store-outage.ts';
 import { BackendError } from './operations/backend-error.ts';
 import type { OperatedServer } from './operations/operation.ts';
 
@@ -53,6 +55,17 @@ async function hostOf(server: OperatedServer, shared: SharedWithConsole): Promis
     log: server.log,
     operations: operationsByName,
     admins: () => server.config().admins ?? [],
+    async awaitStore(work, isStranger) {
+      try {
+        return await unlessOutage(server.store, work);
+      } catch (error) {
+        if (error instanceof Refusal) throw error;
+        const outage = error instanceof BackendError ? error.message : await outageOf(server.store);
+        if (outage === undefined) throw error;
+        const cause = isStranger ? 'The database does not answer.' : outage;
+        throw new Refusal('service-unavailable', `${cause} Until it is back, no login can be checked.`);
+      }
+    },
     async perform(caller, name, input) {
       try {
         return { output: await perform(server, caller, name, input) };

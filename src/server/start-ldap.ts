@@ -20,6 +20,18 @@ export interface LdapHost extends Omit<SyncHost, 'store'> {
   readonly server: Promise<ChangedServer>;
 }
 
+export interface RunningLdap {
+  readonly authenticator: Authenticator;
+  readonly sync: DirectorySync | undefined;
+  /** Why nobody can log in now, in a sentence. */
+  problem(): Promise<string | undefined>;
+  /** Whether the directory lets each of these accounts in; undefined where it doesn't say. */
+  admits(accounts: readonly string[]): Promise<readonly (boolean | undefined)[]>;
+}
+
+/** Less than `waystate status` waits for a server. */
+const longestProbeMs = 15_000;
+
 /** Reads the files that the settings name.
  *  @throws (rejects) when a file can't be read or is wrong, or the filter is malformed */
 export async function directoryOf(settings: LdapSettings): Promise<Directory> {
@@ -34,10 +46,7 @@ export async function directoryOf(settings: LdapSettings): Promise<Directory> {
 /** Makes the authenticator and, with `ldap.sync`, the synchronization, which has the stored groups already. A directory
  *  that is down doesn't stop the start, and gets a line in the log.
  *  @throws (rejects) as {@link directoryOf} does, and when the store fails */
-export async function startLdap(
-  settings: LdapSettings,
-  host: LdapHost,
-): Promise<{ readonly authenticator: Authenticator; readonly sync: DirectorySync | undefined }> {
+export async function startLdap(settings: LdapSettings, host: LdapHost): Promise<RunningLdap> {
   const { store, log } = host;
   const { timeoutMs } = settings;
   const directory = await directoryOf(settings);
@@ -59,7 +68,22 @@ export async function startLdap(
       await sync?.noteLogin(account);
     },
   });
-  return { authenticator, sync };
+  return {
+    authenticator,
+    sync,
+    problem: () =>
+      directory.probe(AbortSignal.timeout(Math.min(timeoutMs, longestProbeMs))).then(
+        () => undefined,
+        (error: Error) => `Nobody can log in: ${error.message}`,
+      ),
+    async admits(accounts) {
+      const names = accounts.map((account) => account.slice(0, account.indexOf('@')));
+      const unknown = names.filter((name) => sync?.has(name) === undefined);
+      const asking = unknown.length === 0 ? undefined : directory.lookUp(unknown, AbortSignal.timeout(timeoutMs));
+      const found = await asking?.catch(() => undefined);
+      return names.map((name) => sync?.has(name) ?? found?.get(name));
+    },
+  };
 }
 
 async function authoritiesIn(file: string): Promise<string> {

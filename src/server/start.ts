@@ -2,7 +2,7 @@
 import type { Cluster } from '../cluster/node/cluster.ts';
 import type { Feature } from '../core/kernel/feature.ts';
 import type { Observer } from '../core/kernel/observer.ts';
-import type { DisplayNames, Groups } from '../core/groups.ts';
+import type { Groups } from '../core/groups.ts';
 import type { AnyOrder } from '../core/input.ts';
 import { keepsNotes } from '../core/shards.ts';
 import type { WorkerAddress } from '../runtime/bosh/relay.ts';
@@ -102,6 +102,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(await coreConfigOf(config, cluster?.secret)),
     ...(await commandsOf(config)),
     ...(files && { files: files.core }),
+    ...('keepsNodes' in store && { storesGroups: true }),
     ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
   };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
@@ -126,15 +127,16 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     feed(latest);
   };
   const { countLogin, machine } = surroundings;
-  const administration = new Administration(config, { store, engine, log, order, countLogin, machine, atStop });
-  const regroup = (groups: Groups, names?: DisplayNames): void =>
-    order({ type: 'groups.changed', groups, ...(names && { names }) });
-  const ldapHost = { domain: config.domain, store, log, engine, regroup, server: administration.operated };
+  const administered = { store, engine, log, order, countLogin, machine, atStop, isEmbedded: program !== undefined };
+  const administration = new Administration(config, administered);
+  const { groups: registry, operated: ready } = administration;
+  const ldapHost = { domain: config.domain, store, log, engine, groups: registry, server: ready };
   const ldap = config.ldap && await (await import('./start-ldap.ts')).startLdap(config.ldap, ldapHost);
-  const setGroups = (read: Groups): void => (ldap?.sync ? ldap.sync.setGroups(read) : regroup(read));
+  const setGroups = (read: Groups): void => registry.setConfigured(read);
   const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
   // Before the core recovers: restored sessions have their groups' members as contacts already.
   await groups.read();
+  await registry.read();
   // Likewise, or what a former core has left would go to a blocked domain.
   await administration.blocked.read();
   const onDriver: Engine['driven']['onDriver'] = (driver) => {
@@ -160,10 +162,11 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   files?.listen(server.addresses);
 
   const { deriveCredentials } = options;
-  const operated = administration.open({ runtime: server, engine, store, feed, deriveCredentials }, certificates);
+  const operated = administration.open({ runtime: server, engine, store, feed, deriveCredentials }, certificates, ldap);
   await engine.begin?.();
   if (cluster !== undefined) atStop(administration.blocked.keep(log));
   atStop(groups.keep());
+  atStop(registry.keep(cluster !== undefined));
   if (ldap?.sync) atStop(ldap.sync.keep(operated));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
   administration.begin(operated);

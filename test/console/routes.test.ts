@@ -23,6 +23,7 @@ const host: ConsoleHost = {
   mapAddress: undefined,
   operations: operationsByName,
   admins: () => [],
+  awaitStore: (work) => work,
   perform: () => Promise.reject(new Error('unused')),
 };
 const routes = routesOf(host, new Callers(host, new URL('http://localhost')), undefined);

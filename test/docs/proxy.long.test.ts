@@ -132,7 +132,7 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
     expect(links).toMatchObject([{ href: `wss://example.org:${proxy}/xmpp-websocket` }, { href: bosh }]);
 
     const [landing = ''] = /http\S+/.exec((await command('invite', '--no-qr')).stderr) ?? [];
-    const form = 'username=romeo&password=secret&repeated=secret';
+    const form = 'username=romeo&password=nightingale&repeated=nightingale';
     expect(await curl('--data', form, landing)).toContain('Your account is ready');
 
     expect(await curl('-X', 'OPTIONS', '-w', '%{http_version}', bosh)).toBe('2');
@@ -185,6 +185,7 @@ test.runIf(!lacking || process.env['WAYSTATE_REQUIRE_ALL'])(
     const log: Record<string, unknown>[] = JSON.parse(server.logged());
     expect(log.filter(({ msg }) => msg === 'administrative action')).toMatchObject([
       { by: 'command line', action: 'create-account' },
+      { by: 'romeo@example.org', action: 'accept-invitation' },
       { address: '127.0.0.2', action: 'delete-motd', by: expect.stringContaining('juliet@example.org/') },
       { by: 'command line', action: 'disable-user', targets: ['juliet@example.org'] },
       { by: 'command line', action: 'reenable-user' },

@@ -1,7 +1,7 @@
 /** Requests between users who share no presence, and the default that depends on the store (decision 0040). Not here:
  *  PostgreSQL, workers, nodes and the commands (test/cli/data/origin.long.test.ts). @module */
 import { expect, test } from 'vitest';
-import { checkStore } from '../../src/cli/check/store.ts';
+import { checkStore } from '../../src/server/check/store.ts';
 import { loadConfig } from '../../src/config/config.ts';
 import type { Store } from '../../src/core/store/store.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';

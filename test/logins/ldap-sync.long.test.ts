@@ -1,7 +1,7 @@
 /** Accounts, display names and groups from Debian's slapd. @module */
 import { Attribute, Change, Client } from 'ldapts';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { checkLdap } from '../../src/cli/check/ldap.ts';
+import { checkLdap } from '../../src/server/check/ldap.ts';
 import { secret, withNodes } from '../cluster/network/suite.ts';
 import { patience, Served } from '../cluster/workers/serving.ts';
 import { nameAt, pair } from '../operators/pair.ts';

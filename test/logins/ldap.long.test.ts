@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { Attribute, Change, Client } from 'ldapts';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { checkLdap } from '../../src/cli/check/ldap.ts';
+import { checkLdap } from '../../src/server/check/ldap.ts';
 import { parseConfig } from '../../src/config/config.ts';
 import { createServer as createEmbedded } from '../../src/embedded/create-server.ts';
 import { directoryOf } from '../../src/server/start-ldap.ts';

@@ -1,7 +1,6 @@
 /** The operations on accounts, judged by what their users read. @module */
 import { expect, test } from 'vitest';
 import type { Store } from '../../src/core/store/store.ts';
-import { perform } from '../../src/server/operations/perform.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { withConsole } from '../console/client.ts';
 import { run } from '../core/features/commanding.ts';

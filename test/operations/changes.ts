@@ -27,6 +27,7 @@ export interface Row {
 const [account, nobody, room] = ['NAME@localhost', 'no-NAME@localhost', 'NAME@rooms.localhost'];
 const [password, domain] = ['a new password', 'NAME.test'];
 const shutOut = { password: 'none', token: 'void', link: 'void' };
+const group = 'NAME';
 const library = 'server.accounts and rooms';
 
 export const rows: readonly Row[] = [
@@ -129,6 +130,48 @@ export const rows: readonly Row[] = [
     change: ['links.unblock', { domain }],
     record: `unblock-domain ${domain}`,
     shows: ['links.blocked', {}, 'lacks', domain],
+  },
+  {
+    change: ['accounts.revokePasswordLink', { account }],
+    record: `revoke-password-link ${account}`,
+    user: { link: 'void' },
+  },
+  {
+    change: ['accounts.setName', { account, name: 'Jane NAME' }],
+    record: `set-display-name ${account} name=Jane NAME`,
+    shows: ['accounts.list', { search: 'Jane NAME' }, 'has', account],
+  },
+  {
+    change: ['groups.create', { group }],
+    record: 'create-group NAME room=none',
+    shows: ['groups.list', {}, 'has', group],
+  },
+  {
+    before: [['groups.create', { group }]],
+    change: ['groups.setRoom', { group, room }],
+    record: `set-group-room NAME room=${room}`,
+    shows: ['groups.describe', { group }, 'has', room],
+  },
+  {
+    before: [['groups.create', { group }]],
+    change: ['groups.remove', { group }],
+    record: 'remove-group NAME',
+    shows: ['groups.list', {}, 'lacks', group],
+  },
+  {
+    before: [['groups.create', { group }]],
+    change: ['groups.addMember', { group, account }],
+    record: `add-group-member NAME ${account}`,
+    shows: ['groups.members', { group }, 'has', account],
+  },
+  {
+    before: [
+      ['groups.create', { group }],
+      ['groups.addMember', { group, account }],
+    ],
+    change: ['groups.removeMember', { group, account }],
+    record: `remove-group-member NAME ${account}`,
+    shows: ['groups.members', { group }, 'lacks', account],
   },
   { change: ['server.clearLoginDelay', { ip: '192.0.2.1' }], record: 'clear-login-delay 192.0.2.1' },
   { change: ['server.announce', { text: 'Peace' }], record: 'announce' },

@@ -52,6 +52,36 @@ test('a room is created, given members, configured and destroyed', async () => {
   ).toBe('add-user create-room create-room configure-room set-room-member set-room-member destroy-room');
 });
 
+test('a name that may mean somebody else is refused, or gets a warning', async () => {
+  const { admin } = await administered();
+  await admin.accounts.add({ account: 'j.doe' });
+  await admin.rooms.create({ room: 'hall' });
+  const steps = [
+    [{ account: 'ana', affiliation: 'admin' }, /^There is no account ana@localhost. Check/],
+    [{ account: 'ana', affiliation: 'member' }, /^ana@localhost: There is no account/],
+    [{ account: 'ana', affiliation: 'owner', allowMissing: true }, /^ana@localhost: There is no account/],
+    [{ account: 'anna', affiliation: 'none' }, /^anna@localhost: .* none of the room's lists/],
+    [{ account: 'spam.test', affiliation: 'outcast' }, /Write @spam.test for the domain/],
+    [{ account: 'j.doe', affiliation: 'member' }, /^j.doe@localhost: $/],
+    [{ account: '@j.doe', affiliation: 'outcast' }, /^j.doe: $/],
+    [{ account: 'j.doe', affiliation: 'none' }, /^j.doe is a domain and an account/],
+  ] as const;
+  for (const [input, expected] of steps) {
+    const answer = admin.rooms.setMember({ room: 'hall', ...input });
+    expect(
+      await answer.then(
+        ({ account, warning = '' }) => `${account}: ${warning}`,
+        ({ message }: Error) => message,
+      ),
+    ).toMatch(expected);
+  }
+  expect((await admin.rooms.members({ room: 'hall' })).items).toEqual([
+    { account: 'ana@localhost', affiliation: 'owner', isMissing: true },
+    { account: 'j.doe', affiliation: 'outcast' },
+    { account: 'j.doe@localhost', affiliation: 'member' },
+  ]);
+});
+
 test('an announcement reaches every session as text', async () => {
   const { admin, prince, online } = await administered();
   const juliet = await online('juliet');

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { performAt } from '../../src/server/control/control.ts';
 import { ownerOf } from '../../src/stores/sqlite/owner.ts';
 import { Served, nameAt, until } from '../cluster/workers/serving.ts';
+import { Connection } from '../world/connection.ts';
 import { command } from './administered.ts';
 
 test('operations reach the accounts and rooms of both workers', async () => {
@@ -32,4 +33,28 @@ test('operations reach the accounts and rooms of both workers', async () => {
         .sort(),
     )
     .toEqual(['add-user', 'add-user', 'announce', 'create-room', 'create-room']);
+
+  await performAt(control, 'groups.create', { group: 'House', room: 'house' });
+  for (const [shard, client] of clients.entries())
+    expect((await command(client, 'groups.addMember', { group: 'House', account: names[shard]! })).status).toBe(
+      'completed',
+    );
+  const { uri } = (await performAt(control, 'invitations.create', { group: 'House' })) as { uri: string };
+  const invitee = await Connection.open(String((await served.addresses)['c2s']), 'plain');
+  onTestFinished(() => invitee.drop());
+  await invitee.openStream();
+  await invitee.ask(`<iq type="set" id="a"><preauth xmlns="urn:xmpp:pars:0" token="${uri.slice(-32)}"/></iq>`);
+  const fields = '<username>paris</username><password>secret</password>';
+  await invitee.ask(`<iq type="set" id="b"><query xmlns="jabber:iq:register">${fields}</query></iq>`);
+  for (const client of clients) {
+    const colleagues = async () => {
+      client.send('<iq type="get" id="colleagues"><query xmlns="jabber:iq:roster"/></iq>');
+      return String(await until(client, 'id="colleagues"')).match(/<group>House/g)?.length;
+    };
+    await expect.poll(colleagues).toBe(2);
+  }
+  expect(await performAt(control, 'rooms.members', { room: 'house' })).toMatchObject({ total: 3 });
+  await expect
+    .poll(() => performAt(control, 'server.audit', { search: 'accept-invitation' }))
+    .toMatchObject({ total: 1 });
 });

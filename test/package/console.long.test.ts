@@ -227,5 +227,17 @@ describe.runIf(isInstalled)('the console in Chromium', () => {
     await act(page, 'Make a password link');
     const landing = await browser.open(await page.getByLabel('Link', { exact: true }).inputValue());
     expect(await landing.getByLabel('Your chat address').inputValue()).toBe('peter@localhost');
+    await button(page, 'Close').click();
+    await act(page, 'Revoke: peter@localhost');
+    await shows('No password link is open.');
+    await act(page, 'Set the display name', { Name: 'Simon Catling' });
+    await shows('Saved the display name.');
+
+    await follow(page, 'Groups');
+    await act(page, 'Create a group', { Name: 'Cooks/Servants', Room: 'kitchen' });
+    await act(page, 'Add a member', { Account: 'peter' });
+    await shows('Simon Catling');
+    await follow(page, 'Audit');
+    await shows('add-group-member');
   });
 });

@@ -43,11 +43,11 @@ test.runIf(isInstalled)(`a relative signs up on a phone, and her uploads run no 
   const stores = await page.getByRole('link').allInnerTexts();
   expect(stores).toEqual(['Google Play', 'F-Droid (free)', 'Open in the app']);
   await page.getByLabel('Choose a user name').fill('Juliet');
-  await send('secret');
+  await send('a long secret');
   await expect.poll(() => page.locator('input:focus[aria-invalid]').inputValue()).toBe('Juliet');
   await lookAt(page, 'refused', 'You are invited to chat');
   await page.getByLabel('Choose a user name').fill('Angelica');
-  await send('secret');
+  await send('a long secret');
   await lookAt(page, 'created', 'Your account is ready');
   await page.goto(url);
   await lookAt(page, 'used', 'This invitation no longer works');

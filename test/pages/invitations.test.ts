@@ -56,6 +56,10 @@ test('a refused form says why beside the field, and uses nothing up', async () =
     [[url, 'romeo@mail.example'], '422 username: Type only a name, without @.'],
     [[url, 'r'.repeat(1024)], "422 username: This name can't be used."],
     [[url, 'romeo', ''], '422 password: Please choose a password.'],
+    ...['1', 'seven 7', ' '.repeat(8), '🌹'.repeat(4)].map((short): (typeof rows)[number] => [
+      [url, 'romeo', short],
+      '422 password: This password is too short.',
+    ]),
     [[url, 'romeo', 'secret', 'secert'], '422 password: The two passwords differ.'],
     [[url, 'romeo', 'a\u0007'], '422 password: This password has a character'],
     [[url, 'romeo', 'ü'.repeat(1000)], '422 password: This password is too long.'],
@@ -69,7 +73,7 @@ test('a refused form says why beside the field, and uses nothing up', async () =
   expect(source).not.toMatch(/<script|hunter2/);
 
   expect([await submit(url, 'Straße'), await submit(named, 'paris@localhost')]).toEqual([gists.created, gists.created]);
-  expect([(await logIn('strasse')).jid, (await logIn('paris')).jid]).toEqual([
+  expect([(await logIn('strasse', 'a long secret')).jid, (await logIn('paris', 'a long secret')).jid]).toEqual([
     'strasse@localhost/visit',
     'paris@localhost/visit',
   ]);
@@ -125,7 +129,7 @@ test.each(['item.write', 'account.create', 'item.remove'])(
     state = 'well';
     expect(await submit(url, 'romeo')).toBe(isCreated ? gists.noInvitation : gists.created);
     expect(await submit(url, 'tybalt')).toBe(gists.noInvitation);
-    await logIn('romeo');
+    await logIn('romeo', 'a long secret');
     expect(await server.accounts.list()).toEqual(['juliet@localhost', 'romeo@localhost']);
   },
 );
@@ -172,7 +176,7 @@ test('on two nodes, forms and clients that use one invitation at once create one
 
   const twice = (await links({ contact: eastern })).urls.map((url) => submit(url, western));
   expect(await Promise.all(twice)).toContain(gists.created);
-  const romeo = await Visitor.logIn(east.server.addresses.c2sTls!, western, 'secret');
+  const romeo = await Visitor.logIn(east.server.addresses.c2sTls!, western, 'a long secret');
   await expect.poll(() => rosterOf(romeo)).toEqual([`${eastern}@localhost both`]);
 
   const { uri, urls } = await links({});

@@ -12,14 +12,15 @@ test('a link sets a password once, ends the old sessions, and is in neither the 
   const { log, logIn, passwordLink } = await serve({ data });
   const url = await passwordLink('Juliet@localhost');
   expect([await gistOf(url), await gistOf(url)]).toEqual([gists.choose, gists.choose]);
+  expect(await submit(url, '', '1')).toContain('422 password: This password is too short');
   expect(await submit(url, '', 'one', 'other')).toContain('422 password: The two passwords differ');
   const phone = await logIn('juliet');
 
-  const answers = await Promise.all(['first', 'second'].map((password) => submit(url, '', password)));
+  const answers = await Promise.all(['the first', 'the second'].map((password) => submit(url, '', password)));
   expect(answers.toSorted()).toEqual([gists.changed, gists.noLink]);
   expect(String(await phone.until((element) => element.name.endsWith('error')))).toContain('<reset');
   await expect(logIn('juliet')).rejects.toThrow('not-authorized');
-  await logIn('juliet', answers[0] === gists.changed ? 'first' : 'second');
+  await logIn('juliet', answers[0] === gists.changed ? 'the first' : 'the second');
   expect(await gistOf(url)).toBe(gists.noLink);
 
   const stored = readdirSync(data).filter((name) => name.startsWith('waystate.db'));
@@ -71,8 +72,11 @@ test('a link is for one account, whatever its name', async () => {
   await Promise.all(['..', 'ро%2f?#'].map((name) => server.accounts.create(name, 'secret')));
   const [own, dots, odd] = [await passwordLink(), await passwordLink('..'), await passwordLink('ро%2f?#')];
   expect(await submit(own.slice(0, -32) + dots.slice(-32), '', 'stolen')).toBe(gists.noLink);
-  expect([await submit(dots, 'juliet', 'new'), await submit(odd, '', 'new')]).toEqual([gists.changed, gists.changed]);
-  await Promise.all([logIn('..', 'new'), logIn('ро%2f?#', 'new'), logIn('juliet')]);
+  expect([await submit(dots, 'juliet', 'a new one'), await submit(odd, '', 'a new one')]).toEqual([
+    gists.changed,
+    gists.changed,
+  ]);
+  await Promise.all([logIn('..', 'a new one'), logIn('ро%2f?#', 'a new one'), logIn('juliet')]);
 });
 
 test('there is no link without an HTTP port, and with ldap not even an earlier one', async () => {

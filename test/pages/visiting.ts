@@ -65,7 +65,7 @@ export function visit(url: string, given: { method?: string; body?: string; head
 }
 
 /** Submits the form of a page, and gives the gist of the answer. */
-export async function submit(url: string, username: string, password = 'secret', repeated = password) {
+export async function submit(url: string, username: string, password = 'a long secret', repeated = password) {
   return (await visit(url, { body: String(new URLSearchParams({ username, password, repeated })) })).gist;
 }
 

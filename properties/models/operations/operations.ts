@@ -88,6 +88,29 @@ const setBlocked: Step = async (state, name) => {
   state.isBlocked = name === 'links.block';
 };
 
+const linkAndRevoke: Step = async (state) => {
+  const { config, disk } = state.site;
+  const refusal = state.account?.isDisabled ? 'not-allowed' : unless(state.account);
+  const made = await state.operate('accounts.passwordLink', { account }, refusal);
+  for (const expected of made === undefined ? [] : [account, undefined]) {
+    const link = await findPasswordLink(disk.direct, config, new URL(made?.['url'] as string).pathname);
+    state.run.expect('the account of the link', link?.account, expected);
+    await state.operate('accounts.revokePasswordLink', { account }, unless(expected));
+  }
+};
+
+const changeGroup: Step = async (state, name) => {
+  const refusal = name === 'groups.create' ? state.group !== undefined && 'conflict' : unless(state.group);
+  if (await state.operate(name, { group: 'House' }, refusal))
+    state.group = name === 'groups.remove' ? undefined : (state.group ?? { hasRomeo: false });
+};
+
+const setGroupMember: Step = async (state, name) => {
+  const hasRomeo = name === 'groups.addMember';
+  const refusal = unless(hasRomeo ? state.group : state.group?.hasRomeo);
+  if (await state.operate(name, { group: 'House', account: 'romeo' }, refusal)) state.group = { hasRomeo };
+};
+
 /** By the name of the operation, or `control.` and the name of the call. A test compares the names with the source. */
 export const steps: Readonly<Record<string, Step>> = {
   'accounts.add': setPassword,
@@ -95,16 +118,16 @@ export const steps: Readonly<Record<string, Step>> = {
   'accounts.disable': setDisabled,
   'accounts.enable': setDisabled,
   'accounts.remove': remove,
-  async 'accounts.passwordLink'(state, name) {
-    const { config, disk } = state.site;
-    const made = await state.operate(
-      name,
-      { account },
-      state.account?.isDisabled ? 'not-allowed' : unless(state.account),
-    );
-    const link = made && (await findPasswordLink(disk.direct, config, new URL(made['url'] as string).pathname));
-    state.run.expect('the account of the link', link?.account, made && account);
+  'accounts.passwordLink': linkAndRevoke,
+  'accounts.revokePasswordLink': linkAndRevoke,
+  async 'accounts.setName'(state, name, random) {
+    await state.operate(name, { account: 'romeo', name: (state.displayName = random.pick(NAMES)) });
   },
+  'groups.create': changeGroup,
+  'groups.setRoom': changeGroup,
+  'groups.remove': changeGroup,
+  'groups.addMember': setGroupMember,
+  'groups.removeMember': setGroupMember,
   'control.add': setPassword,
   'control.changePassword': setPassword,
   'control.setDisabled': setDisabled,

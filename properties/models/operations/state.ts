@@ -20,6 +20,9 @@ export class State extends Stage {
   /** Juliet's account. Her devices know one password. */
   account: { isDisabled: boolean; isPasswordKnown: boolean } | undefined = { isDisabled: false, isPasswordKnown: true };
   room: { name: string; membersOnly: boolean; affiliation: string } | undefined;
+  /** Whether Romeo is in the one group, and his display name. */
+  group: { hasRomeo: boolean } | undefined;
+  displayName: string | undefined;
   isBlocked = false;
   hasFailedLogins = false;
   /** The devices that have a session, and those that have a token. */
@@ -73,10 +76,14 @@ export class State extends Stage {
     };
     const sessions = [...this.connected].map(({ jid }) => `${jid} connected tcp 192.0.2.1`);
     const devices = [...this.withToken].map((device) => (this.connected.has(device) ? device.jid : 'undefined'));
-    const accounts = [account && `${JULIET} ${account.isDisabled} false`, `romeo@${DOMAIN} false false`];
+    const accounts = [
+      account && `${JULIET} ${account.isDisabled} false undefined`,
+      `romeo@${DOMAIN} false false ${this.displayName}`,
+    ];
     const members = room?.affiliation === 'none' ? [] : [`${JULIET} ${room?.affiliation}`];
     const lists = [
-      expect('accounts.list', 'account isDisabled isAdmin', accounts),
+      expect('accounts.list', 'account isDisabled isAdmin name', accounts),
+      expect('groups.list', 'members', [this.group && `${Number(this.group.hasRomeo)}`]),
       expect('sessions.list', 'session state transport ip', sessions),
       account && expect('devices.list', 'session', devices, { account: JULIET }),
       expect('rooms.list', 'room name', [room && `${ROOM} ${room.name}`]),

@@ -17,6 +17,8 @@ import type { Engine } from '../../../src/server/engine.ts';
 import { openQueries } from '../../../src/server/monitoring/queries.ts';
 import { Calls } from '../../../src/server/operations/calls.ts';
 import type { OperatedServer } from '../../../src/server/operations/operation.ts';
+import { GroupRegistry } from '../../../src/server/shared-groups/registry.ts';
+import { StoredGroups } from '../../../src/server/shared-groups/stored.ts';
 import type { EventLoop } from './event-loop.ts';
 
 interface Process extends Pick<OperatedServer, 'store' | 'log'> {
@@ -45,14 +47,18 @@ export function operatedOf({ config, core, driver, throttle, store, log, loop, e
   const engine: Partial<Engine> = { driven: { core }, listings: core };
   const parts = { runtime: runtime as RunningServer, engine: engine as Engine, store, feed, deriveCredentials };
   const blockList = BlockList.of(store, config.domain);
+  const groups = new GroupRegistry(StoredGroups.of(store, config.domain), log, (all, names = {}) =>
+    feed({ type: 'groups.changed', groups: all, names }),
+  );
   const askNodes = openQueries({
     ...parts,
     certificates: {} as Certificates,
+    groups,
     data: undefined,
     blocked: new BlockedDomains(blockList, (domains) => feed({ type: 'domains.blocked', domains })),
     machine: { warnings: () => [], clearLoginDelay: throttle.clear },
   });
   const lastLogins = new LastLogins(store, log);
   const audit = new AuditTrail(store, config.domain, log);
-  return { ...parts, config: () => config, calls: new Calls(parts), askNodes, lastLogins, audit, log };
+  return { ...parts, config: () => config, calls: new Calls(parts), askNodes, lastLogins, audit, groups, log };
 }

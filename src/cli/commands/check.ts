@@ -1,14 +1,9 @@
 /** `waystate check`: tests a server's setup without starting a server, and says how to fix what it finds. Not here:
- *  the checks (../check). @module */
+ *  the checks (src/server/check). @module */
+import { checkAll } from '../../server/check/all.ts';
+import { PublicDns } from '../../server/check/dns.ts';
+import { ok, warning, type Finding } from '../../server/check/finding.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';
-import { checkCertificate } from '../check/certificate.ts';
-import { checkDns, PublicDns } from '../check/dns.ts';
-import { ok, warning, type Finding } from '../check/finding.ts';
-import { checkLdap } from '../check/ldap.ts';
-import { checkNamedFiles } from '../check/named-files.ts';
-import { checkPorts } from '../check/ports.ts';
-import { checkProxy } from '../check/proxy.ts';
-import { checkStore } from '../check/store.ts';
 import { loadConfig, type Config, type ConfigArguments } from '../../config/config.ts';
 import { environmentSources } from '../../config/environment.ts';
 import { statusAt } from '../../server/control/control.ts';
@@ -27,18 +22,12 @@ export async function check(args: ConfigArguments, resolver?: string): Promise<O
   const isRunning = await isServed(config);
   const withoutFile = environmentSources(args.env ?? {}).length > 0 ? 'the environment' : 'the defaults';
   const source = ok(`${args.file ?? withoutFile}, for ${config.domain}`);
-  const sections: readonly (readonly [subject: string, findings: readonly Finding[]])[] = [
-    ['Configuration', [source, ...warnings, ...(await checkNamedFiles(config))]],
-    ['Certificate', await checkCertificate(config)],
-    ['DNS', await checkDns(config, dns)],
-    ['Ports', await checkPorts(config, isRunning)],
-    ['Store', await checkStore(config)],
-    ['LDAP', await checkLdap(config)],
-    ['Proxy', await checkProxy(config, dns, isRunning)],
+  const findings = [
+    ...[source, ...warnings].map((finding) => ({ subject: 'Configuration', ...finding })),
+    ...(await checkAll(config, { isRunning, dns })),
   ];
-  const count = (wanted: Finding['level']): number =>
-    sections.flatMap(([, findings]) => findings).filter(({ level }) => level === wanted).length;
-  const lines = sections.flatMap(([subject, findings]) => findings.flatMap((finding) => linesOf(subject, finding)));
+  const count = (wanted: Finding['level']): number => findings.filter(({ level }) => level === wanted).length;
+  const lines = findings.flatMap((finding) => linesOf(finding.subject, finding));
   const summary = `${counted(count('error'), 'error')}, ${counted(count('warning'), 'warning')}.`;
   return { exitCode: count('error') > 0 ? 1 : 0, output: [...lines.map(printable), '', summary].join('\n') };
 }

@@ -13,6 +13,7 @@ import { existing, within } from './account.ts';
 /** The options of the command. */
 export interface InviteOptions {
   readonly contact?: string;
+  readonly group?: string;
   readonly days?: number;
   readonly revoke?: string;
   readonly qr: boolean;

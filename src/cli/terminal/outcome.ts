@@ -22,5 +22,4 @@ export const failed = (complaint: string): Outcome => ({ exitCode: 1, complaint 
 /** The command line itself is wrong. */
 export const misused = (complaint: string): Outcome => ({ exitCode: 2, complaint });
 
-/** A number with its noun. */
-export const counted = (number: number, one: string, many = `${one}s`): string => `${number} ${number === 1 ? one : many}`;
+export { counted } from '../../counted.ts';

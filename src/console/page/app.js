@@ -4,10 +4,13 @@ import { onListKey } from '/inspector/shared/keys.js';
 import { loginView } from './login.js';
 import { currentAddress } from './shared/address.js';
 import { ApiError, request } from './shared/api.js';
+import { heading } from './shared/layout.js';
 import { failure, messageOf } from './shared/loaded.js';
 import { notify } from './shared/notice.js';
 import { accountView } from './views/account.js';
 import { accountsView } from './views/accounts.js';
+import { auditView } from './views/audit.js';
+import { groupView, groupsView } from './views/groups.js';
 import { invitationsView } from './views/invitations.js';
 import { linksView } from './views/links.js';
 import { messagesView } from './views/messages.js';
@@ -27,12 +30,14 @@ import { tokensView } from './views/tokens.js';
 const subjects = new Map([
   ['', { label: 'Overview', view: overviewView }],
   ['accounts', { label: 'Accounts', view: accountsView, itemView: accountView }],
+  ['groups', { label: 'Groups', view: groupsView, itemView: groupView }],
   ['invitations', { label: 'Invitations', view: invitationsView }],
   ['sessions', { label: 'Sessions', view: sessionsView }],
   ['rooms', { label: 'Rooms', view: roomsView, itemView: roomView }],
   ['servers', { label: 'Other servers', view: linksView }],
   ['messages', { label: 'Messages', view: messagesView }],
   ['tokens', { label: 'Tokens', view: tokensView }],
+  ['audit', { label: 'Audit', view: auditView }],
 ]);
 
 /** @param {string} id */
@@ -86,7 +91,8 @@ async function start() {
   try {
     session = /** @type {Session} */ (await request('GET', '/session'));
   } catch (error) {
-    return error instanceof ApiError && error.status === 401 ? showLogin() : show([failure(error, start)]);
+    if (error instanceof ApiError && error.status === 401) return showLogin();
+    return show([heading('The console is not available', ''), failure(error, start)]);
   }
   menu.hidden = false;
   user.replaceChildren(h('bdi', {}, session.by), h('button', { type: 'button', click: logOut }, 'Log out'));

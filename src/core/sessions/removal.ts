@@ -4,6 +4,7 @@
  *  rooms (rooms/forget.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
+import { removeEntries } from '../accounts/group-entries.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { leaveGroups, regroupAll, regroupLater } from '../presence/groups.ts';
 import { leaveContacts } from '../presence/subscriptions.ts';
@@ -46,6 +47,7 @@ function* remove(kernel: Kernel, account: Account, requester: Resource | undefin
   yield* leaveContacts(kernel, account);
   yield* leaveServices(kernel, account.jid);
   if (kernel.home !== undefined) yield* kernel.home.askOthers({ type: 'account.forget', account: account.jid });
+  if (kernel.config.storesGroups === true) yield* removeEntries(kernel.config.domain, account.jid);
   yield* ask({ op: 'account.remove', account: account.jid });
   leaveNodes(kernel, account.jid);
 }

@@ -8,6 +8,8 @@ export interface AccountRange {
   readonly search: string;
   readonly after: string;
   readonly limit: number;
+  /** Only those for which offline messages wait. A store may give others too. */
+  readonly hasOffline?: boolean;
 }
 
 /** The accounts in the order in which the store sorts texts, and how many match the search on all pages. */
@@ -35,9 +37,16 @@ export async function readAccountPage(store: Store, range: AccountRange): Promis
   return accountPageOf(await store.perform({ op: 'account.list', domain: range.domain }), range);
 }
 
-/** Cuts a page out of all accounts of the domain. */
-export function accountPageOf(all: readonly BareJid[], { search, after, limit }: AccountRange): AccountPage {
-  const found = all.filter((account) => account.slice(0, account.indexOf('@')).includes(search));
+/** Cuts a page out of all accounts of the domain.
+ *  @param further accounts that match whatever their localparts are */
+export function accountPageOf(
+  all: readonly BareJid[],
+  { search, after, limit }: AccountRange,
+  further?: Pick<Set<string>, 'has'>,
+): AccountPage {
+  const found = all.filter(
+    (account) => account.slice(0, account.indexOf('@')).includes(search) || further?.has(account),
+  );
   const behind = found.filter((account) => account > after).sort();
   return { accounts: behind.slice(0, limit), total: found.length };
 }

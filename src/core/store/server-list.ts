@@ -7,6 +7,12 @@ import type { Store } from './store.ts';
 /** The node of the audit records. */
 export const auditNode = 'urn:waystate:audit';
 
+/** The node that lists the accounts with password links. */
+export const passwordLinkNode = 'urn:waystate:password-links';
+
+/** As `most`, this drops no item, and spares the store from counting them at each write. */
+export const unbounded = 2 ** 31 - 1;
+
 export class ServerList {
   readonly #store: NodeStore;
   readonly #place: { readonly owner: BareJid; readonly node: string };
@@ -41,7 +47,7 @@ export class ServerList {
   }
 
   /** @returns false if there is no such item */
-  async remove(id: string): Promise<boolean> {
-    return (await this.#store.perform({ op: 'item.remove', ...this.#place, ids: [id] })) > 0;
+  async remove(ids: string | readonly string[]): Promise<boolean> {
+    return (await this.#store.perform({ op: 'item.remove', ...this.#place, ids: [ids].flat() })) > 0;
   }
 }

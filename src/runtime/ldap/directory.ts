@@ -7,6 +7,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { AndFilter, Client, EqualityFilter, PresenceFilter, ResultCodeError } from 'ldapts';
 import type { Entry, Filter } from 'ldapts';
 import { isDisabledEntry, statusAttributes } from './account-status.ts';
+import { DirectoryFailure } from './failure.ts';
 import { parseFilter } from './filter.ts';
 import { nobodyMatches, readListing, type Listing, type Query } from './listing.ts';
 import { localpartOf, nameOf } from './names.ts';
@@ -102,6 +103,16 @@ export class Directory {
     throw new Error(nobodyMatches(attribute));
   }
 
+  /** Which of these users have an entry that may log in.
+   *  @throws (rejects) as {@link check} does */
+  lookUp(localparts: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, boolean>> {
+    return this.#connected(signal, async (client) => {
+      const found = new Map<string, boolean>();
+      for (const localpart of localparts) found.set(localpart, (await this.#find(client, localpart)) !== undefined);
+      return found;
+    });
+  }
+
   /** Reads all users and groups.
    *  @param timeoutMs how long each request may take
    *  @param signal ends the attempt
@@ -167,7 +178,7 @@ export class Directory {
       return await (signal.aborted ? timeout.promise : Promise.race([conversation(), timeout.promise]));
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException;
-      throw new Error(`the directory ${url} can't be used: ${message || code}`, { cause: error });
+      throw new DirectoryFailure(`the directory ${url} can't be used: ${message || code}`, { cause: error });
     } finally {
       signal.removeEventListener('abort', giveUp);
       socket?.destroy();

@@ -49,8 +49,11 @@ export async function performCommand(server: OperatedServer, request: OperationR
   try {
     const caller = { by, account: parseJid(by)?.bare, address: origin && networkText(origin) };
     const performing = perform(server, caller, name, inputOf(request));
-    const fields = entriesOf(await within(timeoutMs, performing, late)).map(resultFieldOf);
-    return { xml: serialize(formElement('result', operationNodePrefix + name, fields, { isTyped: true })) };
+    const output = (await within(timeoutMs, performing, late)) as { readonly room?: string };
+    const form = formElement('result', operationNodePrefix + name, entriesOf(output).map(resultFieldOf), {
+      isTyped: true,
+    });
+    return { xml: serialize(form), ...(output.room !== undefined && { room: output.room }) };
   } catch (error) {
     if (error instanceof BackendError) return { condition: error.condition, text: error.message };
     throw error;

@@ -8,6 +8,7 @@ import type { Invitation } from '../../core/features/invitations/records.ts';
 import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../operations/backend-error.ts';
+import { StoredGroups } from '../shared-groups/stored.ts';
 import { storedSpellingOf } from '../start-nodeprep.ts';
 import { backendErrorOf, type ChangedServer } from './change-host.ts';
 
@@ -26,6 +27,9 @@ export function invitationsOf({ store, audit, config }: ChangedServer, caller: C
     async invite(domain, invitation) {
       // The command that has drafted it may have read another configuration than the server's.
       if (config().invitations?.enabled !== true) throw new BackendError('not-allowed', invitationsOff);
+      const { group } = invitation;
+      if (group !== undefined && (await StoredGroups.of(store, domain)?.read())?.groups.has(group) !== true)
+        throw new BackendError('item-not-found', `There is no group ${group} that an administrator has created.`);
       const refusal = await runTask(store, issue(domain, invitation));
       if (refusal !== undefined) throw backendErrorOf(refusal);
       audit.record(caller, creationOf(invitation));
@@ -43,6 +47,7 @@ export function invitationsOf({ store, audit, config }: ChangedServer, caller: C
 interface Terms {
   readonly name?: string | undefined;
   readonly contact?: string | undefined;
+  readonly group?: string | undefined;
   readonly days?: number | undefined;
 }
 
@@ -61,7 +66,8 @@ export function draftInvitation(config: Config, terms: Terms): { token: string; 
   const token = randomBytes(16).toString('hex');
   const at = Date.now();
   const expires = at + (terms.days ?? invitations.days) * 86_400_000;
-  return { token, invitation: { id: idOf(token), at, expires, mayRegister: true, name, contact } };
+  const group = terms.group?.normalize();
+  return { token, invitation: { id: idOf(token), at, expires, mayRegister: true, name, contact, group } };
 }
 
 /** The localpart of a name or of an address at the domain. */

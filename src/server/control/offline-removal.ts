@@ -38,7 +38,7 @@ export async function removeOffline(account: BareJid, store: OpenedStore, data: 
     records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)),
   );
   const unsent: string[] = [];
-  const core = createCore({ domain, ...defaultConfig, secret: makeSecret() }, [
+  const core = createCore({ domain, ...defaultConfig, secret: makeSecret(), storesGroups: true }, [
     ...rooms.map((of) => answering((host) => roomsService(host, { domain: of }))),
     ...[...elsewhere].map((of) =>
       answering(() => ({ domain: of, receive: (stanza) => void unsent.push(serialize(stanza)) })),

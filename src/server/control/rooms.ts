@@ -122,6 +122,16 @@ export class Rooms {
     return description.members;
   }
 
+  async occupants(room: string): Promise<readonly Record<'nick' | 'account' | 'role' | 'affiliation', string>[]> {
+    const items = parse((await this.#ask(room, elementOf('occupants', NS.roomsBackend, []))) ?? '').getChildren('item');
+    return items.map(({ attrs: { nick = '', jid = '', role = '', affiliation = '' } }) => ({
+      nick,
+      account: jid,
+      role,
+      affiliation,
+    }));
+  }
+
   /** Whether an address is one of this server's users, and has no account. */
   async isMissing(jid: string): Promise<boolean> {
     if (!jid.endsWith(`@${this.#config.domain}`)) return false;

@@ -12,6 +12,8 @@ import type { BlockedDomains } from '../blocked-domains.ts';
 import type { Certificates } from '../certificates.ts';
 import type { Engine } from '../engine.ts';
 import { cutPage, type Page } from '../operations/page.ts';
+import type { GroupRegistry } from '../shared-groups/registry.ts';
+import type { RunningLdap } from '../start-ldap.ts';
 import { readLastBackup, type LastBackup } from './last-backup.ts';
 import type { Warning } from './warnings.ts';
 
@@ -23,6 +25,8 @@ export interface NodeHealth {
   /** In milliseconds since the epoch. */
   readonly certificateExpires: number | undefined;
   readonly lastBackup: LastBackup | undefined;
+  /** What was wrong in its last synchronization with the directory. */
+  readonly syncProblem?: string | undefined;
 }
 
 export interface SessionsWanted {
@@ -40,6 +44,8 @@ export interface NodeQueries {
   'links.list'(given: null): readonly LinkStatus[];
   /** Answered once the node enforces the stored list of blocked domains. */
   'links.readBlocked'(given: null): Promise<null>;
+  /** Answered once the node uses the stored groups and display names. */
+  'groups.read'(given: null): Promise<null>;
   'server.health'(given: null): Promise<NodeHealth>;
   'server.warnings'(given: null): Promise<readonly Warning[]>;
   /** Whether the node had failed logins from this network. */
@@ -58,6 +64,8 @@ export interface Answering {
   readonly runtime: RunningServer;
   readonly certificates: Certificates;
   readonly blocked: BlockedDomains;
+  readonly groups: GroupRegistry;
+  readonly ldap?: RunningLdap | undefined;
   readonly machine: MachineState;
   /** Undefined for a server in memory. */
   readonly data: string | undefined;
@@ -74,14 +82,16 @@ export function openQueries(parts: Answering): AskAll<NodeQueries> {
   return parts.engine.openQueries?.(answerers, deadlineMs) ?? (askItself as AskAll<NodeQueries>);
 }
 
-function answerersOf({ engine, runtime, certificates, blocked, machine, data }: Answering): NodeQueries {
+function answerersOf({ engine, runtime, certificates, blocked, groups, ldap, machine, data }: Answering): NodeQueries {
   return {
     'sessions.page': ({ account, ...page }) =>
       cutPage([...(engine.listings.sessions?.(account) ?? [])], ({ jid }) => jid, page),
     'sessions.connections': (streams) => streams.map((stream) => runtime.connectionOf(stream) ?? null),
     'links.list': () => [...(engine.listings.links?.() ?? [])],
     'links.readBlocked': () => blocked.read().then(() => null),
+    'groups.read': () => groups.read().then(() => null),
     'server.health': async () => ({
+      syncProblem: ldap?.sync?.problem,
       certificateExpires: certificates.expires,
       lastBackup: data === undefined ? undefined : await readLastBackup(data),
     }),

@@ -1,6 +1,8 @@
 /** The latest warnings and errors of a log, kept in memory for administrators. Not here: the log itself (../log.ts).
  *  @module */
+import { DirectoryFailure } from '../../runtime/ldap/failure.ts';
 import type { Log, LogLine } from '../../runtime/log.ts';
+import { DatabaseFailure } from '../../stores/postgres/failure.ts';
 import { isConfidential } from '../log-keys.ts';
 
 /** A sentence of the log, with the facts of its last occurrence. */
@@ -9,6 +11,13 @@ export interface Warning {
   readonly message: string;
   /** Such as `address=192.0.2.7 error=ENOSPC`; empty without facts. */
   readonly details: string;
+  /** The message of its error. */
+  readonly cause?: {
+    readonly text: string;
+    /** Whether it is known to be about a system call, the store or the directory. An error that a program's code has
+     *  thrown may quote what a user wrote. */
+    readonly isOperational: boolean;
+  };
   /** When it was last logged, in milliseconds since the epoch. */
   readonly at: number;
   readonly count: number;
@@ -46,7 +55,14 @@ export function tapWarnings(log: Log, keep: (warning: Warning) => void): Log {
   const tapped =
     (level: Warning['level']): LogLine =>
     (facts, sentence) => {
-      keep({ level, message: shortened(sentence), details: detailsOf(facts), at: Date.now(), count: 1 });
+      keep({
+        level,
+        message: shortened(sentence),
+        details: detailsOf(facts),
+        ...causeOf(facts['err']),
+        at: Date.now(),
+        count: 1,
+      });
       log[level](facts, sentence);
     };
   return {
@@ -64,11 +80,22 @@ export function withWarnings(log: Log | LogWithWarnings): LogWithWarnings {
   return { ...tapWarnings(log, (warning) => warnings.add(warning)), warnings };
 }
 
-/** Stricter than the log: only plain values, and of an error only its kind. The message of an error that a program's
- *  filter or store has thrown may quote what a user wrote. */
+/** The message of a SyntaxError, a TypeError or a broken invariant may quote the input, so only the log has it. */
+function causeOf(error: unknown): Pick<Warning, 'cause'> {
+  if (!(error instanceof Error) || !['Error', 'ConfigError', 'BackendError'].includes(error.name)) return {};
+  const { syscall, code } = error as NodeJS.ErrnoException;
+  const isOwn = error instanceof DatabaseFailure || error instanceof DirectoryFailure || error.name !== 'Error';
+  const isOperational = isOwn || syscall !== undefined || code === 'ERR_SQLITE_ERROR';
+  return { cause: { text: shortened(error.message), isOperational } };
+}
+
+/** Stricter than the log: only plain values, and of an error only its kind. */
 function detailsOf(facts: Record<string, unknown>): string {
   const words = Object.entries(facts).flatMap(([key, value]) => {
-    if (value instanceof Error) return `error=${(value as NodeJS.ErrnoException).code ?? value.name}`;
+    if (value instanceof Error) {
+      const kind = (value as NodeJS.ErrnoException).code ?? value.name;
+      return kind === 'Error' ? [] : `error=${kind}`;
+    }
     const isPlain = typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
     return isPlain && key !== 'err' && !isConfidential(key) ? `${key}=${value}` : [];
   });

@@ -3,15 +3,18 @@ import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { addAccount, deleteAccount, setDisabled, setPassword } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
-import { readAccountPage } from '../../core/store/account-pages.ts';
+import { accountPageOf, readAccountPage, type AccountPage, type AccountRange } from '../../core/store/account-pages.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { makeChange } from '../control/change-host.ts';
+import { nameIn, setDisplayName } from '../shared-groups/changes.ts';
 import { accountIn, accountName, existingAccountIn } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
+import { publish, source } from './groups.ts';
+import { silentNodes } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
 import { defaultPageLength, pageOf, paging } from './page.ts';
-import { boolean, object, text, time, type ValueOf } from './schema.ts';
+import { boolean, object, oneOf, text, time, type ValueOf } from './schema.ts';
 
 const address = text('The address of the account.');
 const named = object({ account: accountName });
@@ -20,10 +23,18 @@ const changed = object({ account: address });
 const listed = object(
   {
     account: address,
-    isDisabled: boolean('Whether its logins are refused.'),
+    isDisabled: boolean('Whether an administrator has disabled it.'),
     isAdmin: boolean('Whether the key admins names it.'),
   },
-  { lastLogin: time('When it last logged in, if the server knows.') },
+  {
+    lastLogin: time('When it last logged in, if the server knows.'),
+    name: text('Its display name.'),
+    nameSource: source,
+    directory: oneOf(
+      "With the key ldap. absent: it has no enabled entry, and can't log in. unknown: the directory is down.",
+      ['present', 'absent', 'unknown'],
+    ),
+  },
 );
 
 /** The audit entry and the node of the command of XEP-0133 that does the same. */
@@ -36,13 +47,16 @@ export const accountOperations = {
   list: operation({
     title: 'Search accounts',
     description: 'Lists the accounts by address, with their last logins.',
-    input: object({}, { search: text('Lists only the accounts whose names contain this text.'), ...paging }),
+    input: object(
+      {},
+      { search: text('Lists only the accounts whose names or display names contain this text.'), ...paging },
+    ),
     output: pageOf(listed),
     async run(context, { search = '', after = '', limit = defaultPageLength }) {
       const { domain } = context.config();
       const range = { domain, search: searchedName(search, domain), after, limit: limit + 1 };
-      const { accounts, total } = await readAccountPage(context.store, range);
-      const items = await Promise.all(accounts.slice(0, limit).map((account) => describe(context, account)));
+      const { accounts, total } = await searchAccounts(context, range);
+      const items = await describeAll(context, accounts.slice(0, limit));
       return { items, total, ...(accounts.length > limit && { next: accounts[limit - 1] }) };
     },
   }),
@@ -51,7 +65,10 @@ export const accountOperations = {
     description: 'Shows the state and the last login of one account.',
     input: named,
     output: listed,
-    run: async (context, { account }) => describe(context, await existingAccountIn(context, account)),
+    async run(context, input) {
+      const account = await existingAccountIn(context, input.account);
+      return describe(context, account, (await context.ldap?.admits([account]))?.[0]);
+    },
   }),
   add: operation({
     title: 'Add an account',
@@ -99,12 +116,13 @@ export const accountOperations = {
     title: 'Enable an account',
     description: 'Allows the logins of a disabled account again.',
     input: named,
-    output: changed,
+    output: object({ account: address }, { warning: text('Why its logins are still refused.') }),
     ...sameAs('reenable-user'),
     async run(context, { account: name }) {
       const account = accountIn(context, name);
       await makeChange(context, context, setDisabled, [account], false);
-      return { account };
+      const [isAdmitted] = (await context.ldap?.admits([account])) ?? [];
+      return { account, ...(isAdmitted === false && { warning: 'The directory still refuses its logins.' }) };
     },
   }),
   setPassword: operation({
@@ -120,7 +138,35 @@ export const accountOperations = {
       return { account };
     },
   }),
+  setName: operation({
+    title: 'Set the display name of an account',
+    description: 'Sets the name under which the members of its groups see an account, and by which a search finds it.',
+    input: object({ account: accountName }, { name: text('The display name. Without one, the account has none.') }),
+    output: object({ account: address, name: text('Its display name, or an empty text.'), silent: silentNodes }),
+    audit: {
+      action: 'set-display-name',
+      targets: (_input, { account }) => [account],
+      details: (_input, { name }) => ({ name }),
+    },
+    async run(context, input) {
+      const [account, name] = [await existingAccountIn(context, input.account), nameIn(input.name ?? '')];
+      await setDisplayName(context, account, name);
+      return { account, name, ...(await publish(context)) };
+    },
+  }),
 };
+
+/** Without case and accents, so that "jose" finds José. */
+const folded = (name: string): string => name.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
+
+/** The store searches the addresses. Only a match among the display names needs the list of all accounts. */
+async function searchAccounts({ store, groups }: Context, range: AccountRange): Promise<AccountPage> {
+  const words = folded(range.search).split(/\s+/);
+  const matches = (name: string): boolean => words.every((word) => name.includes(word));
+  const byName = new Map(range.search === '' ? [] : [...groups.names()].filter(([, name]) => matches(folded(name))));
+  if (byName.size === 0) return readAccountPage(store, range);
+  return accountPageOf(await store.perform({ op: 'account.list', domain: range.domain }), range, byName);
+}
 
 /** Names are stored in lower case, and people paste whole addresses. */
 function searchedName(search: string, domain: string): string {
@@ -129,7 +175,13 @@ function searchedName(search: string, domain: string): string {
   return at >= 0 && domain.startsWith(wanted.slice(at + 1)) ? wanted.slice(0, at) : wanted;
 }
 
-async function describe(context: Context, account: BareJid): Promise<ValueOf<typeof listed>> {
+async function describeAll(context: Context, accounts: readonly BareJid[]): Promise<ValueOf<typeof listed>[]> {
+  const admitted = await context.ldap?.admits(accounts);
+  return Promise.all(accounts.map((account, index) => describe(context, account, admitted?.[index])));
+}
+
+/** @param isAdmitted what the directory says, if there is one and it answers */
+async function describe(context: Context, account: BareJid, isAdmitted?: boolean): Promise<ValueOf<typeof listed>> {
   const { store, lastLogins } = context;
   const [mark, at] = await Promise.all([store.perform(readDisabled(account)), lastLogins.read(account)]);
   return {
@@ -137,6 +189,8 @@ async function describe(context: Context, account: BareJid): Promise<ValueOf<typ
     isDisabled: isDisabledMark(mark),
     isAdmin: context.config().admins?.includes(account) === true,
     ...(at !== undefined && { lastLogin: new Date(at).toISOString() }),
+    ...context.groups.nameOf(account),
+    ...(context.ldap && { directory: isAdmitted === undefined ? 'unknown' : isAdmitted ? 'present' : 'absent' }),
   };
 }
 

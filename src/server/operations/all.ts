@@ -2,6 +2,7 @@
  *  @module */
 import { accountOperations } from './accounts.ts';
 import { deviceOperations } from './devices.ts';
+import { groupOperations } from './groups.ts';
 import { invitationOperations } from './invitations.ts';
 import { linkOperations } from './links.ts';
 import { messageOperations } from './messages.ts';
@@ -15,6 +16,7 @@ import { tokenOperations } from './tokens.ts';
 
 export const operations = {
   accounts: { ...accountOperations, ...passwordLinkOperations },
+  groups: groupOperations,
   sessions: sessionOperations,
   devices: deviceOperations,
   invitations: invitationOperations,

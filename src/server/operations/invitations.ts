@@ -31,6 +31,7 @@ export const invitationOperations = {
       {
         name: text('The name of the new account. Without it, the invitee chooses one.'),
         contact: text('An account that the invitee gets as a contact, and that the landing page names as the inviter.'),
+        group: text('A group that the invitee joins, with its room.'),
         days: integer('For how many days the link is valid; invitations.days by default.', {
           minimum: 1,
           maximum: 365,
@@ -49,7 +50,10 @@ export const invitationOperations = {
       if (typeof draft === 'string')
         throw new BackendError(config.invitations?.enabled === true ? 'bad-request' : 'not-allowed', draft);
       const { token, invitation } = draft;
-      await invitationsOf(server, server).invite(config.domain, { ...invitation, issuer: await issuerOf(server) });
+      await invitationsOf(server, server).invite(config.domain, {
+        ...invitation,
+        issuer: await issuerOf(server),
+      });
       const uri = uriOf(config.domain, token, invitation);
       const origin = pagesOriginOf(config, server.runtime.addresses);
       const url = landingUrlOf({ ...config.invitations, origin }, token, uri);
@@ -75,7 +79,11 @@ export const invitationOperations = {
           expires,
           createsAccount: boolean('False if the invitation only makes an existing account a contact.'),
         },
-        { name: text('The name that is reserved for the invitee.'), contact: text("The invitee's first contact.") },
+        {
+          name: text('The name that is reserved for the invitee.'),
+          contact: text("The invitee's first contact."),
+          group: text('The group that the invitee joins.'),
+        },
       ),
     ),
     async run(server, page) {
@@ -85,6 +93,7 @@ export const invitationOperations = {
         expires: new Date(each.expires).toISOString(),
         createsAccount: each.mayRegister,
         ...(each.name !== undefined && { name: each.name }),
+        ...(each.group !== undefined && { group: each.group }),
         ...(each.contact !== undefined && { contact: `${each.contact}@${server.config().domain}` }),
       }));
       return cutPage(items, (each) => `${each.created} ${each.id}`, page);

@@ -108,6 +108,7 @@ export const linkOperations = {
     description: 'Lists the links to and from other servers, and those that have failed lately, with the last failure.',
     input: object({}, paging),
     output: gatheredPageOf(linkItem),
+    worksWithoutStore: true,
     async run(context, page) {
       const { answers, silent } = await context.askNodes('links.list', null);
       const links = new Map<string, LinkStatus>();
@@ -125,6 +126,7 @@ export const linkOperations = {
       'Pings another server over the link that messages take, and names the step that fails. It may take a minute.',
     input: object({ domain: domainName }),
     output: testResult,
+    worksWithoutStore: true,
     async run(context, input) {
       const domain = domainIn(context, input.domain);
       const refusal = configuredRefusal(context.config(), domain);

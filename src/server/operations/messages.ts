@@ -1,9 +1,11 @@
 /** The operation that says why a message did not arrive. It asks the inspector's recorder, which keeps the addresses,
- *  the id and the fate of a message, and never its text. Not here: the answers (src/inspector/views/why.ts).
- *  @module */
+ *  the id and the fate of a message, and never its text, and adds what waits in the store. Not here: the answers
+ *  (src/inspector/views/why.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { MessageRow } from '../../inspector/views/message.ts';
+import { unlessOutage } from '../monitoring/store-outage.ts';
+import { storedMessages, type Search } from '../monitoring/stored-messages.ts';
 import { BackendError } from './backend-error.ts';
 import { silentNodes, timeText } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
@@ -56,14 +58,18 @@ const explain = operation({
     {
       items: listOf('The messages of this page.', message),
       total: integer(`How many messages all pages have together: at most ${mostMessages}.`),
-      hasMore: boolean('Whether more messages match than the pages have.'),
+      hasMore: boolean('Whether more messages may match than the pages have.'),
       failuresSince: time('Since when all failures are known.'),
-      storedSince: time('Since when all stored messages are known.'),
+      storedSince: time('Since when it is known why messages were stored.'),
       deliveriesSince: time('Since when deliveries are known.'),
       silent: silentNodes,
     },
-    { next: text('The value of "after" for the next page. The last page has none.') },
+    {
+      next: text('The value of "after" for the next page. The last page has none.'),
+      warning: text('Why stored messages are missing.'),
+    },
   ),
+  worksWithoutStore: true,
   async run(context, { from = '', to = '', ...wanted }) {
     const { find } = context.engine;
     if (find === undefined)
@@ -71,17 +77,19 @@ const explain = operation({
         'service-unavailable',
         'Messages are explained only with the console or the inspector on.',
       );
-    const words = Object.entries({ from, to })
-      .filter(([, part]) => part.trim() !== '')
-      .map(([field, part]) => `${field}:${part.trim().normalize().toLowerCase()}`);
+    const search = { from: normalized(from), to: normalized(to) };
+    const words = Object.entries(search).flatMap(([field, part]) => (part === '' ? [] : `${field}:${part}`));
     const states = words.length === 0 ? undelivered : [];
     const window = { sort: 'recent', offset: 0, limit: mostMessages, open: undefined, since: 0 } as const;
     const { list, silent } = await find({ kind: 'message', words, states, ...window });
-    const page = cutPage(list.messages, newestFirst, wanted);
+    const stored = await fromStore(context, search, list.messages);
+    const all = cutPage([...list.messages, ...stored.rows], newestFirst, { limit: mostMessages });
+    const page = cutPage(all.items, newestFirst, wanted);
     return {
       ...page,
-      items: (await withDisabledAccounts(context, page.items)).map(messageOf),
-      hasMore: list.matched > list.messages.length || list.hasMoreWaiting,
+      items: ('warning' in stored ? page.items : await withLockedAccounts(context, page.items)).map(messageOf),
+      hasMore: list.matched > list.messages.length || list.hasMoreWaiting || stored.hasMore || all.next !== undefined,
+      ...('warning' in stored && { warning: stored.warning }),
       failuresSince: timeText(list.knownSince.failures),
       storedSince: timeText(list.knownSince.stored),
       deliveriesSince: timeText(list.knownSince.others),
@@ -92,23 +100,49 @@ const explain = operation({
 
 export const messageOperations = { explain };
 
-/** A key that sorts later messages before earlier ones. */
-const newestFirst = ({ at, n }: MessageRow): string =>
-  [at, n].map((number) => Number.MAX_SAFE_INTEGER - Math.round(number)).join('-');
+const normalized = (part: string): string => part.trim().normalize().toLowerCase();
 
-/** The recorder learns that an account is disabled only after its first answer, and a caller may ask just once. */
-async function withDisabledAccounts({ store }: Context, rows: readonly MessageRow[]): Promise<readonly MessageRow[]> {
+/** A key that sorts later messages before earlier ones. */
+const newestFirst = ({ at, n, to }: MessageRow): string =>
+  [...[at, n].map((number) => Number.MAX_SAFE_INTEGER - Math.round(number)), to].join('-');
+
+/** A store that fails is a likely cause of the question, and must not prevent the answer. */
+async function fromStore({ store, config }: Context, search: Search, known: readonly MessageRow[]) {
+  try {
+    return await unlessOutage(store, storedMessages(store, config().domain, search, known));
+  } catch (error) {
+    const cause = error instanceof BackendError ? error.message : "The store can't be read.";
+    return { rows: [], hasMore: true, warning: `${cause} Messages that wait there are missing.` };
+  }
+}
+
+const leaverStep = {
+  step: 'reason',
+  text: 'The LDAP directory has no enabled entry for the account, so nobody can log in and fetch the message.',
+  spec: '',
+};
+
+/** Adds why nobody can log in to a recipient's account. The recorder knows nothing of the directory, and learns that an
+ *  account is disabled only after its first answer. */
+async function withLockedAccounts(
+  { store, ldap }: Context,
+  rows: readonly MessageRow[],
+): Promise<readonly MessageRow[]> {
   const { forDisabledAccount } = await import('../../inspector/views/message.ts');
   const waitsFor = ({ reason, to }: MessageRow) =>
     reason === 'offline' ? (to.split('/', 1)[0] as BareJid) : undefined;
-  const disabled = new Set<BareJid | undefined>();
-  await Promise.all(
-    [...new Set(rows.flatMap((row) => waitsFor(row) ?? []))].map(async (account) => {
-      // A store that fails is a likely cause of the question, and must not prevent the answer.
-      if (isDisabledMark(await store.perform(readDisabled(account)).catch(() => null))) disabled.add(account);
-    }),
-  );
-  return rows.map((row) => (disabled.has(waitsFor(row)) ? forDisabledAccount(row) : row));
+  const accounts = [...new Set(rows.flatMap((row) => waitsFor(row) ?? []))];
+  const [marks, admitted] = await Promise.all([
+    Promise.all(accounts.map((account) => store.perform(readDisabled(account)).catch(() => null))),
+    ldap?.admits(accounts),
+  ]);
+  return rows.map((row) => {
+    const index = accounts.findIndex((account) => account === waitsFor(row));
+    if (isDisabledMark(marks[index] ?? null)) return forDisabledAccount(row);
+    return admitted?.[index] === false
+      ? { ...row, summary: 'not in the directory', why: [...row.why, leaverStep] }
+      : row;
+  });
 }
 
 function messageOf({ at, from, to, fate, summary, type, why, id, condition, place }: MessageRow) {

@@ -1,13 +1,14 @@
-/** Announcements and reports of spam. Not here: how reports are stored (../control/reports.ts). @module */
+/** Announcements, reports of spam and audit records. Not here: how they are stored (../control). @module */
 import { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
+import { mostRecords, type StoredRecord } from '../control/audit.ts';
 import { mostReports, readReports } from '../control/reports.ts';
 import { BackendError } from './backend-error.ts';
-import { within } from './nodes.ts';
+import { timeText, within } from './nodes.ts';
 import { operation } from './operation.ts';
-import { cutPage, pageOf, paging } from './page.ts';
-import { object, oneOf, text, time } from './schema.ts';
+import { cutPage, defaultPageLength, pageOf, paging } from './page.ts';
+import { listOf, object, oneOf, text, time } from './schema.ts';
 
 const timeoutMs = 10_000;
 const late = "A node does not answer. Its users get the announcement when it does, so don't send it again.";
@@ -18,6 +19,7 @@ export const noticeOperations = {
     description: "Sends a headline to every session. Users who are offline don't get it.",
     input: object({ text: text('The announcement.', { minLength: 1 }) }),
     output: object({}),
+    worksWithoutStore: true,
     audit: { action: 'announce', targets: () => [] },
     node: `${NS.admin}#announce`,
     async run({ calls, config }, input) {
@@ -53,4 +55,47 @@ export const noticeOperations = {
       };
     },
   }),
+  audit: operation({
+    title: 'List audit records',
+    description: `Lists the last ${mostRecords} administrative actions, newest first.`,
+    input: object({}, { search: text('Lists only the records that contain this text.'), ...paging }),
+    output: pageOf(
+      object(
+        {
+          at: time('When it was done.'),
+          by: text('Who has done it.'),
+          action: text('What was done, such as disable-user.'),
+          targets: listOf('What it was done to.', text('An address, a name or an ID.')),
+          details: listOf('The new values.', object({ name: text('Such as affiliation.'), value: text('Its value.') })),
+        },
+        { ip: text('The IP address that the request came from.') },
+      ),
+    ),
+    async run({ audit }, { search = '', after, limit = defaultPageLength }) {
+      const all = await audit.read();
+      if (all === undefined) throw new BackendError('feature-not-implemented', 'The store keeps no audit records.');
+      const wanted = search.trim().toLowerCase();
+      // The store's order holds, since clocks may differ. A record that has been dropped has no older ones.
+      const found = all.filter((record) => searchedTextOf(record).includes(wanted)).reverse();
+      const start = after === undefined ? 0 : found.findIndex(({ id }) => id === after) + 1 || found.length;
+      const page = found.slice(start, start + limit);
+      return {
+        items: page.map(itemOf),
+        total: found.length,
+        ...(start + limit < found.length && { next: page.at(-1)?.id }),
+      };
+    },
+  }),
 };
+
+const searchedTextOf = ({ by, address, action, targets, details = {} }: StoredRecord): string =>
+  [by, address, action, ...targets, ...Object.entries(details).flat()].join(' ').toLowerCase();
+
+const itemOf = ({ at, by, address, action, targets, details = {} }: StoredRecord) => ({
+  at: timeText(at),
+  by,
+  action,
+  targets,
+  details: Object.entries(details).map(([name, value]) => ({ name, value: String(value) })),
+  ...(address && { ip: address }),
+});

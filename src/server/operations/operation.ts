@@ -10,6 +10,8 @@ import type { AuditTrail } from '../control/audit.ts';
 import type { LastLogins } from '../control/last-logins.ts';
 import type { NodeQueries } from '../monitoring/queries.ts';
 import type { ServerParts } from '../server-parts.ts';
+import type { GroupRegistry } from '../shared-groups/registry.ts';
+import type { RunningLdap } from '../start-ldap.ts';
 import type { Calls } from './calls.ts';
 import type { Schema } from './schema.ts';
 
@@ -22,6 +24,10 @@ export interface OperatedServer extends ServerParts {
   readonly askNodes: AskAll<NodeQueries>;
   readonly lastLogins: LastLogins;
   readonly audit: AuditTrail;
+  readonly groups: GroupRegistry;
+  readonly ldap?: RunningLdap | undefined;
+  /** Whether the server runs inside a program, whose code may cause warnings. */
+  readonly isEmbedded?: boolean | undefined;
   readonly log: Log;
 }
 
@@ -46,6 +52,8 @@ export interface Operation<Input = never, Output = unknown> {
   };
   /** Whether it deletes data for good, so that people are asked to confirm it. */
   readonly isDestructive?: boolean;
+  /** Whether it is of use while the store is away. Any other is then refused, with the cause. */
+  readonly worksWithoutStore?: boolean;
   /** The node of an ad-hoc command of the core that does the same. Clients are offered only that command. */
   readonly node?: string;
   /** @param input valid by its schema

@@ -1,13 +1,16 @@
-/** The operation that lets a user set a new password. Not here: the link and its page (../pages). @module */
+/** Operations on the links with which users set new passwords. Not here: the link and its page (../pages).
+ *  @module */
 import { passwordRefusal } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { backendErrorOf, passwordPolicyOf } from '../control/change-host.ts';
 import { pagesOriginOf } from '../pages/origin.ts';
-import { issuePasswordLink } from '../pages/password-links.ts';
+import { issuePasswordLink, openPasswordLinks, revokePasswordLink } from '../pages/password-links.ts';
 import { accountIn, accountName, noAccount } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
 import { issuerOf } from './issuer.ts';
+import { timeText } from './nodes.ts';
 import { operation } from './operation.ts';
+import { cutPage, pageOf, paging } from './page.ts';
 import { integer, object, text, time } from './schema.ts';
 
 const defaultHours = 24;
@@ -45,9 +48,45 @@ export const passwordLinkOperations = {
       if (isDisabledMark(await store.perform(readDisabled(account))))
         throw new BackendError('not-allowed', `The account ${account} is disabled. Enable it first.`);
       const expires = Date.now() + hours * 3_600_000;
-      const path = await issuePasswordLink(store, account, expires, await issuerOf(server));
+      const path = await issuePasswordLink(store, account, expires, { issuer: await issuerOf(server), by: server.by });
       if (path === undefined) throw noAccount(account);
       return { account, url: `${origin}${path}`, expires: new Date(expires).toISOString() };
+    },
+  }),
+  passwordLinks: operation({
+    title: 'List password links',
+    description: "Lists the unused password links. They can't be shown again: only a hash is stored.",
+    input: object({}, { account: accountName, ...paging }),
+    output: pageOf(
+      object({
+        account: text('The address of the account.'),
+        by: text('Who has made the link.'),
+        expires: time('When the link expires.'),
+      }),
+    ),
+    async run(server, { account: name, ...page }) {
+      const links = await openPasswordLinks(
+        server.store,
+        server.config(),
+        name === undefined ? name : accountIn(server, name),
+      );
+      return cutPage(
+        links.map((link) => ({ ...link, expires: timeText(link.expires) })),
+        ({ account }) => account,
+        page,
+      );
+    },
+  }),
+  revokePasswordLink: operation({
+    title: 'Revoke a password link',
+    description: 'Makes the password link of an account useless. The password stays.',
+    input: object({ account: accountName }),
+    output: object({ account: text('The address of the account.') }),
+    audit: { action: 'revoke-password-link', targets: (_input, { account }) => [account] },
+    async run(server, input) {
+      const account = accountIn(server, input.account);
+      if (await revokePasswordLink(server.store, server.config(), account)) return { account };
+      throw new BackendError('item-not-found', `${account} has no open password link.`);
     },
   }),
 };

@@ -2,6 +2,7 @@
  *  here. @module */
 import { faultsOf, type Fault } from '../../config/schema-check.ts';
 import type { Caller } from '../../console/host.ts';
+import { outageOf, unlessOutage } from '../monitoring/store-outage.ts';
 import { operationsByName } from './all.ts';
 import { BackendError } from './backend-error.ts';
 import type { OperatedServer, Operation } from './operation.ts';
@@ -12,21 +13,39 @@ const mostCharacters = 10_000;
 const forbiddenCharacter = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;
 
 /** @throws (rejects) BackendError: `item-not-found` for an unknown name, `bad-request` for an invalid input,
- *    `internal-server-error` for a failure, which is logged, or what the operation refuses */
+ *    `service-unavailable` while the store is away, `internal-server-error` for a failure, which is logged, or what
+ *    the operation refuses */
 export async function perform(server: OperatedServer, caller: Caller, name: string, input: unknown): Promise<unknown> {
-  const { by } = caller;
   const operation = operationsByName.get(name);
   if (operation === undefined) throw new BackendError('item-not-found', `There is no operation ${name}.`);
   server.calls.requireRunning();
   const complaint = complaintAbout(input, operation);
   if (complaint !== undefined) throw new BackendError('bad-request', complaint);
+  const { store } = server;
+  const hasProblem = (await store.problem?.()) !== undefined;
+  const run = (): Promise<unknown> => runAndAudit(server, caller, [name, operation], input);
+  // A store that reports no problems is in memory, or a program's own with its own deadlines.
+  if (operation.worksWithoutStore === true || store.problem === undefined) return run();
+  if (operation.audit === undefined) return unlessOutage(store, run());
+  const outage = hasProblem ? await outageOf(store) : undefined;
+  if (outage !== undefined) throw new BackendError('service-unavailable', `${outage} Nothing was changed.`);
+  return unlessOutage(store, run(), 'The change may still be made when it is back.');
+}
+
+async function runAndAudit(
+  server: OperatedServer,
+  caller: Caller,
+  [name, operation]: readonly [string, Operation],
+  input: unknown,
+): Promise<unknown> {
   let output: unknown;
   try {
     output = await operation.run({ ...server, ...caller }, input as never);
   } catch (error) {
     if (error instanceof BackendError) throw error;
-    server.log.error({ err: error, by, operation: name }, 'an operation has failed');
-    throw new BackendError('internal-server-error', `${name} has failed. The log of the server has the cause.`);
+    server.log.error({ err: error, by: caller.by, operation: name }, 'an operation has failed');
+    const cause = (await server.store.problem?.()) ?? 'The log of the server has the cause.';
+    throw new BackendError('internal-server-error', `${name} has failed. ${cause}`);
   }
   const { audit } = operation;
   if (audit?.targets !== undefined) {

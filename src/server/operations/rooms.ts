@@ -116,6 +116,22 @@ export const roomOperations = {
       return { ...page, items: await Promise.all(items) };
     },
   }),
+  occupants: operation({
+    title: 'List the occupants of a room',
+    description: 'Lists who is in a room now, by nick.',
+    input: object({ room: roomName }, paging),
+    output: pageOf(
+      object({
+        nick: text('The name in the room.'),
+        account: text('The address of the user.'),
+        role: text('moderator, participant or visitor.'),
+        affiliation: text('owner, admin, member or none.'),
+      }),
+    ),
+    async run(context, { room, ...page }) {
+      return cutPage(await roomsOf(context).occupants(roomIn(context, room)), ({ nick }) => nick, page);
+    },
+  }),
   setMember: operation({
     title: 'Set a member of a room',
     description: 'Sets the affiliation of a user. Whoever may no longer be in the room is removed from it.',

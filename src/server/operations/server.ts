@@ -3,7 +3,11 @@
 import { isIP } from 'node:net';
 import type { Config } from '../../config/config.ts';
 import { networkOf } from '../../runtime/address.ts';
+import { checkCertificate } from '../check/certificate.ts';
+import { checkNamedFiles } from '../check/named-files.ts';
 import { filesBytes, storeBytes } from '../monitoring/storage.ts';
+import { outageOf } from '../monitoring/store-outage.ts';
+import type { Warning } from '../monitoring/warnings.ts';
 import { BackendError } from './backend-error.ts';
 import { gatheredPageOf, silentNodes, timeText, within } from './nodes.ts';
 import { operation } from './operation.ts';
@@ -69,11 +73,32 @@ function certificateProblems(expires: number | undefined): readonly string[] {
   return [`The certificate ${expires < Date.now() ? 'expired' : 'expires'} on ${timeText(expires).slice(0, 10)}.`];
 }
 
+/** The errors that `waystate check` finds in the files of the configuration. */
+async function setupProblems(config: Config): Promise<readonly string[]> {
+  const findings = (await Promise.all([checkNamedFiles(config), checkCertificate(config)])).flat();
+  return findings.filter(({ level }) => level === 'error').map((finding) => finding.text);
+}
+
+const findingItem = object(
+  {
+    subject: text('Configuration, Certificate, DNS, Store, LDAP or Proxy.'),
+    level: oneOf('error: users are kept out, or the next start fails.', ['ok', 'warning', 'error']),
+    text: text('What was found.'),
+  },
+  { fix: text('What to do.') },
+);
+
+function detailsOf({ details, cause }: Warning, isEmbedded = false): string {
+  if (cause === undefined) return details;
+  const shown = cause.isOperational || !isEmbedded ? cause.text : 'The log has the error.';
+  return details === '' ? shown : `${shown} (${details})`;
+}
+
 const warningItem = object({
   time: time('When it was last logged.'),
   level: oneOf('Its level in the log.', ['warn', 'error']),
   message: text('The sentence of the log.'),
-  details: text('The facts of its last occurrence, such as address=192.0.2.7. The log has more.'),
+  details: text('The cause and the facts of its last occurrence, such as address=192.0.2.7. The log has more.'),
   count: integer('How often it was logged.'),
   node: text('The worker or node that keeps it.'),
 });
@@ -84,16 +109,23 @@ export const serverOperations = {
     description: "Shows problems, nodes, sessions, the certificate's expiry, the storage used and the last backup.",
     input: object({}),
     output: health,
+    worksWithoutStore: true,
     async run(context) {
-      const [status, { answers }, used] = await Promise.all([
+      const [status, { answers }, used, outage, ofLogins, ofSetup] = await Promise.all([
         context.engine.status(),
         context.askNodes('server.health', null),
         storageOf(context.config()),
+        outageOf(context.store),
+        context.ldap?.problem(),
+        setupProblems(context.config()),
       ]);
       const all = [...answers.values()];
       const [expires] = all.flatMap(({ certificateExpires }) => certificateExpires ?? []).sort((a, b) => a - b);
       const [lastBackup] = all.flatMap((node) => node.lastBackup ?? []).sort((a, b) => b.time.localeCompare(a.time));
-      const problems = [...status.problems, ...certificateProblems(expires)];
+      // A synchronization fails with the directory and with the store, which is no second problem.
+      const ofSync = (outage ?? ofLogins) === undefined ? all.map(({ syncProblem }) => syncProblem) : [];
+      const found = [outage, ...status.problems, ofLogins, ...ofSync, ...certificateProblems(expires), ...ofSetup];
+      const problems = [...new Set(found)].filter((problem) => problem !== undefined);
       const nodes = status.nodes.map(({ name, release, state, sessions, connections }) => {
         return { name, release, state, sessions, connections };
       });
@@ -112,19 +144,41 @@ export const serverOperations = {
     },
   }),
 
+  check: operation({
+    title: "Check the server's setup",
+    description: 'Runs the checks of waystate check with the configuration in use. It may take ten seconds.',
+    input: object({}),
+    output: object({ findings: listOf('The results.', findingItem) }),
+    worksWithoutStore: true,
+    async run({ config, store }) {
+      // Loaded only here: no other operation asks the DNS or a proxy.
+      const { checkAll } = await import('../check/all.ts');
+      return { findings: await checkAll(config(), { isRunning: true, store }) };
+    },
+  }),
+
   warnings: operation({
     title: 'Show recent warnings',
     description: "Lists the latest warnings and errors of the log since the server's start, the newest first.",
     input: object({}, paging),
     output: gatheredPageOf(warningItem),
+    worksWithoutStore: true,
     async run(context, page) {
       const { answers, silent } = await context.askNodes('server.warnings', null);
       const all = [...answers].flatMap(([node, warnings]) =>
-        warnings.map(({ at, level, message, details, count }, index) => ({
-          item: { time: timeText(at), level, message, details, count, node },
+        warnings.map((warning, index) => {
+          const { at, level, message, count } = warning;
+          const item = {
+            time: timeText(at),
+            level,
+            message,
+            details: detailsOf(warning, context.isEmbedded),
+            count,
+            node,
+          };
           // Keys are in ascending order, so they count down.
-          key: `${Number.MAX_SAFE_INTEGER - at} ${9_999 - index} ${node}`,
-        })),
+          return { item, key: `${Number.MAX_SAFE_INTEGER - at} ${9_999 - index} ${node}` };
+        }),
       );
       const { items, ...rest } = cutPage(all, ({ key }) => key, page);
       return { items: items.map(({ item }) => item), ...rest, silent };
@@ -138,6 +192,7 @@ export const serverOperations = {
       + 'address stands for its /64.',
     input: object({ ip: text('The IP address, as the log has it.') }),
     output: object({ hadFailures: boolean('Whether failed logins from there were known.'), silent: silentNodes }),
+    worksWithoutStore: true,
     audit: { action: 'clear-login-delay', targets: ({ ip }) => [ip] },
     async run(context, { ip }) {
       const address = ip.trim().replace(/::\/64$/, '::');

@@ -80,6 +80,7 @@ export const sessionOperations = {
       'Lists the sessions of all accounts or of one, also those that sleep, in the order of their addresses.',
     input: object({}, { account: accountName, ...paging }),
     output: gatheredPageOf(sessionItem),
+    worksWithoutStore: true,
     async run(context, { account, after, limit }) {
       const only = account === undefined ? undefined : accountIn(context, account);
       const page = await gatherSessions(context, { account: only, after, limit });
@@ -102,6 +103,7 @@ export const sessionOperations = {
       + 'account. The client can log in again.',
     input: object({ session: text('The full address of the session, such as juliet@example.org/phone.') }),
     output: object({}),
+    worksWithoutStore: true,
     node: `${NS.admin}#end-user-session`,
     audit: { action: 'end-session', targets: ({ session }) => [session] },
     async run(context, { session }) {

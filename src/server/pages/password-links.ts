@@ -10,6 +10,7 @@ import { hasAuthority, issuerIn, withIssuer, type Issuer } from '../../core/acco
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { scramFamilies } from '../../core/store/keys.ts';
 import { runTask } from '../../core/store/run-task.ts';
+import { passwordLinkNode, ServerList, unbounded } from '../../core/store/server-list.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
 
@@ -23,6 +24,10 @@ const hashOf = (token: string, credentials: Credentials): string =>
     .update([token, ...scramFamilies.map((family) => credentials[family]?.storedKey)].join(' '))
     .digest('hex');
 
+/** The accounts that may have a link, each with its expiry as the time: a store can't search documents. */
+const indexOf = (store: Store, domain: string): ServerList | undefined =>
+  ServerList.of(store, domain, passwordLinkNode, unbounded);
+
 /** Stores a new link, in the place of the account's former one.
  *  @param expires in milliseconds since the epoch
  *  @returns its path; undefined if there is no such account */
@@ -30,16 +35,19 @@ export async function issuePasswordLink(
   store: Store,
   account: BareJid,
   expires: number,
-  issuer: Issuer | undefined,
+  { issuer, by }: { readonly issuer: Issuer | undefined; readonly by: string },
 ): Promise<string | undefined> {
   const credentials = await store.perform({ op: 'credentials.read', account });
   if (credentials === null) return undefined;
   const token = randomBytes(16).toString('hex');
   const attributes = { xmlns: document.space, hash: hashOf(token, credentials), expires: String(expires) };
-  const xml = serialize(withIssuer(new Element('link', attributes), issuer));
+  // A list has no token, and recognizes a new password by `keys`.
+  const xml = serialize(withIssuer(new Element('link', { ...attributes, keys: hashOf('', credentials), by }), issuer));
+  const [localpart = '', domain = ''] = account.split('@');
+  await indexOf(store, domain)?.write({ id: `${account}/${expires}`, at: expires, xml: '' });
   await store.perform({ op: 'document.write', account, ...document, xml });
   // In base64url, since a name may be `..`, or have characters at which a messenger ends a link.
-  const name = Buffer.from(account.slice(0, account.indexOf('@'))).toString('base64url');
+  const name = Buffer.from(localpart).toString('base64url');
   return `${passwordPath}${name}/${token}`;
 }
 
@@ -66,4 +74,56 @@ export async function findPasswordLink(store: Store, config: Config, path: strin
   const { hash, expires } = record.attrs;
   const isValid = hash === hashOf(token, previous) && Date.now() < Number(expires);
   return isValid && (await runTask(store, hasAuthority(config, issuerIn(record)))) ? { account, previous } : undefined;
+}
+
+/** A link that works, or will work again when its account is enabled. */
+export interface OpenLink {
+  readonly account: BareJid;
+  /** Who has made it. */
+  readonly by: string;
+  /** In milliseconds since the epoch. */
+  readonly expires: number;
+}
+
+async function openLinkOf(store: Store, config: Config, account: BareJid): Promise<OpenLink | undefined> {
+  const [xml, credentials] = await Promise.all([
+    store.perform({ op: 'document.read', account, ...document }),
+    store.perform({ op: 'credentials.read', account }),
+  ]);
+  if (xml === null || credentials === null) return undefined;
+  const record = parse(xml);
+  // The link of an earlier release has no `keys`.
+  const { keys, by = '', expires } = record.attrs;
+  const isOpen = Date.now() < Number(expires) && (keys === undefined || keys === hashOf('', credentials));
+  if (!isOpen || !(await runTask(store, hasAuthority(config, issuerIn(record))))) return undefined;
+  return { account, by, expires: Number(expires) };
+}
+
+/** @param only the one account to look at */
+export async function openPasswordLinks(store: Store, config: Config, only?: BareJid): Promise<readonly OpenLink[]> {
+  const accounts = only === undefined ? await candidatesIn(store, config.domain) : [only];
+  return (await Promise.all(accounts.map((account) => openLinkOf(store, config, account)))).flatMap(
+    (link) => link ?? [],
+  );
+}
+
+async function candidatesIn(store: Store, domain: string): Promise<readonly BareJid[]> {
+  const index = indexOf(store, domain);
+  if (index === undefined) return store.perform({ op: 'account.list', domain });
+  const { open = [], expired } = Object.groupBy(await index.read(), ({ at }) => (at > Date.now() ? 'open' : 'expired'));
+  // A full disk must not prevent the list, and the next one tries again.
+  if (expired !== undefined) await index.remove(expired.map(({ id }) => id)).catch(() => {});
+  return [...new Set(open.map(({ id }) => id.slice(0, id.indexOf('/')) as BareJid))];
+}
+
+/** @returns false if the account has no open link */
+export async function revokePasswordLink(store: Store, config: Config, account: BareJid): Promise<boolean> {
+  if ((await openLinkOf(store, config, account)) === undefined) return false;
+  await store.perform({
+    op: 'document.write',
+    account,
+    ...document,
+    xml: `<link xmlns="${document.space}" expires="0"/>`,
+  });
+  return true;
 }

@@ -100,7 +100,10 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
   return {
     'account.list': ({ domain, contact }) =>
       [...accounts].flatMap(([jid, { roster }]) => (jid.slice(jid.indexOf('@') + 1) === domain && (contact === undefined || roster.has(contact)) ? [jid] : [])),
-    'account.page': (range) => accountPageOf([...accounts.keys()].filter((jid) => jid.endsWith(`@${range.domain}`)), range),
+    'account.page': (range) => {
+      const wanted = [...accounts].filter(([, { offline, aside }]) => !range.hasOffline || offline.length > aside);
+      return accountPageOf(wanted.map(([jid]) => jid).filter((jid) => jid.endsWith(`@${range.domain}`)), range);
+    },
     'account.create': ({ account, credentials }) => {
       if (accounts.has(account)) return false;
       accounts.set(account, {

@@ -53,11 +53,13 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
     send: ({ domain, search }) => ({ pattern: `%${literal(search)}%@${literal(domain)}` }),
     sql: `
       DECLARE _pattern text := r->>'pattern'; _after text := r->>'after';
+        _waiting int := coalesce((r->>'hasOffline')::boolean, false)::int;
       BEGIN
         RETURN jsonb_build_object(
           'accounts', ARRAY(
-            SELECT jid FROM account WHERE jid LIKE _pattern AND jid > _after ORDER BY jid LIMIT (r->'limit')::bigint),
-          'total', (SELECT count(*) FROM account WHERE jid LIKE _pattern));
+            SELECT jid FROM account WHERE jid LIKE _pattern AND offline_waiting >= _waiting AND jid > _after
+            ORDER BY jid LIMIT (r->'limit')::bigint),
+          'total', (SELECT count(*) FROM account WHERE jid LIKE _pattern AND offline_waiting >= _waiting));
       END`,
   },
   'account.create': {

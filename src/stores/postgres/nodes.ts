@@ -1,6 +1,7 @@
 /** Nodes and their items, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ItemRecord, LastItem, NodeRecord } from '../../core/store/node-operations.ts';
+import { unbounded } from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { fitting, isAccount, noAccount, noNode } from '../operations.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
@@ -15,7 +16,7 @@ const between =
 
 /** Removes the oldest items of a node that are too many. */
 const trim =
-  'DELETE FROM item WHERE node = _node AND number <= (SELECT number FROM item '
+  `DELETE FROM item WHERE (r->'most')::bigint < ${unbounded} AND node = _node AND number <= (SELECT number FROM item `
   + "WHERE node = _node ORDER BY number DESC LIMIT 1 OFFSET (r->'most')::bigint)";
 
 /** @internal */

@@ -2,7 +2,8 @@
  *  it back. Not here: what an address looks like in what is kept (addresses.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { auditNode } from '../../core/store/server-list.ts';
+import { groupNodes } from '../../core/accounts/group-entries.ts';
+import { auditNode, passwordLinkNode } from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { Addresses } from './addresses.ts';
 import { own } from './owner.ts';
@@ -73,7 +74,7 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   };
   for (const [name, change] of Object.entries(functions))
     database.function(name, { deterministic: true }, (text) => change(String(text)));
-  mergeAuditRecords(database, from, to);
+  for (const node of [auditNode, passwordLinkNode, groupNodes.entries]) mergeLists(database, node, from, to);
   refuseTaken(database);
   const change = (sql: string): number => Number(database.prepare(sql).run().changes);
   // Nobody's copy of a roster is good any more (RFC 6121 §2.6).
@@ -101,12 +102,12 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   return { accounts, rooms, contacts, messages, strangers };
 }
 
-/** Any change under the new domain has begun a second list of audit records, which must not prevent the move. */
-function mergeAuditRecords(database: DatabaseSync, from: string, to: string): void {
+/** Merges a list that the server has begun under both domains, so that it does not prevent the move. */
+function mergeLists(database: DatabaseSync, node: string, from: string, to: string): void {
   const find = database.prepare('SELECT id FROM node WHERE owner = ? AND name = ?');
-  const [former, later] = [from, to].map((owner) => find.get(owner, auditNode)?.['id']);
+  const [former, later] = [from, to].map((owner) => find.get(owner, node)?.['id']);
   if (former === undefined || later === undefined || former === later) return;
-  database.prepare('UPDATE item SET node = ? WHERE node = ?').run(later, former);
+  database.prepare('UPDATE OR IGNORE item SET node = ? WHERE node = ?').run(later, former);
   database.prepare('DELETE FROM node WHERE id = ?').run(former);
 }
 
@@ -142,12 +143,13 @@ function moveNotes(change: (sql: string) => number): void {
   change('UPDATE note SET owner = new_jid(owner)');
 }
 
-/** The domains of rooms and of services with nodes below a domain. */
+/** The domains of rooms and of services with nodes below a domain. The server's own lists make no service. */
 function domainsBelow(database: DatabaseSync, domain: string): readonly string[] {
   const all = database
     .prepare(
       'SELECT substr(jid, instr(jid, '
-        + "'@') + 1) AS domain FROM room UNION SELECT owner FROM node WHERE instr(owner, '@') = 0",
+        + "'@') + 1) AS domain FROM room UNION SELECT owner FROM node WHERE instr(owner, '@') = 0 "
+        + "AND name NOT LIKE 'urn:waystate:%'",
     )
     .all();
   return all.map((row) => String(row['domain'])).filter((each) => each.endsWith(`.${domain}`));

@@ -2,6 +2,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ItemRecord, NodeRecord, ReaderStanding } from '../../core/store/node-operations.ts';
+import { unbounded } from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { fitting, isAccount, noAccount, noNode, withoutPerson } from '../operations.ts';
 import type { OperationsOf } from '../operations.ts';
@@ -65,7 +66,7 @@ function trimming(database: DatabaseSync): (node: number, most: number) => void 
     'DELETE FROM item WHERE node = :node AND number <= (SELECT number FROM '
       + 'item WHERE node = :node ORDER BY number DESC LIMIT 1 OFFSET :most)',
   );
-  return (node, most) => void trim.run({ node, most: Math.min(most, Number.MAX_SAFE_INTEGER) });
+  return (node, most) => void (most < unbounded && trim.run({ node, most }));
 }
 
 /** Takes the nodes from an address that has lost its account: nobody finds them any more, and what they have is cleared

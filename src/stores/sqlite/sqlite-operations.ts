@@ -49,7 +49,7 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
   const list = database.prepare("SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
   const listHolders = database.prepare(`
     SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? AND id IN (SELECT account FROM roster WHERE jid = ?) ORDER BY jid`);
-  const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix
+  const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix AND offline_waiting >= :waiting
     AND instr(jid, :search) BETWEEN 1 AND length(jid) - length(:suffix) - length(:search) + 1`;
   const page = database.prepare(`SELECT jid ${matching} AND jid > :after ORDER BY jid LIMIT :limit`);
   const count = database.prepare(`SELECT count(*) AS total ${matching}`);
@@ -71,8 +71,8 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     FROM account WHERE jid = ?`);
   return {
     'account.list': ({ domain, contact }) => (contact === undefined ? list.all(domain) : listHolders.all(domain, contact)).map((row) => row['jid'] as BareJid),
-    'account.page': ({ domain, search, after, limit }) => {
-      const wanted = { suffix: `@${domain}`, search };
+    'account.page': ({ domain, search, after, limit, hasOffline = false }) => {
+      const wanted = { suffix: `@${domain}`, search, waiting: Number(hasOffline) };
       const accounts = page.all({ ...wanted, after, limit }).map((row) => row['jid'] as BareJid);
       return { accounts, total: count.get(wanted)?.['total'] as number };
     },

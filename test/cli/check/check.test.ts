@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { checkDns, PublicDns } from '../../../src/cli/check/dns.ts';
+import { checkDns, PublicDns } from '../../../src/server/check/dns.ts';
 import { check } from '../../../src/cli/commands/check.ts';
 import { loadConfig, parseConfig } from '../../../src/config/config.ts';
 import { startServer } from '../../../src/server/start.ts';

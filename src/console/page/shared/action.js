@@ -3,6 +3,7 @@
 import { h } from '/inspector/shared/dom.js';
 import { call, inputSchemaOf } from './api.js';
 import { form, schemaField } from './form.js';
+import { callout } from './layout.js';
 import { messageOf, reload } from './loaded.js';
 import { notify } from './notice.js';
 
@@ -62,7 +63,7 @@ export function actionButton(name, action) {
 async function run(name, { done, next }, members, question) {
   const input = /** @type {Input<N>} */ (members);
   const output = await call(name, input);
-  const result = done(output, input);
+  const result = withWarning(done(output, input), output);
   question?.close();
   if (typeof result === 'string') notify(result);
   const dialog = typeof result === 'string' ? undefined : openResult(result);
@@ -70,6 +71,15 @@ async function run(name, { done, next }, members, question) {
   // Another view would close the dialog before it is read.
   if (dialog !== undefined) await new Promise((resolve) => dialog.addEventListener('close', resolve));
   location.hash = next(output, input);
+}
+
+/** A notice disappears by itself, so the warning of an operation gets a dialog.
+ *  @param {string | Result} result
+ *  @param {unknown} output */
+function withWarning(result, output) {
+  const { warning } = /** @type {{ warning?: string }} */ (output);
+  if (typeof result !== 'string' || warning === undefined || result.includes(warning)) return result;
+  return { title: result.trim().replace(/\.$/, ''), content: [callout(warning, 'warn')] };
 }
 
 /** @template {Name} N

@@ -46,7 +46,10 @@ export function form(fields, buttons, send) {
 }
 
 /** How a field differs from what its schema says.
- *  @typedef {{ label?: string, hint?: string, value?: unknown, isLong?: boolean }} FieldOptions */
+ *  @typedef {{ label?: string, hint?: string, value?: unknown, isLong?: boolean, minLength?: number }} FieldOptions */
+
+/** The password of an account is as long as the pages of invitations ask. */
+export const passwordOptions = { minLength: 8, hint: 'At least 8 characters.' };
 
 /** The field for one member of an input. `read` gives its value, which is undefined for an empty number.
  *  @param {string} name
@@ -56,6 +59,7 @@ export function form(fields, buttons, send) {
 export function schemaField(name, schema, isRequired, options) {
   const { label = labelOf(name), hint = hintOf(schema), value = schema.default } = options;
   const control = controlOf(schema, isRequired, value, options.isLong === true);
+  if (options.minLength !== undefined) control.setAttribute('minlength', String(options.minLength));
   const isOptional = !isRequired && value === undefined && schema.type !== 'boolean';
   return { name, read: () => valueOf(control, schema), element: field(label, control, { hint, isOptional }) };
 }

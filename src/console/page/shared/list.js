@@ -33,13 +33,13 @@ export function table(label, columns, items) {
   return h('table', { 'aria-label': label }, h('thead', {}, h('tr', {}, ...headings)), h('tbody', {}, ...rows));
 }
 
-/** @typedef {Page<unknown> & { readonly silent?: readonly string[] }} AnyPage */
+/** @typedef {Page<unknown> & { silent?: readonly string[], warning?: string | undefined }} AnyPage */
 /** @template {AnyPage} P
  *  @typedef {object} Paged
  *  @property {string} name the parameter of the address that has the start of each page after the first
  *  @property {(paging: { limit: number, after?: string }) => Promise<P>} load
  *  @property {(page: P) => Child} items shows a page that has items
- *  @property {() => string} empty what is said instead, where the list has none
+ *  @property {(page: P) => string} empty what is said instead, where the list has none
  *  @property {(page: P) => Child} [note] stands below the list
  *  @property {number} [pageLength]
  *  @property {number} [refreshMs] */
@@ -59,7 +59,8 @@ export function paged({ name, load, items, empty, note, refreshMs, pageLength = 
     },
     ({ page, starts }) => [
       (page.silent ?? []).length > 0 && callout(`${noAnswerFrom(page.silent)} The list may be incomplete.`, 'warn'),
-      page.items.length > 0 ? items(page) : h('p.empty', {}, starts.length > 0 ? 'This page is empty.' : empty()),
+      page.warning !== undefined && callout(page.warning, 'bad'),
+      page.items.length > 0 ? items(page) : h('p.empty', {}, starts.length > 0 ? 'This page is empty.' : empty(page)),
       (starts.length > 0 || page.next !== undefined) && pager(page, starts),
       note?.(page),
     ],

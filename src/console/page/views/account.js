@@ -3,20 +3,25 @@ import { h } from '/inspector/shared/dom.js';
 import { actionButton } from '../shared/action.js';
 import { addressOf } from '../shared/address.js';
 import { call } from '../shared/api.js';
-import { dateOf, fromNow, when } from '../shared/format.js';
+import { passwordOptions } from '../shared/form.js';
+import { dateOf, fromNow, noAnswerFrom, when } from '../shared/format.js';
 import { copyField, qrCode } from '../shared/handover.js';
 import { address, fact, facts, heading, section } from '../shared/layout.js';
 import { paged, table } from '../shared/list.js';
 import { loaded, reloadButton } from '../shared/loaded.js';
+import { groupList } from './groups.js';
+import { passwordLinkList } from './password-links.js';
 import { sessionList } from './sessions.js';
 
 /** @import { Output } from '../shared/api.js' */
+/** @import { Tone } from '../shared/layout.js' */
 /** @import { Column } from '../shared/list.js' */
 
 /** @param {string} account */
 export const accountView = (account) => [
   heading(account, h('a', { href: addressOf('accounts') }, 'All accounts'), reloadButton()),
-  loaded(() => call('accounts.describe', { account }), stateOf),
+  loaded(() => call('accounts.describe', { account }), summaryOf),
+  section('Groups', groupList(account)),
   section('Sessions', sessionList(account)),
   section(
     'Devices',
@@ -27,29 +32,58 @@ export const accountView = (account) => [
       empty: () => 'No device has a token with which it logs in without the password.',
     }),
   ),
+  section('Password link', passwordLinkList(account)),
 ];
 
+/** Whether an account can log in.
+ *  @param {Output<'accounts.describe'>} described
+ *  @returns {{ word: string, detail: string, tone: Tone }} */
+export function stateOf({ isDisabled, directory }) {
+  if (directory === 'absent')
+    return { word: 'Not in the directory', detail: 'Remove it before its name is given away', tone: 'bad' };
+  if (isDisabled) return { word: 'Disabled', detail: 'Its logins are refused', tone: 'bad' };
+  if (directory === 'unknown') return { word: 'Unknown', detail: 'The directory does not answer', tone: 'warn' };
+  return { word: 'Enabled', detail: directory === undefined ? '' : 'The directory has its password', tone: 'good' };
+}
+
 /** @param {Output<'accounts.describe'>} described */
-function stateOf({ account, isDisabled, isAdmin, lastLogin }) {
+function summaryOf(described) {
+  const { account, isDisabled, isAdmin, lastLogin, name = '', nameSource, directory } = described;
+  const { word, detail, tone } = stateOf(described);
   /** @param {'from' | 'to'} end */
   const messages = (end) => h('a', { href: addressOf('messages', '', { [end]: account }) }, `${end} this account`);
   return [
     facts(
-      isDisabled ? fact('State', 'Disabled', 'Its logins are refused', 'bad') : fact('State', 'Enabled', '', 'good'),
-      fact('Role', isAdmin ? 'Administrator' : 'User'),
+      fact('State', word, detail, tone),
+      fact('Display name', h('bdi', {}, name || 'None'), nameSource === 'directory' && 'From the directory, read-only'),
+      fact('Role', isAdmin ? 'Administrator' : 'User', isAdmin && 'From the configuration, read-only'),
       lastLogin ? fact('Last login', fromNow(lastLogin), dateOf(lastLogin)) : fact('Last login', 'None known'),
     ),
     h(
       'p.buttons',
       {},
-      passwordLinkButton(account),
-      setPasswordButton(account),
+      nameSource !== 'directory' && nameButton(account, name),
+      ...(directory === undefined ? [passwordLinkButton(account), setPasswordButton(account)] : []),
       isDisabled ? enableButton(account) : disableButton(account),
       removeButton(account),
     ),
     h('p.hint', {}, 'Is a message missing? See those ', messages('to'), ' or ', messages('from'), '.'),
   ];
 }
+
+/** @param {string} account
+ *  @param {string} name */
+const nameButton = (account, name) =>
+  actionButton('accounts.setName', {
+    label: 'Set the display name',
+    given: { account },
+    ask: {
+      title: `Display name of ${account}`,
+      submit: 'Save',
+      fields: { name: { value: name, hint: 'The members of its groups see it in their contact lists.' } },
+    },
+    done: ({ silent }) => `Saved the display name. ${noAnswerFrom(silent)}`,
+  });
 
 /** @param {string} account */
 const passwordLinkButton = (account) =>
@@ -77,7 +111,12 @@ const setPasswordButton = (account) =>
   actionButton('accounts.setPassword', {
     label: 'Set the password',
     given: { account },
-    ask: { title: `Set the password of ${account}`, text: 'This ends its sessions.', submit: 'Set the password' },
+    ask: {
+      title: `Set the password of ${account}`,
+      text: 'This ends its sessions.',
+      submit: 'Set the password',
+      fields: { password: passwordOptions },
+    },
     done: () => `Set the password of ${account}.`,
   });
 
@@ -110,8 +149,7 @@ const removeButton = (account) =>
       submit: 'Remove the account',
       isDestructive: true,
     },
-    done: ({ warning }) =>
-      warning === undefined ? `Removed ${account}.` : { title: `Removed ${account}`, content: [h('p', {}, warning)] },
+    done: () => `Removed ${account}.`,
     next: () => addressOf('accounts'),
   });
 

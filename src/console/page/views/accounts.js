@@ -3,9 +3,11 @@ import { h } from '/inspector/shared/dom.js';
 import { actionButton } from '../shared/action.js';
 import { addressOf } from '../shared/address.js';
 import { call } from '../shared/api.js';
+import { passwordOptions } from '../shared/form.js';
 import { when } from '../shared/format.js';
 import { badge, heading, linkTo } from '../shared/layout.js';
 import { paged, searched, searchField, searchInput, table } from '../shared/list.js';
+import { stateOf } from './account.js';
 import { inviteButton } from './invitations.js';
 
 /** @import { Output, Session } from '../shared/api.js' */
@@ -14,11 +16,9 @@ import { inviteButton } from './invitations.js';
 /** @type {readonly Column<Output<'accounts.list'>['items'][number]>[]} */
 const columns = [
   ['Account', ({ account }) => linkTo('accounts', account)],
+  ['Name', ({ name }) => name && h('bdi', {}, name)],
   ['Last login', ({ lastLogin }) => (lastLogin === undefined ? 'none known' : when(lastLogin))],
-  [
-    'State',
-    (item) => [item.isDisabled ? badge('disabled', 'bad') : badge('enabled', 'good'), item.isAdmin && badge('admin')],
-  ],
+  ['State', (item) => [badge(stateOf(item).word.toLowerCase(), stateOf(item).tone), item.isAdmin && badge('admin')]],
 ];
 
 /** @param {Session} session */
@@ -45,7 +45,7 @@ const addButton = (domain) =>
       submit: 'Add',
       fields: {
         account: { label: 'Name', hint: `The name juliet gives the address juliet@${domain}.` },
-        password: { hint: 'Leave it empty to send the user a password link afterwards.' },
+        password: { ...passwordOptions, hint: `${passwordOptions.hint} Leave it empty to send a password link later.` },
       },
     },
     done: ({ account, warning = '' }) => `Added ${account}. ${warning}`,

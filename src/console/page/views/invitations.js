@@ -4,8 +4,9 @@ import { actionButton } from '../shared/action.js';
 import { call } from '../shared/api.js';
 import { dateOf, when } from '../shared/format.js';
 import { copyField, qrCode, shareButton } from '../shared/handover.js';
-import { address, heading, linkTo } from '../shared/layout.js';
+import { address, heading, linkTo, section } from '../shared/layout.js';
 import { paged, table } from '../shared/list.js';
+import { passwordLinkList } from './password-links.js';
 
 /** @import { Output } from '../shared/api.js' */
 /** @import { Column } from '../shared/list.js' */
@@ -15,6 +16,7 @@ import { paged, table } from '../shared/list.js';
 const columns = [
   ['Invitation', (each) => [inviteeOf(each), h('small', {}, each.id)]],
   ['Contact', ({ contact }) => contact && linkTo('accounts', contact)],
+  ['Group', ({ group }) => group && h('bdi', {}, group)],
   ['Created', ({ created }) => when(created)],
   ['Expires', ({ expires }) => when(expires)],
   ['', revokeButton],
@@ -28,6 +30,7 @@ export const invitationsView = () => [
     items: ({ items }) => table('Open invitations', columns, items),
     empty: () => 'No invitation is open.',
   }),
+  section('Password links', passwordLinkList()),
 ];
 
 /** @param {Invitation} invitation */
@@ -36,12 +39,14 @@ function inviteeOf({ name, createsAccount }) {
   return createsAccount ? 'Any name' : 'Only as a contact';
 }
 
-export const inviteButton = () =>
+/** @param {string} [group] the group that the invitee joins; the dialog asks for one unless given */
+export const inviteButton = (group) =>
   actionButton('invitations.create', {
     label: 'Invite somebody',
     isPrimary: true,
+    given: group === undefined ? {} : { group },
     ask: {
-      title: 'Invite somebody',
+      title: group === undefined ? 'Invite somebody' : `Invite somebody to ${group}`,
       text: 'You get a link to send, and a QR code to show.',
       submit: 'Create the link',
       fields: { days: { label: 'Days valid', hint: 'Without it, the server’s default applies.' } },

@@ -27,10 +27,7 @@ export function messagesView() {
       name: 'after',
       load: (page) => call('messages.explain', { ...searchInput('from'), ...searchInput('to'), ...page }),
       items: ({ items }) => h('ul', { 'aria-label': 'Messages' }, ...items.map((each) => messageItem(each, unfolded))),
-      empty: () =>
-        searched('from') + searched('to') === ''
-          ? 'No message has failed or waits.'
-          : 'No such message is known. Ask the sender to try again while this page is open.',
+      empty: emptyText,
       note: limitsOf,
       refreshMs,
     }),
@@ -71,15 +68,23 @@ function messageItem({ at, from, to, fate, summary, condition, type, id, place, 
   return h('li.message', {}, details);
 }
 
+/** @param {Explained} explained */
+function emptyText({ hasMore, silent, failuresSince }) {
+  if (hasMore || silent.length > 0) return 'No message was found, but not all could be searched.';
+  return searched('from') + searched('to') === ''
+    ? `No message waits, and none has failed since ${moment(Date.parse(failuresSince))}.`
+    : 'No such message is known. Ask the sender to try again while this page is open.';
+}
+
 /** What the list can't know.
  *  @param {Explained} explained */
-function limitsOf({ failuresSince, storedSince, deliveriesSince, hasMore }) {
-  const [failures, stored, deliveries] = [failuresSince, storedSince, deliveriesSince].map(Date.parse).map(moment);
+function limitsOf({ failuresSince, deliveriesSince, hasMore, warning }) {
+  const [failures, deliveries] = [failuresSince, deliveriesSince].map(Date.parse).map(moment);
   return h(
     'p.hint',
     {},
-    `Failures are known since ${failures}, stored messages since ${stored}, deliveries since ${deliveries}.`,
+    `Failures are known since ${failures}, deliveries since ${deliveries}.`,
     ` The list updates itself for ${refreshMinutes} minutes.`,
-    hasMore && ' More messages match than are listed: narrow the search.',
+    hasMore && warning === undefined && ' More messages may match than are listed: name the recipient.',
   );
 }

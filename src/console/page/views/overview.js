@@ -44,7 +44,7 @@ const reportColumns = [
 /** @param {Session} session */
 export const overviewView = ({ domain }) => [
   heading('Overview', `The server of ${domain}.`, reloadButton()),
-  loaded(() => call('server.health', {}), healthOf),
+  loaded(() => Promise.all([call('server.health', {}), call('server.check', {})]), healthOf),
   h('p.buttons', {}, inviteButton(), announceButton(), clearDelayButton()),
   section(
     'Recent warnings',
@@ -68,14 +68,24 @@ export const overviewView = ({ domain }) => [
   ),
 ];
 
-/** @param {Health} health */
-function healthOf({ state, problems, nodes, sessions, connections, certificateExpires, storage, lastBackup }) {
+/** @type {readonly Column<Output<'server.check'>['findings'][number]>[]} */
+const findingColumns = [
+  ['Check', ({ subject }) => subject],
+  ['Result', ({ level }) => badge(level, level === 'ok' ? 'good' : level === 'error' ? 'bad' : 'warn')],
+  ['Finding', ({ text, fix }) => [text, fix && h('small', {}, fix)]],
+];
+
+/** @param {readonly [Health, Output<'server.check'>]} answers */
+function healthOf([health, { findings }]) {
+  const { nodes, sessions, connections, certificateExpires, storage, lastBackup } = health;
+  const errors = findings.filter(({ level }) => level === 'error').map(({ text }) => text);
+  const problems = [...new Set([...health.problems, ...errors])];
   const releases = `Waystate ${[...new Set(nodes.map(({ release }) => release))].join(', ')}`;
   const { storeBytes, filesBytes } = storage;
   return [
     ...problems.map((problem) => callout(sentenceCase(problem), 'bad')),
     facts(
-      fact('Health', sentenceCase(state), releases, state === 'healthy' ? 'good' : 'bad'),
+      problems.length === 0 ? fact('Health', 'Healthy', releases, 'good') : fact('Health', 'Degraded', releases, 'bad'),
       fact(
         'Sessions',
         h('a', { href: addressOf('sessions'), 'aria-label': `Sessions: ${sessions}` }, count(sessions)),
@@ -96,6 +106,7 @@ function healthOf({ state, problems, nodes, sessions, connections, certificateEx
           ),
     ),
     nodes.length > 1 && table('Nodes', nodeColumns, nodes),
+    section('Checks', table('Checks', findingColumns, findings)),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** One room: its settings and its members. @module */
+/** One room: its settings, its members and its occupants. @module */
 import { h } from '/inspector/shared/dom.js';
 import { actionButton } from '../shared/action.js';
 import { addressOf } from '../shared/address.js';
@@ -6,7 +6,7 @@ import { call } from '../shared/api.js';
 import { count } from '../shared/format.js';
 import { address, badge, fact, facts, heading, section } from '../shared/layout.js';
 import { paged, table } from '../shared/list.js';
-import { loaded } from '../shared/loaded.js';
+import { loaded, reloadButton } from '../shared/loaded.js';
 
 /** @import { Output } from '../shared/api.js' */
 /** @import { Column } from '../shared/list.js' */
@@ -14,7 +14,7 @@ import { loaded } from '../shared/loaded.js';
 
 /** @param {string} room */
 export const roomView = (room) => [
-  heading(room, h('a', { href: addressOf('rooms') }, 'All rooms')),
+  heading(room, h('a', { href: addressOf('rooms') }, 'All rooms'), reloadButton()),
   loaded(() => call('rooms.describe', { room }), settingsOf),
   section(
     'Members',
@@ -27,10 +27,31 @@ export const roomView = (room) => [
     actionButton('rooms.setMember', {
       label: 'Add a member',
       given: { room },
-      ask: { title: 'Add a member', submit: 'Add', fields: { affiliation: { value: 'member' } } },
+      ask: {
+        title: 'Add a member',
+        submit: 'Add',
+        fields: { affiliation: { value: 'member' }, allowMissing: { label: 'The account comes later' } },
+      },
       done: ({ account }) => `Set the affiliation of ${account}.`,
     }),
   ),
+  section(
+    'Occupants',
+    paged({
+      name: 'occupants',
+      load: (page) => call('rooms.occupants', { room, ...page }),
+      items: ({ items }) => table('Occupants', occupantColumns, items),
+      empty: () => 'Nobody is in the room.',
+    }),
+  ),
+];
+
+/** @type {readonly Column<Output<'rooms.occupants'>['items'][number]>[]} */
+const occupantColumns = [
+  ['Nick', ({ nick }) => h('bdi', {}, nick)],
+  ['User', ({ account }) => address(account)],
+  ['Role', ({ role }) => role],
+  ['Affiliation', ({ affiliation }) => badge(affiliation)],
 ];
 
 /** @param {Room} room */
@@ -40,6 +61,9 @@ const settingsOf = (room) => [
     fact('Who may join', room.membersOnly ? 'Members' : 'Anyone', room.hasPassword && 'With the password'),
     fact('Visibility', room.public ? 'Public' : 'Hidden', `For up to ${count(room.maxUsers)} occupants`),
     fact('Messages', room.archived ? 'Archived' : 'Not archived', room.moderated && 'Moderated'),
+    room.membersOnly && room.whois === 'anyone'
+      ? fact('Encryption', 'Possible')
+      : fact('Encryption', 'Not possible', 'Needs members only, and addresses shown to anyone'),
     fact('When empty', room.persistent ? 'Stays' : 'Ends'),
   ),
   h('p.buttons', {}, configureButton(room), room.hasPassword && removePasswordButton(room), destroyButton(room)),
@@ -91,16 +115,22 @@ const destroyButton = ({ room }) =>
 /** @param {string} room
  *  @returns {readonly Column<Output<'rooms.members'>['items'][number]>[]} */
 const columnsOf = (room) => [
-  ['User', ({ account }) => address(account)],
-  ['Affiliation', ({ affiliation }) => badge(affiliation, affiliation === 'outcast' ? 'bad' : 'plain')],
+  ['User', ({ account }) => [address(account), !account.includes('@') && h('small', {}, 'All users of this domain')]],
+  [
+    'Affiliation',
+    ({ affiliation, isMissing }) => [
+      badge(affiliation, affiliation === 'outcast' ? 'bad' : 'plain'),
+      isMissing && badge('no such account', 'warn'),
+    ],
+  ],
   [
     '',
     ({ account, affiliation }) =>
       actionButton('rooms.setMember', {
         label: 'Change',
         of: account,
-        given: { room, account },
-        ask: { title: `${account} in this room`, submit: 'Save', current: { affiliation } },
+        given: { room, account: account.includes('@') ? account : `@${account}` },
+        ask: { title: `${account} in this room`, submit: 'Save', only: ['affiliation'], current: { affiliation } },
         done: () => `Set the affiliation of ${account}.`,
       }),
   ],

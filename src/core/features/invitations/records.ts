@@ -29,6 +29,8 @@ export interface Invitation {
   readonly name?: string | undefined;
   /** The account that becomes the invitee's contact. */
   readonly contact?: string | undefined;
+  /** The group that the new account joins. */
+  readonly group?: string | undefined;
   /** Who has made it, unless the operator has. */
   readonly issuer?: Issuer | undefined;
 }
@@ -55,8 +57,8 @@ export const idOf = (token: string): string => `invitation-${bytesToHex(sha256(u
 export const shortIdOf = (id: string): string => id.replace('invitation-', '').slice(0, 16);
 
 /** The audit record of a new invitation. */
-export function creationOf({ id, name, contact, expires }: Invitation): AuditedChange {
-  const details = { ...(contact && { contact }), expires: new Date(expires).toISOString() };
+export function creationOf({ id, name, contact, group, expires }: Invitation): AuditedChange {
+  const details = { ...(contact && { contact }), ...(group && { group }), expires: new Date(expires).toISOString() };
   return { action: 'create-account', targets: [shortIdOf(id), ...(name === undefined ? [] : [name])], details };
 }
 
@@ -147,9 +149,14 @@ export function* spend(domain: string, id: string): Task<boolean> {
   return (yield* ask({ op: 'item.remove', owner: domain as BareJid, node, ids: [id] })) > 0;
 }
 
-function* keep(domain: string, { id, at, expires, mayRegister, name, contact, issuer }: Invitation): Task {
+function* keep(domain: string, { id, at, expires, mayRegister, name, contact, group, issuer }: Invitation): Task {
   const owner = domain as BareJid;
-  const attributes = { xmlns: NS.invite, expires: String(expires), register: String(mayRegister) };
+  const attributes = {
+    xmlns: NS.invite,
+    expires: String(expires),
+    register: String(mayRegister),
+    ...(group && { group }),
+  };
   const element = new Element('invitation', { ...attributes, ...(name && { name }), ...(contact && { contact }) });
   const xml = serialize(withIssuer(element, issuer));
   yield* ask({ op: 'item.write', owner, node, most, item: { id, at, publisher: owner, xml } });
@@ -179,7 +186,7 @@ function* read(domain: string, id?: string): Task<readonly Invitation[]> {
 
 function invitationIn({ id, at, xml }: ItemRecord): Invitation {
   const record = parse(xml);
-  const { expires, register, name, contact } = record.attrs;
+  const { expires, register, name, contact, group } = record.attrs;
   return {
     id,
     at,
@@ -187,6 +194,7 @@ function invitationIn({ id, at, xml }: ItemRecord): Invitation {
     mayRegister: register === 'true',
     name,
     contact,
+    group,
     issuer: issuerIn(record),
   };
 }

@@ -13,6 +13,7 @@ import type { Task } from '../../store/task.ts';
 import { isNameReserved } from '../register.ts';
 import { claimsOn, isFulfilled, withdraw, writeClaim } from './claims.ts';
 import type { Claim } from './claims.ts';
+import { joinGroup } from './group.ts';
 import { accountAt, isAuthorized, isStored, shortIdOf, spend } from './records.ts';
 import type { Invitation } from './records.ts';
 
@@ -71,9 +72,12 @@ function* create(
   credentials: Credentials,
 ): Task<'taken' | undefined> {
   if ((yield* addAccount(host.changes, account, credentials)) instanceof StanzaError) return 'taken';
-  const invitedBy = invitation.issuer?.grant?.account;
-  const targets = [shortIdOf(invitation.id), account];
-  host.audit(account, { action: 'accept-invitation', targets, ...(invitedBy && { details: { invitedBy } }) });
+  const { group, issuer } = invitation;
+  const [id, invitedBy] = [shortIdOf(invitation.id), issuer?.grant?.account];
+  // The account exists by now, so the registration succeeds even without the group.
+  const joined = group && { group, hasJoined: (yield* unlessFailed(joinGroup(account, group))) ?? false };
+  const details = { ...(invitedBy && { invitedBy }), ...(joined || {}) };
+  host.audit(account, { action: 'accept-invitation', targets: [id, account], details });
   return undefined;
 }
 

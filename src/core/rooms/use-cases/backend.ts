@@ -10,7 +10,7 @@ import { answer, refuse } from '../state/answer.ts';
 import { fieldsOf } from '../state/configuration-form.ts';
 import { messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
 import { nickOf } from '../state/nick.ts';
-import { occupantJid } from '../state/room.ts';
+import { affiliationOf, occupantJid, roleOf } from '../state/room.ts';
 import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
 import { broadcast } from './messages.ts';
 import { receiveOwner } from './owner.ts';
@@ -36,6 +36,8 @@ export function receiveBackend(room: Room, received: Received, payload: Element)
       return post(room, received, payload);
     case 'describe':
       return answer(received, describe(room));
+    case 'occupants':
+      return answer(received, occupantsOf(room));
     default:
       return refuse(received, 'bad-request');
   }
@@ -63,4 +65,13 @@ function describe({ configuration, affiliations, surroundings: { limits } }: Roo
   description.cnode(formElement('result', NS.mucRoomConfig, fieldsOf(configuration, limits, true)));
   for (const [jid, { affiliation }] of affiliations) description.c('item', { jid, affiliation });
   return description;
+}
+
+function occupantsOf(room: Room): Element {
+  const list = new Element('occupants', { xmlns: NS.roomsBackend });
+  for (const occupant of room.occupants.values()) {
+    const { nick, user: jid } = occupant;
+    list.c('item', { nick, jid, role: roleOf(occupant), affiliation: affiliationOf(room, jid) });
+  }
+  return list;
 }

@@ -1,7 +1,7 @@
 /** Checks the directory of the key `ldap` with the searches that a login and a synchronization make. @module */
 import type { Config } from '../../config/config.ts';
+import { counted } from '../../counted.ts';
 import type { Listing } from '../../runtime/ldap/listing.ts';
-import { counted } from '../terminal/outcome.ts';
 import { error, ok, warning, type Finding } from './finding.ts';
 
 const guide = 'See docs/guides/ldap.md.';
@@ -11,7 +11,7 @@ const largeGroup = 3_000;
 export async function checkLdap({ ldap }: Config): Promise<readonly Finding[]> {
   if (ldap === undefined) return [];
   // Loaded only here: the other checks need no LDAP library.
-  const { directoryOf } = await import('../../server/start-ldap.ts');
+  const { directoryOf } = await import('../start-ldap.ts');
   const { url, base, timeoutMs } = ldap;
   try {
     const directory = await directoryOf(ldap);

@@ -2,29 +2,33 @@
  *  nothing and takes no lock, so it can run beside a server. @module */
 import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { StoreOrigin } from '../../core/store/origin.ts';
+import { readOrigin, type StoreOrigin } from '../../core/store/origin.ts';
+import { counted } from '../../counted.ts';
 import type { StoreSummary } from '../../stores/tables.ts';
 import { peekSqlite } from '../../stores/sqlite/peek.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import type { Config } from '../../config/config.ts';
 import { isExposed } from '../../config/secret.ts';
 import { withStoreDefaults } from '../../config/store-defaults.ts';
-import { explainStore } from '../../server/data/server-error.ts';
-import { placeOf } from '../../server/data/store.ts';
-import { unknownMembersText } from '../../server/groups.ts';
-import { counted } from '../terminal/outcome.ts';
+import { explainStore } from '../data/server-error.ts';
+import { placeOf, type OpenedStore } from '../data/store.ts';
+import { unknownMembersText } from '../groups.ts';
+import { outageOf } from '../monitoring/store-outage.ts';
 import { causeOf, error, ok, warning, type Finding } from './finding.ts';
 import { groupsOf } from './named-files.ts';
 
 const leastFreeMegabytes = 100;
 
-export async function checkStore(config: Config): Promise<readonly Finding[]> {
+/** @param opened the store of the server in which the check runs */
+export async function checkStore(config: Config, opened?: OpenedStore): Promise<readonly Finding[]> {
   if (config.memory)
     return [warning('The store is in memory, so a restart loses everything.', 'Remove the key memory to keep data.')];
   const ofDirectory = await checkDirectory(config.data);
   if (ofDirectory.some(({ level }) => level === 'error')) return ofDirectory;
+  const problem = opened && ((await opened.problem?.()) ?? (await outageOf(opened)));
+  if (problem !== undefined) return [...ofDirectory, error(problem)];
   try {
-    const { accounts: all, origin, risks } = await read(config);
+    const { accounts: all, origin, risks } = await read(config, opened);
     const accounts = all.filter((account) => account.endsWith(`@${config.domain}`));
     return [
       ok(`${placeOf(config)} has ${counted(accounts.length, 'account')} of ${config.domain}`),
@@ -67,13 +71,20 @@ async function checkDirectory(data: string): Promise<readonly Finding[]> {
   ];
 }
 
-async function read({ data, store }: Config): Promise<StoreSummary & { readonly risks: readonly string[] }> {
-  if (store.url === undefined) return { ...peekSqlite(data), risks: [] };
+async function read(
+  { data, store, domain }: Config,
+  opened: OpenedStore | undefined,
+): Promise<StoreSummary & { readonly risks: readonly string[] }> {
+  const summary = opened && {
+    accounts: await opened.perform({ op: 'account.list', domain }),
+    origin: await readOrigin(opened),
+  };
+  if (store.url === undefined) return { ...(summary ?? peekSqlite(data)), risks: [] };
   // Loaded only here: the modules bring the PostgreSQL driver with them.
-  const { databaseOptions } = await import('../../server/data/postgres.ts');
+  const { databaseOptions } = await import('../data/postgres.ts');
   const { peekPostgres, risksOf } = await import('../../stores/postgres/diagnostics.ts');
   const options = await databaseOptions(store.url, store);
-  return { ...(await peekPostgres(options)), risks: await risksOf(options) };
+  return { ...(summary ?? (await peekPostgres(options))), risks: await risksOf(options) };
 }
 
 function checkDefaults(config: Config, origin: StoreOrigin): readonly Finding[] {

@@ -4,7 +4,7 @@ import { connect, createServer, isIPv6 } from 'node:net';
 import { isWildcard } from '../../config/addresses.ts';
 import { portsOf } from '../../config/config-ports.ts';
 import type { Config } from '../../config/config.ts';
-import { explainError } from '../../server/data/server-error.ts';
+import { explainError } from '../data/server-error.ts';
 import { causeOf, error, orOk, warning, type Finding } from './finding.ts';
 
 const timeoutMs = 5_000;

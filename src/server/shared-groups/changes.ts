@@ -1,0 +1,139 @@
+/** An administrator's changes of groups and display names, with their consequences for rooms and invitations. A room is
+ *  changed before the group, so a change that fails half-way can be repeated. Not here: the operations
+ *  (../operations/groups.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { longestName } from '../../core/accounts/group-entries.ts';
+import { listOpen } from '../../core/features/invitations/records.ts';
+import { runTask } from '../../core/store/run-task.ts';
+import { invitationsOf } from '../control/invitations.ts';
+import { BackendError } from '../operations/backend-error.ts';
+import type { Context } from '../operations/operation.ts';
+import { roomIn, roomsOf } from '../operations/rooms.ts';
+import type { Source } from './registry.ts';
+import type { StoredGroup, StoredGroups } from './stored.ts';
+
+/** Each member of a group holds all others in memory, and gets their presence. */
+export const groupLimits = { groups: 1_000, members: 3_000 } as const;
+
+/** The room that a change has reached too, and what it has not reached. */
+interface RoomOutcome {
+  readonly room?: string;
+  readonly warning?: string;
+}
+
+export const noGroup = (group: string): BackendError =>
+  new BackendError('item-not-found', `There is no group ${group}.`);
+
+const readOnly = (what: string, source: Source): BackendError =>
+  new BackendError('not-allowed', `${what} comes from the ${source}. Change it there.`);
+
+/** A name on one line, as it is stored.
+ *  @throws BackendError when it is too long */
+export function nameIn(typed: string): string {
+  const name = typed.normalize().replace(/\s+/g, ' ').trim();
+  if ([...name].length <= longestName) return name;
+  throw new BackendError('bad-request', `A name has up to ${longestName} characters.`);
+}
+
+/** @throws (rejects) BackendError unless an administrator has created the group */
+async function editableGroup({ groups }: Context, group: string): Promise<StoredGroup> {
+  const stored = (await groups.read()).groups.get(group);
+  if (stored !== undefined) return stored;
+  const other = groups.parts().find((part) => part.group === group);
+  throw other === undefined ? noGroup(group) : readOnly(`The group ${group}`, other.source);
+}
+
+export async function setDisplayName(context: Context, account: BareJid, name: string): Promise<void> {
+  if (context.groups.nameOf(account)?.nameSource === 'directory') throw readOnly(`The name of ${account}`, 'directory');
+  await storeOf(context).setName(account, name);
+}
+
+export async function createGroup(context: Context, group: string, roomName: string | undefined): Promise<RoomOutcome> {
+  const store = storeOf(context);
+  if (group === '') throw new BackendError('bad-request', 'A group needs a name.');
+  if ((await context.groups.read()).groups.size >= groupLimits.groups)
+    throw new BackendError('resource-constraint', `There are ${groupLimits.groups} groups already.`);
+  const same = context.groups.parts().find((part) => part.group.toLowerCase() === group.toLowerCase());
+  if (same !== undefined) throw new BackendError('conflict', `The group ${same.group} already exists.`);
+  const outcome = await provideRoom(context, group, roomName);
+  await store.create(group, outcome.room);
+  return outcome;
+}
+
+/** The former room keeps its members. */
+export async function setRoom(context: Context, group: string, roomName: string | undefined): Promise<RoomOutcome> {
+  const { members } = await editableGroup(context, group);
+  const provided = await provideRoom(context, group, roomName);
+  const admitted = await admit(context, provided.room, members);
+  await storeOf(context).setRoom(group, provided.room);
+  const warning = [provided.warning, admitted.warning].filter(Boolean).join(' ');
+  return { ...provided, ...(warning && { warning }) };
+}
+
+/** Its invitations are revoked, or they would lead into a later group of the same name. Its room stays. */
+export async function removeGroup(context: Context, group: string): Promise<void> {
+  const { domain } = context.config();
+  await editableGroup(context, group);
+  for (const invitation of await runTask(context.store, listOpen(domain, Date.now())))
+    if (invitation.group === group) await invitationsOf(context, context).revoke(domain, invitation.id);
+  await storeOf(context).remove(group);
+}
+
+export async function addMember(context: Context, group: string, account: BareJid): Promise<RoomOutcome> {
+  const { room, members } = await editableGroup(context, group);
+  if (members.length >= groupLimits.members && !members.includes(account))
+    throw new BackendError('resource-constraint', `The group has ${groupLimits.members} members already.`);
+  const outcome = await admit(context, room, [account]);
+  await storeOf(context).addMember(group, account);
+  return outcome;
+}
+
+export async function removeMember(context: Context, group: string, account: BareJid): Promise<RoomOutcome> {
+  const { room, members } = await editableGroup(context, group);
+  const own = context.groups.parts().filter((part) => context.groups.has(part, account));
+  const fixed = own.find((part) => part.group === group && part.source !== 'administrator');
+  if (fixed !== undefined) throw readOnly(`The membership of ${account}`, fixed.source);
+  if (!members.includes(account)) throw new BackendError('item-not-found', `${account} is not in the group ${group}.`);
+  const affiliation = (await affiliationsOf(context, room))?.[account];
+  const isAdmitted = room !== undefined && affiliation !== undefined && affiliation !== 'outcast';
+  const stays = affiliation !== 'member' || own.some((part) => part.group !== group && part.room === room);
+  if (isAdmitted && !stays) await roomsOf(context).setMembers(room, [{ jid: account, affiliation: 'none' }], true);
+  await storeOf(context).removeMember(group, account);
+  if (!isAdmitted) return {};
+  return stays ? { warning: `${account} stays in ${room} as ${affiliation}.` } : { room };
+}
+
+function storeOf({ groups: { store } }: Context): StoredGroups {
+  if (store !== undefined) return store;
+  throw new BackendError('feature-not-implemented', 'Groups and display names need a store that keeps nodes.');
+}
+
+/** Creates a private room, unless it exists. */
+async function provideRoom(context: Context, group: string, name: string | undefined): Promise<RoomOutcome> {
+  if (name === undefined || name === '') return {};
+  const [rooms, room] = [roomsOf(context), roomIn(context, name)];
+  if (await rooms.create(room, { name: group, membersOnly: true, public: false })) return { room };
+  // A temporary room would end with its last occupant, and anybody could create the next one.
+  if ((await rooms.describe(room))?.settings.persistent !== true)
+    throw new BackendError('not-acceptable', `The room ${room} is temporary. Make it persistent first.`);
+  return { room, warning: `The room ${room} exists already, and keeps its settings, owners and members.` };
+}
+
+/** @returns undefined without a room, also where it has been destroyed or `rooms.domain` has changed */
+async function affiliationsOf(context: Context, room: string | undefined) {
+  if (room?.endsWith(`@${context.config().rooms.domain}`) !== true) return undefined;
+  return (await roomsOf(context).describe(room))?.members;
+}
+
+/** Makes members of those who have no affiliation: a group neither demotes an owner nor lifts a ban. */
+async function admit(context: Context, room: string | undefined, accounts: readonly BareJid[]): Promise<RoomOutcome> {
+  if (room === undefined) return {};
+  const listed = await affiliationsOf(context, room);
+  if (listed === undefined) return { warning: `The group's room ${room} no longer exists.` };
+  const changes = accounts
+    .filter((jid) => listed[jid] === undefined)
+    .map((jid) => ({ jid, affiliation: 'member' as const }));
+  await roomsOf(context).setMembers(room, changes, true);
+  const banned = accounts.filter((jid) => listed[jid] === 'outcast');
+  return banned.length === 0 ? { room } : { warning: `The room ${room} has banned ${banned.join(', ')}.` };
+}
