@@ -4,6 +4,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Store } from '../core/store/store.ts';
 import { addAvatars } from './collect/avatars.ts';
 import { Collector } from './collect/collector.ts';
+import { addNamesToVcards } from './collect/documents.ts';
 import { readExport } from './formats/detect.ts';
 import type { Format } from './formats/detect.ts';
 import { coverageOf, dropOutdatedPasswords } from './load/credentials.ts';
@@ -61,6 +62,7 @@ export async function importFrom(path: string, { config, now, open, onProgress }
         otherDomains.size === 0 ? '' : `; it has ${[...otherDomains].join(', ')}. Choose one with --domain`;
       throw new InputError(path, undefined, `the export has no account at ${domain}${others}`);
     }
+    addNamesToVcards(collector);
     if (config.without?.includes('avatar-conversion') !== true) addAvatars(collector);
     await dropOutdatedPasswords(collector, (done, all) => onProgress(`Checking passwords: ${done} of ${all}`));
     staging.sortMessages();

@@ -14,6 +14,8 @@ const ceilings = {
   'pubsub.itemLimit': 100_000,
   'pubsub.itemLength': 10_485_760,
   'rooms.limits.rooms': 10_000_000,
+  'rooms.limits.roomsOfCreator': 1_000_000,
+  'rooms.limits.occupants': 100_000,
   'rooms.limits.affiliations': 1_000_000,
 } as const;
 
@@ -89,8 +91,11 @@ export function settingsFor(findings: Findings, config: object): Setting[] {
     const offered = [...new Set([`${family}-PLUS`, family, ...mechanisms])];
     advise('auth.mechanisms', offered, `The accounts have keys for ${family}.`);
   }
-  for (const [key, peak] of peaks.values)
-    if (peak > Number(valueOf(key))) advise(key, Math.min(2 * peak, ceilings[key]), `The export has up to ${peak}.`);
+  for (const [key, peak] of peaks.values) {
+    // An owner who has reached the limit could create no further room.
+    const needed = key === 'rooms.limits.roomsOfCreator' ? peak + 1 : peak;
+    if (needed > Number(valueOf(key))) advise(key, Math.min(2 * peak, ceilings[key]), `The export has up to ${peak}.`);
+  }
   if (groups.size > 0) {
     const [given, reason] = [valueOf('groups') ?? {}, "The old server's shared groups"];
     // A configured group stays as it is, since the operator may have changed it after a first import.

@@ -26,6 +26,8 @@ export interface Parts {
   /** By the address that asks. */
   request: string;
   vcard: string;
+  /** The display name. */
+  name: string;
   /** By namespace and name, as in the store. */
   private: string;
   privacy: string;

@@ -1,5 +1,5 @@
 /** Stages vCards and private XML. Spec: XEP-0227 §4.6, §4.7, XEP-0292 §5. @module */
-import { Element } from 'ltx';
+import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { childElements, ownChildren, ownText } from '../../core/stanzas/stanza.ts';
 import { NS } from '../../core/xml/namespaces.ts';
@@ -18,6 +18,18 @@ export function addVcard(
 ): void {
   vcard.attrs.xmlns = NS.vcardTemp;
   staging[standing === 'original' ? 'put' : 'putDefault']('vcard', owner, serialize(vcard));
+}
+
+/** Puts each display name into its account's vCard, unless that has a name. Call it after the whole export is read. */
+export function addNamesToVcards(collector: Collector): void {
+  const { staging } = collector;
+  for (const account of staging.owners('name')) {
+    const vcard = parse(staging.get('vcard', account) ?? '<vCard/>');
+    const field = vcard.getChild('FN') ?? vcard.c('FN');
+    if (field.getText().trim() !== '') continue;
+    field.children = [staging.get('name', account) ?? ''];
+    addVcard(collector, account, vcard);
+  }
 }
 
 /** The namespaces of the private document in which ejabberd records a ban. It empties the document to lift the ban. */

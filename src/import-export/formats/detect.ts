@@ -3,6 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Collector } from '../collect/collector.ts';
 import { databaseAt, readOpenfireDatabase } from '../openfire/database.ts';
+import { boshSetting } from '../openfire/settings.ts';
 import { byteChunksOf, InputError } from '../syntax/input.ts';
 import { readEjabberdDump } from './ejabberd.ts';
 import { readOpenfire } from './openfire.ts';
@@ -33,10 +34,8 @@ const expected =
  *  @throws InputError for the first mistake, and Node's error for a file that can't be read */
 export function readExport(collector: Collector, path: string): Format[] {
   const found = readPath(collector, path);
-  if (found.includes('openfire') || found.includes('openfireDatabase')) {
-    const reason = 'Web pages reach Openfire by BOSH, at /http-bind. Leave this out if you have none.';
-    collector.settings.push({ key: 'bosh.enabled', value: true, reason });
-  }
+  // The plugin's export doesn't say whether BOSH was on, as it is by default.
+  if (found.includes('openfire')) collector.settings.push(boshSetting);
   return found;
 }
 

@@ -1,10 +1,9 @@
 /** Stages the parts of a user that Openfire's database and its export plugin have in the same form. @module */
-import { Element } from 'ltx';
+import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
 import type { Collector } from '../collect/collector.ts';
 import { addContact, addRequest } from '../collect/contacts.ts';
-import { addVcard } from '../collect/documents.ts';
 
 /** A roster item with Openfire's numbers. */
 export interface RosterItem {
@@ -35,9 +34,9 @@ export function addRosterItem(collector: Collector, account: BareJid, item: Rost
   addContact(collector, account, { jid, name, groups, subscription: subscriptions[Number(sub)] ?? '', isAsked });
 }
 
-/** Stages the name that an account has in Openfire as its vCard, unless it has one. */
+/** Stages the name that an account has in Openfire as its display name. */
 export function addProfile(collector: Collector, account: BareJid, name: string, email: string): void {
-  if (name.trim() !== '') addVcard(collector, account, new Element('vCard').c('FN').t(name.trim()).root(), 'fallback');
+  if (name.trim() !== '') collector.staging.put('name', account, name.replace(/[\s\p{Cc}]+/gu, ' ').trim());
   if (email.trim() !== '')
     collector.tally.skip('other record', 'an e-mail address, which a vCard would make public', account);
 }

@@ -1,11 +1,13 @@
 /** Writes the staged parts of one account, apart from its credentials and its archive. @module */
 import type { BareJid, SubscriptionState } from '../../../machines/vocabulary.ts';
 import { writeDisabled } from '../../core/accounts/disabled.ts';
+import { groupNodes, longestName, nameEntryOf } from '../../core/accounts/group-entries.ts';
 import { NO_LIMIT } from '../../core/messages/offline.ts';
 import { readPrivacy } from '../../core/privacy/document.ts';
 import { blockedBy } from '../../core/privacy/list.ts';
 import type { Subscription } from '../../core/privacy/list.ts';
 import type { NodeRecord } from '../../core/store/node-operations.ts';
+import { unbounded } from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import type { Peaks } from '../settings.ts';
@@ -28,6 +30,7 @@ export async function loadAccount(loading: Loading, account: BareJid): Promise<v
   await loadRoster(loading, account);
   await loadOffline(loading, account);
   await loadDocuments(loading, account);
+  await loadName(loading, account);
   await loadPrivacy(loading, account);
   await loadNodes(loading, account);
 }
@@ -88,6 +91,15 @@ async function loadDocuments({ staging, writer, peaks, count }: Loading, account
     }
   }
   if (staging.get('disabled', account)) await writer.write(writeDisabled(account, true));
+}
+
+async function loadName({ staging, writer, now }: Loading, account: BareJid): Promise<void> {
+  const name = staging.get('name', account);
+  if (!name) return;
+  const list = { owner: account.slice(account.indexOf('@') + 1) as BareJid, node: groupNodes.entries, most: unbounded };
+  const entry = nameEntryOf(account, [...name].slice(0, longestName).join(''), now);
+  await writer.write({ op: 'node.write', ...list, record: { options: { access_model: ['whitelist'] } } });
+  await writer.write({ op: 'item.write', ...list, item: { ...entry, publisher: list.owner } });
 }
 
 async function loadPrivacy({ staging, writer, peaks, count }: Loading, account: BareJid): Promise<void> {

@@ -78,13 +78,17 @@ export async function load(collector: Collector, plan: Plan, options: LoadOption
     onProgress('Writing accounts', (done += 1), plan.accounts.size);
   }
   peaks.note('rooms.limits.rooms', plan.rooms.size);
+  const created = new Map<BareJid, number>();
   for (const [room, skipped] of plan.rooms) {
     const loading = loadingOf(room, skipped);
-    const { affiliations } = await writeRoom(loading, room, {});
+    const { affiliations, creator, options: form } = await writeRoom(loading, room, {});
     loading.count('room');
     affiliations.forEach(() => loading.count('room affiliation'));
     peaks.note('rooms.limits.affiliations', affiliations.length);
+    peaks.note('rooms.limits.occupants', Number(form['muc#roomconfig_maxusers']?.[0] ?? 0));
+    created.set(creator, (created.get(creator) ?? 0) + 1);
   }
+  for (const count of created.values()) peaks.note('rooms.limits.roomsOfCreator', count);
   await writer.flush();
 
   for (let from = 0; target !== undefined && from < accounts.length; from += batch.passwords) {

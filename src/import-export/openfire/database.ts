@@ -66,10 +66,20 @@ const internal = new Set([
   ...['ofrrds', 'ofconversation', 'ofconparticipant', 'ofmucroomstatus', ...otherLobTables],
 ]);
 
-/** The first bytes of the forms of a dump that are no text, and what to do with each. */
+const restoreAdvice = 'this is an archive of pg_dump; convert it with `pg_restore --file=FILE.sql`';
+
+/** The magic bytes of the forms of a dump that are no text, their offset, and what to do with each. */
 const packed = [
-  ['PGDMP', 'this is an archive of pg_dump; convert it with `pg_restore --file=FILE.sql`'],
-  ['\x1f\x8b', 'this file is compressed; unpack it with `gunzip`'],
+  ['PGDMP', 0, restoreAdvice],
+  ['toc.dat\0', 0, restoreAdvice],
+  ['ustar\0', 257, 'this is an archive; unpack it with `tar -xf`'],
+  ['ustar  \0', 257, 'this is an archive; unpack it with `tar -xf`'],
+  ['PK\x03\x04', 0, 'this is an archive; unpack it with `unzip`'],
+  ['\x1f\x8b', 0, 'this file is compressed; unpack it with `gunzip`'],
+  ['BZh', 0, 'this file is compressed; unpack it with `bunzip2`'],
+  ['\xfd7zXZ', 0, 'this file is compressed; unpack it with `unxz`'],
+  ['\x28\xb5\x2f\xfd', 0, 'this file is compressed; unpack it with `unzstd`'],
+  ['\x04\x22\x4d\x18', 0, 'this file is compressed; unpack it with `unlz4`'],
 ] as const;
 
 /** The database at a path: a dump, the folder `embedded-db`, the folder around it, or its script or log.
@@ -79,12 +89,13 @@ export function databaseAt(path: string): Database | undefined {
   if (statSync(path).isDirectory()) {
     const folder = readdirSync(path).includes('embedded-db') ? join(path, 'embedded-db') : path;
     const hasScript = readdirSync(folder).includes('openfire.script');
+    if (!hasScript && exists(join(path, 'toc.dat'))) throw new InputError(path, undefined, restoreAdvice);
     return hasScript ? { file: join(folder, 'openfire.script'), dialect: 'hsqldb' } : undefined;
   }
   const script = path.replace(/\.(?:log|lobs|properties)$/, '.script');
   const file = exists(script) ? script : path;
   const [start = ''] = byteChunksOf(file);
-  const [, advice] = packed.find(([magic]) => start.startsWith(magic)) ?? [];
+  const [, , advice] = packed.find(([magic, offset]) => start.startsWith(magic, offset)) ?? [];
   if (advice !== undefined) throw new InputError(file, undefined, advice);
   const dialect = isHsqldbScript(start) ? 'hsqldb' : /^\s*[<{%]/.test(start) ? undefined : dumpDialectOf(start);
   return dialect && { file, dialect };

@@ -1,14 +1,25 @@
 /** Turns those of Openfire's properties into settings that say who has access. Not here: groups (groups.ts). @module */
 import { prepareDomainpart } from '../../core/stanzas/jid.ts';
 import { addAdmin } from '../collect/groups.ts';
+import type { Setting } from '../settings.ts';
 import type { Groups } from './groups.ts';
 import type { Source } from './source.ts';
+
+export const boshSetting: Setting = {
+  key: 'bosh.enabled',
+  value: true,
+  reason: 'Web pages reach Openfire by BOSH, at /http-bind. Leave this out if you have none.',
+};
+
+/** Java reads every text but `true`, in any case, as false. */
+const isTrue = (value: string): boolean => value.toLowerCase() === 'true';
 
 export function readSettings(source: Source, groups: Groups): void {
   readAdmins(source, groups);
   readFederation(source);
   const { collector, tables, properties } = source;
-  if (properties.get('xmpp.auth.anonymous') === 'true')
+  if (isTrue(properties.get('httpbind.enabled') ?? 'true')) collector.settings.push(boshSetting);
+  if (isTrue(properties.get('xmpp.auth.anonymous') ?? 'false'))
     collector.settings.push({
       key: 'auth.anonymous',
       value: true,
@@ -16,8 +27,8 @@ export function readSettings(source: Source, groups: Groups): void {
     });
   for (const { name = '', propvalue = '' } of tables.rows('ofmucserviceprop')) {
     // Despite its name, `create.anyone` restricts who may create a room.
-    if (name === 'create.anyone' && propvalue === 'true')
-      collector.tally.warn('Openfire let only some users create rooms. Here every user can.');
+    if (name === 'create.anyone' && isTrue(propvalue))
+      collector.tally.warn('Openfire let only some users create rooms. To restrict that here, set rooms.creators.');
     else if (name === 'sysadmin.jid' && propvalue !== '')
       collector.tally.warn('These were owners of all rooms, and now have only their own affiliations:', propvalue);
     else collector.tally.skip('other record', "a setting of Openfire's service for rooms", name);
@@ -54,7 +65,7 @@ function readFederation({ collector, tables, properties }: Source): void {
   const domains = rows
     .filter(({ permission }) => permission === (isWhitelist ? 'allowed' : 'blocked'))
     .flatMap(({ xmppdomain = '' }) => prepareDomainpart(xmppdomain) ?? []);
-  if (properties.get('xmpp.server.socket.active') === 'false' || (isWhitelist && domains.length === 0))
+  if (!isTrue(properties.get('xmpp.server.socket.active') ?? 'true') || (isWhitelist && domains.length === 0))
     advise('enabled', false, 'Openfire does not connect with other servers.');
   if (domains.length > 0)
     advise(isWhitelist ? 'allow' : 'deny', [...new Set(domains)], "Openfire's list of other servers.");

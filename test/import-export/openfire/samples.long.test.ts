@@ -81,7 +81,8 @@ test.each(all)('%s: users find all that they had', async (sample) => {
     const { code, stdout } = await waystate(['import', join(samples, sample), '--domain', domain, '--data', data]);
     expect([code, stdout]).toEqual([0, expect.stringContaining("Imported from Openfire's database")]);
     const settings = parseJsonc(stdout.slice(stdout.indexOf('\n{\n'))) as object;
-    expect(settings).toMatchObject({ admins: [`admin@${domain}`], bosh: { enabled: true } });
+    expect(settings).toMatchObject({ admins: [`admin@${domain}`] });
+    expect(settings).not.toHaveProperty('bosh');
     return { ...settings, insecurePlain: true };
   });
   onTestFinished(async () => void (await server.stop()));
