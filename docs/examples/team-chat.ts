@@ -9,14 +9,19 @@ import { DatabaseSync } from 'node:sqlite';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { sqliteHubStore } from 'waystate/hub-sqlite';
-import { createHub, HubError } from 'waystate/machines';
+import { createHub, HubError } from 'waystate/hub';
+import type { Hub } from 'waystate/hub';
 import { WebSocketServer } from 'ws';
 import { attach } from './hub-attach.ts';
 
 /** Users say texts in rooms, and ask the server for these things. */
-type Command = { history: string } | { invite: string } | { remove: string };
+interface Calls {
+  history(room: string): Record<string, unknown>[];
+  invite(user: string): void;
+  remove(user: string): void;
+}
 
-const database = new DatabaseSync('team.db');
+const database = new DatabaseSync('team.db', { timeout: 5_000 });
 database.exec(`
   CREATE TABLE IF NOT EXISTS users (name TEXT PRIMARY KEY, salt TEXT, hash BLOB);
   CREATE TABLE IF NOT EXISTS logins (token TEXT PRIMARY KEY, name TEXT);
@@ -25,21 +30,25 @@ database.exec(`
 const query = (sql: string, ...values: (string | Buffer)[]) => database.prepare(sql).all(...values);
 const isOwner = (user: string): boolean => query('SELECT name FROM users ORDER BY rowid LIMIT 1')[0]?.['name'] === user;
 
-const hub = createHub<string | Command>({
+function forbid(): never {
+  throw new HubError('forbidden', 'Not allowed', { data: 'You may not do that.' });
+}
+
+const hub: Hub<string, string> = createHub<string, string, Calls>({
   store: sqliteHubStore('team-hub.db'),
   defaultStatus: 'online',
   persistent: () => true,
   rateLimit: { perSecond: 20 },
   // Only the server lets users into rooms, and the hub lets only members write.
   allow: (request) => request.type === 'send' && (request.to === 'server' || typeof request.message === 'string'),
-  replies: true,
-  async onMessage({ from: { user }, message }): Promise<unknown> {
-    const { history, invite, remove } = Object(message) as Record<string, unknown>;
-    if (typeof history === 'string' && hub.membersOf(history).includes(user))
-      return query('SELECT * FROM history WHERE room = ? ORDER BY rowid DESC LIMIT 20', history).reverse();
-    if (typeof invite === 'string' && isOwner(user)) return hub.join(invite, 'staff');
-    if (typeof remove === 'string' && isOwner(user)) return hub.leave(remove, 'staff');
-    throw new HubError('forbidden', 'Not allowed', { data: 'You may not do that.' });
+  // The hub checks the names that it is given.
+  handlers: {
+    history(room, { from }) {
+      if (!hub.membersOf(room).includes(from.user)) forbid();
+      return query('SELECT * FROM history WHERE room = ? ORDER BY rowid DESC LIMIT 20', room).reverse();
+    },
+    invite: (user, { from }) => (isOwner(from.user) ? hub.join(user, 'staff') : forbid()),
+    remove: (user, { from }) => (isOwner(from.user) ? hub.leave(user, 'staff') : forbid()),
   },
   onEvent(event) {
     if (event.type !== 'message' || !('room' in event.to)) return;
@@ -96,3 +105,4 @@ new WebSocketServer({ server: site, maxPayload: 1_000_000 }).on('connection', (s
 site.listen(Number(process.argv[2] ?? 8080), '127.0.0.1', () => {
   console.log(`http://127.0.0.1:${(site.address() as AddressInfo).port}/`);
 });
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void hub.stop().then(() => process.exit(0)));

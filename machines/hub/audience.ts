@@ -1,36 +1,78 @@
 /** Who hears of a user's status and of her rooms. These changes are not queued: a client that reconnects gets an
  *  overview instead, so nothing that it sees is stale. Spec: DESIGN D4, D5. @module */
+import { Batches, SMALL_AUDIENCE } from './batches.ts';
 import type { Members } from './members.ts';
-import type { HubChange, Overview } from './protocol.ts';
+import type { HubClock } from './platform.ts';
+import type { Batch, HubChange, Overview } from './protocol.ts';
 import type { User, UserConnection, Users } from './users.ts';
 
-const frameOf = (change: HubChange<unknown>): string => JSON.stringify(change);
+const frameOf = (change: HubChange<unknown> | Batch<unknown>): string => JSON.stringify(change);
 const presenceOf = ({ name, shown }: User, status = shown): string =>
   `{"type":"presence","user":${JSON.stringify(name)},"status":${status}}`;
 
-/** A connection whose session has ended has had its last changes. */
-function tell(user: User | undefined, text: string): void {
-  for (const { channel, lifecycle } of user?.connections ?? [])
-    if (lifecycle.stateOf('route') === 'open') channel?.write(text);
+/** The topic of the statuses that everybody sees. */
+const EVERYBODY = '';
+
+/** A connection whose session has ended has had its last changes.
+ *  @param takesBatches tells only the clients that do, or only those that don't */
+function tell(user: User | undefined, text: string, takesBatches?: boolean): void {
+  for (const { channel, lifecycle } of user?.connections ?? []) {
+    const isMeant = takesBatches === undefined || takesBatches === channel?.takesBatches;
+    if (isMeant && lifecycle.stateOf('route') === 'open') channel?.write(text);
+  }
+}
+
+/** What the program has decided about who sees whom. The functions must not throw. */
+export interface Visibility {
+  /** Undefined if everybody sees everybody. */
+  readonly contactsOf: ((user: string) => Iterable<string>) | undefined;
+  readonly showsMembers: (room: string) => boolean;
+  readonly defaultStatus: unknown;
 }
 
 export class Audience {
+  /** A client that takes no batches has connected. Until then, a change in a batch needs no look at its listeners. */
+  hasOlderClients = false;
   readonly #users: Users;
   readonly #members: Members;
-  readonly #contactsOf: ((user: string) => Iterable<string>) | undefined;
+  readonly #contactsOf: Visibility['contactsOf'];
+  readonly #showsMembers: Visibility['showsMembers'];
   readonly #defaultStatus: unknown;
+  readonly #joins: Batches<'joined' | 'left'>;
+  readonly #statuses: Batches<string>;
+  /** The members whom a large room shows, so that not each login has to look at them all. */
+  readonly #shown = new Map<string, Set<string>>();
 
-  /** @param contactsOf must not throw; undefined if everybody sees everybody */
-  constructor(
-    users: Users,
-    members: Members,
-    contactsOf: ((user: string) => Iterable<string>) | undefined,
-    defaultStatus: unknown,
-  ) {
+  constructor(users: Users, members: Members, clock: HubClock, visibility: Visibility) {
     this.#users = users;
     this.#members = members;
-    this.#contactsOf = contactsOf;
-    this.#defaultStatus = defaultStatus ?? null;
+    this.#contactsOf = visibility.contactsOf;
+    this.#showsMembers = visibility.showsMembers;
+    this.#defaultStatus = visibility.defaultStatus;
+    this.#joins = new Batches(clock, (room, changes) => {
+      const who = (type: string): string[] => changes.flatMap(([user, change]) => (change === type ? user : []));
+      const text = frameOf({ type: 'members', room, joined: who('joined'), left: who('left') });
+      for (const name of members.of(room)) tell(users.byName.get(name), text, true);
+    });
+    this.#statuses = new Batches(clock, (_, changes) => {
+      const text = frameOf({ type: 'statuses', presence: changes.map(([user, shown]) => [user, JSON.parse(shown)]) });
+      for (const user of users.byName.values()) tell(user, text, true);
+    });
+  }
+
+  /** Sends a room's batch now, so that nobody reads a message before its writer has joined. */
+  flush(room: string): void {
+    this.#joins.flush(room);
+  }
+
+  flushAll(): void {
+    this.#statuses.flushAll();
+    this.#joins.flushAll();
+  }
+
+  /** A user may have hidden or shown herself without an announcement. */
+  forgetShown(): void {
+    this.#shown.clear();
   }
 
   #statusOf({ state }: User): unknown {
@@ -49,7 +91,12 @@ export class Audience {
     const shown = JSON.stringify(isAvailable ? this.#statusOf(user) : null);
     if (shown === user.shown) return;
     user.shown = shown;
-    this.#show(user, this.#contactsInMemory(user), () => true);
+    const { byName } = this.#users;
+    if (this.#contactsOf !== undefined || !this.#statuses.add(EVERYBODY, byName.size, user.name, shown))
+      return this.#show(user, this.#contactsInMemory(user), () => true);
+    const text = presenceOf(user);
+    tell(user, text, true);
+    if (this.hasOlderClients) for (const other of byName.values()) tell(other, text, false);
   }
 
   /** Asks for a user's contacts again, and tells both sides of each change. */
@@ -73,7 +120,13 @@ export class Audience {
   announceJoin(user: User, room: string): void {
     if (!user.isConnected) return;
     if (!user.isHidden) this.#tellOthers(user, 'joined', room);
-    for (const member of this.#membersSeenBy(user, room)) tell(user, frameOf({ type: 'joined', room, user: member }));
+    const joined = this.#membersSeenBy(user, room);
+    const isBatch = joined.length > SMALL_AUDIENCE;
+    if (isBatch) tell(user, frameOf({ type: 'members', room, joined, left: [] }), true);
+    for (const member of isBatch && !this.hasOlderClients ? [] : joined)
+      if (member !== user.name)
+        tell(user, frameOf({ type: 'joined', room, user: member }), isBatch ? false : undefined);
+    tell(user, frameOf({ type: 'joined', room, user: user.name }));
   }
 
   announceLeave(user: User, room: string): void {
@@ -124,14 +177,27 @@ export class Audience {
 
   /** A member who is away is not shown, so that a hidden one looks the same. */
   #membersSeenBy(user: User, room: string): string[] {
-    return [...this.#members.of(room)].filter((name) => {
+    if (!this.#showsMembers(room)) return [user.name];
+    const isShown = (name: string): boolean => {
       const member = this.#users.byName.get(name);
-      return member === user || (member?.isConnected === true && !member.isHidden);
-    });
+      return member?.isConnected === true && !member.isHidden;
+    };
+    const members = this.#members.of(room);
+    if (members.size <= SMALL_AUDIENCE) return [...members].filter((name) => name === user.name || isShown(name));
+    const shown = this.#shown.get(room) ?? new Set([...members].filter(isShown));
+    if (shown.size > 0) this.#shown.set(room, shown);
+    return shown.has(user.name) ? [...shown] : [...shown, user.name];
   }
 
   #tellOthers({ name }: User, type: 'joined' | 'left', room: string): void {
+    if (!this.#showsMembers(room)) return;
+    const [members, shown] = [this.#members.of(room), this.#shown.get(room)];
+    shown?.[type === 'joined' ? 'add' : 'delete'](name);
+    if (shown?.size === 0) this.#shown.delete(room);
+    const isBatch = this.#joins.add(room, members.size, name, type);
+    if (isBatch && !this.hasOlderClients) return;
     const text = frameOf({ type, room, user: name });
-    for (const member of this.#members.of(room)) if (member !== name) tell(this.#users.byName.get(member), text);
+    for (const member of members)
+      if (member !== name) tell(this.#users.byName.get(member), text, isBatch ? false : undefined);
   }
 }

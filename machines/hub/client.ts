@@ -3,12 +3,17 @@
  *  @module waystate/client */
 import type { HubClock } from './platform.ts';
 import type {
+  Batch,
   ClientFrame,
   HubAddress,
   HubChange,
   HubErrorCode,
+  HubInput,
+  HubJson,
   HubLink,
   HubMessage,
+  HubReply,
+  HubRequest,
   HubSender,
   HubSocket,
   Overview,
@@ -33,6 +38,8 @@ export interface HubClientError extends Error {
   readonly uncertain: boolean;
   /** The `data` of the `HubError` that the server's program has thrown. */
   readonly data?: unknown;
+  /** For `onError`: the request of an earlier page, whose promise has gone with that page. */
+  readonly request?: HubRequest<unknown, unknown>;
 }
 
 /** How a message is sent. One that times out or is aborted is not sent again. */
@@ -54,10 +61,12 @@ export interface HubClientOptions<Message, Status> {
     string | ((link: HubLink & { readonly opened: () => void }) => HubSocket | string | Promise<HubSocket | string>);
   /** Gets each event. A message counts as received when this returns. It may call the client. */
   readonly onEvent?: ((event: HubEvent<Message, Status>) => void) | undefined;
-  /** Gets the errors of `onEvent`, `connect` and sockets. Default: `console.error`. */
+  /** Gets the errors of `onEvent`, `connect` and sockets, and a {@link HubClientError} for each request of an earlier
+   *  page that fails. Default: `console.error`. */
   readonly onError?: ((error: unknown) => void) | undefined;
   /** Pass `sessionStorage`, and the next page of the tab continues this one's connection. For one client on a page.
-   *  The requests of a page that never connected end with it, because their user is unknown. */
+   *  The requests of a page that never connected end with it, because their user is unknown; the next page's
+   *  `onError` gets `closed` for each, without the request. */
   readonly storage?:
     | { getItem(key: string): string | null; setItem(key: string, text: string): void; removeItem(key: string): void }
     | undefined;
@@ -65,7 +74,7 @@ export interface HubClientOptions<Message, Status> {
    *  the same user. */
   readonly restore?: string | undefined;
   /** Milliseconds until the next attempt to connect; `Infinity`: only on `reconnect`. Default: doubles from 100 to
-   *  5,000, less up to half at random. */
+   *  5,000, less up to half at random. `failures` counts the sockets since one that has lasted for three seconds. */
   readonly retryDelay?: ((failures: number) => number) | undefined;
   /** Default: real time. */
   readonly clock?: Omit<HubClock, 'now'> | undefined;
@@ -115,12 +124,15 @@ interface Saved {
   seen: string[];
   /** The rooms that the user is in, or has asked for. */
   joined?: string[];
+  /** How many requests have ended with the page. */
+  dropped?: number;
 }
 
 /** A request without an answer. */
 interface Pending {
   readonly text: string;
   readonly client: string;
+  /** The hub may have it. An earlier page is taken to have written its requests. */
   isWritten?: boolean;
   /** Settles its promise, if this page has made it. */
   readonly end?: (error: HubClientError['code'] | undefined, value: unknown, isUncertain: boolean) => void;
@@ -139,11 +151,19 @@ interface Attempt {
   reported: number;
   /** It has carried an answer or a ping. */
   isUseful?: boolean;
+  /** Its first frame, which the hub may ask for again. */
+  hello?: string;
+  /** Runs from the welcome until the socket counts as a success. */
+  trial?: unknown;
+  /** Runs while an acknowledgement is delayed. */
+  delayedAck?: unknown;
 }
 
 const STORAGE_KEY = 'waystate-client';
 const MAX_OUTBOX = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
+/** A socket that closes sooner after its welcome counts as a failure, whatever it has carried. */
+const STABLE_MS = 3_000;
 /** The longest delay that the platform's timers take. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 /** The hub is told after so many characters that the client still reads. */
@@ -153,7 +173,8 @@ const [SUSPECT_LENGTH, MOST_LOSSES] = [1_000, 8];
 
 const failure = (code: HubClientError['code'], more?: object): Error =>
   Object.assign(new Error(`The request failed: ${code}`), { code, uncertain: false }, more);
-const backOff = (failures: number): number => Math.min(5_000, 100 * 2 ** failures) * (1 - Math.random() / 2);
+const jittered = (ms: number): number => ms * (1 - Math.random() / 2);
+const backOff = (failures: number): number => jittered(Math.min(5_000, 100 * 2 ** failures));
 const newId = (): string => crypto.getRandomValues(new Uint32Array(3)).join('-');
 
 /** A replacer that throws for what JSON would turn into something else, such as an `ArrayBuffer`, a `Map` or `NaN`. */
@@ -245,6 +266,9 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
 
   const emit = (event: HubEvent<Message, Status>): void => void attempt(() => onEvent?.(event));
 
+  /** Reports the failure of an earlier page's request, outside the present step. */
+  const tellLater = (...given: Parameters<typeof failure>): void => queueMicrotask(() => onError(failure(...given)));
+
   function setTimer(run: () => void, delayMs: number): void {
     if (timer !== undefined) clock.clearTimeout(timer);
     timer = delayMs > MAX_DELAY_MS ? undefined : clock.setTimeout(run, delayMs);
@@ -257,7 +281,8 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
 
   /** @returns whether the client was connected */
   function hangUp(): boolean {
-    const { socket, terms } = current ?? {};
+    const { socket, terms, trial, delayedAck } = current ?? {};
+    for (const each of [trial, delayedAck]) if (each !== undefined) clock.clearTimeout(each);
     current = undefined;
     setTimer(open, Infinity);
     attempt(() => socket?.close());
@@ -293,7 +318,8 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
       const { client, connection, received } = state;
       const earlier = state.earlier.filter((each) => each !== client);
       state.earlier = [...earlier.slice(-15), client];
-      write({ type: 'hello', client, attempt: ++state.attempt, connection, received, earlier });
+      const frame = { type: 'hello', client, attempt: ++state.attempt, connection, received, earlier, batches: true };
+      write((mine.hello = JSON.stringify(frame)));
     };
     const link = {
       // In a microtask, because `connect` may call this before it has returned the socket.
@@ -351,7 +377,9 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
   function settle(seq: number, error?: HubClientError['code'], value?: unknown, isUncertain = false): void {
     const request = outbox.get(seq);
     outbox.delete(seq);
-    request?.end?.(error, value, isUncertain);
+    if (request?.end) request.end(error, value, isUncertain);
+    else if (request && error)
+      tellLater(error, { uncertain: isUncertain, data: value, request: JSON.parse(request.text) as unknown });
   }
 
   /** Ends a request without the hub's answer. */
@@ -370,6 +398,14 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     isAckDue = true;
   }
 
+  /** The delay is partly random, so that the members of a room don't all answer at one moment. */
+  function acknowledgeWithin(mine: Attempt, ms: number): void {
+    mine.delayedAck ??= clock.setTimeout(() => {
+      mine.delayedAck = undefined;
+      acknowledge();
+    }, jittered(ms));
+  }
+
   function sayEnd(): void {
     report('end');
     finish();
@@ -380,8 +416,8 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
       if (event.status === null) presence.delete(event.user);
       else presence.set(event.user, event.status);
     } else if (event.type === 'joined') {
-      rooms.set(event.room, (rooms.get(event.room) ?? new Set()).add(event.user));
-      joined.add(event.room);
+      if (!rooms.get(event.room)?.add(event.user)) rooms.set(event.room, new Set([event.user]));
+      if (event.user === state.user) joined.add(event.room);
     } else if (event.user === state.user) {
       rooms.delete(event.room);
       joined.delete(event.room);
@@ -389,17 +425,32 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     emit(event);
   }
 
+  function showStatus(user: string, status: Status | null): void {
+    if (JSON.stringify(status) !== JSON.stringify(presence.get(user) ?? null))
+      change({ type: 'presence', user, status });
+  }
+
+  /** Reports what is new in a batch: an overview may have had some of it. */
+  function applyBatch(batch: Batch<Status>): void {
+    if (batch.type === 'statuses') {
+      for (const [user, status] of batch.presence) if (user !== state.user) showStatus(user, status);
+      return;
+    }
+    const { room } = batch;
+    for (const type of ['left', 'joined'] as const) {
+      for (const user of batch[type])
+        if (user !== state.user && !rooms.get(room)?.has(user) === (type === 'joined')) change({ type, room, user });
+    }
+  }
+
   /** Reports the difference between what the client has and an overview. */
   function catchUp(overview: Omit<Overview<Status>, 'type'>): void {
     const statuses = new Map(overview.presence);
-    for (const user of new Set([...presence.keys(), ...statuses.keys()])) {
-      const status = statuses.get(user) ?? null;
-      if (JSON.stringify(status) !== JSON.stringify(presence.get(user) ?? null))
-        change({ type: 'presence', user, status });
-    }
-    const members = new Map(overview.rooms.map(([room, users]) => [room, new Set(users)]));
+    for (const user of new Set([...presence.keys(), ...statuses.keys()])) showStatus(user, statuses.get(user) ?? null);
+    const members = new Map(overview.rooms);
     for (const [room, users] of rooms) {
-      const gone = members.has(room) ? [...users].filter((user) => !members.get(room)?.has(user)) : [state.user ?? ''];
+      const staying = new Set(members.get(room));
+      const gone = members.has(room) ? [...users].filter((user) => !staying.has(user)) : [state.user ?? ''];
       for (const user of gone) change({ type: 'left', room, user });
     }
     for (const [room, users] of members) {
@@ -407,9 +458,10 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     }
   }
 
-  /** Somebody else has logged in on this page, and must not send what the last user wrote. */
+  /** Somebody else has logged in on this page, and must neither send nor see what the last user wrote. */
   function forgetUser(): void {
-    for (const seq of outbox.keys()) giveUp(seq, 'closed');
+    for (const [seq, { end }] of outbox) if (end) giveUp(seq, 'closed');
+    outbox.clear();
     for (const each of [seen, rooms, joined]) each.clear();
   }
 
@@ -421,6 +473,7 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     Object.assign(state, { user, connection, earlier: [state.client] });
     isUserKnown = true;
     mine.terms = terms;
+    if (failures > 0) mine.trial = clock.setTimeout(() => (failures = 0), STABLE_MS);
     expectPing(mine);
     transmit();
     if (current === mine) emit({ type: 'connected', user, connection, resumed });
@@ -435,14 +488,16 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     // A ping may wait behind a backlog, so each frame shows that the socket lives.
     expectPing(mine);
     mine.read += text.length;
-    const isReported = type === 'message' || type === 'ping' || (type === 'done' && 'value' in frame);
+    const isReported = type === 'ping' || (type === 'done' && 'value' in frame);
     if (isReported || mine.read - mine.reported > REPORT_LENGTH) acknowledge();
-    // A socket that is welcome and then closes again and again is no reason to hurry.
     if (type === 'done' || type === 'ping' || (type === 'state' && outbox.size === 0)) {
-      failures = losses = 0;
+      losses = 0;
       mine.isUseful = true;
     }
     if (frame.type === 'message') {
+      if (frame.ackWithin) acknowledgeWithin(mine, frame.ackWithin);
+      else acknowledge();
+      delete frame.ackWithin;
       if (isDeaf) return;
       state.received += 1;
       if (seen.has(frame.id)) return;
@@ -460,6 +515,8 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
     } else if (frame.type === 'volatile') emit({ ...frame, type: 'message', volatile: true });
     else if (frame.type === 'welcome') welcome(mine, frame);
     else if (frame.type === 'state') catchUp(frame);
+    else if (frame.type === 'members' || frame.type === 'statuses') applyBatch(frame);
+    else if (frame.type === 'prompt' && mine.hello) write(mine.hello);
     else if ('user' in frame) change(frame);
   }
 
@@ -482,16 +539,19 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
   function save(isSaved: (request: Pending) => boolean): string {
     report('ack');
     const requests = [...outbox].flatMap(([seq, each]) => (isSaved(each) ? [[seq, each.text, each.client]] : []));
-    return JSON.stringify({ ...state, outbox: requests, seen: [...seen], joined: [...joined] });
+    const dropped = outbox.size - requests.length;
+    return JSON.stringify({ ...state, outbox: requests, seen: [...seen], joined: [...joined], dropped });
   }
 
   /** Continues the client that has saved a text.
    *  @param isOwn the text is known to be of this page's user */
   function load(text: string, isOwn: boolean): void {
-    const { outbox: requests, seen: ids, joined: names = [], ...saved } = JSON.parse(text) as Saved;
+    const { outbox: requests, seen: ids, joined: names = [], dropped = 0, ...saved } = JSON.parse(text) as Saved;
+    // A page that is back from the cache still has its own requests.
+    if (outbox.size === 0) for (let left = Math.min(dropped, MAX_OUTBOX); left > 0; left -= 1) tellLater('closed');
     // Requests without a user would be sent in the name of whoever logs in next.
     for (const [seq, text, client = saved.client] of saved.user === null && !isOwn ? [] : requests)
-      if (!outbox.has(seq)) outbox.set(seq, { text, client });
+      if (!outbox.has(seq)) outbox.set(seq, { text, client, isWritten: true });
     for (const id of ids) seen.add(id);
     for (const room of names) joined.add(room);
     const seq = Math.max(saved.seq, state.seq);
@@ -612,4 +672,29 @@ export function createHubClient<Message = unknown, Status = string, Reply = void
       return text;
     },
   };
+}
+
+/** Makes one of the calls that the hub's `handlers` answer. It rejects as `send` does. */
+export type HubCaller<Calls> = <Name extends keyof Calls & string>(
+  name: Name,
+  ...rest: undefined extends HubInput<Calls[Name]>
+    ? [input?: HubInput<Calls[Name]>, options?: Omit<HubSendOptions, 'volatile'>]
+    : [input: HubInput<Calls[Name]>, options?: Omit<HubSendOptions, 'volatile'>]
+) => Promise<HubJson<HubReply<Calls[Name]>>>;
+
+/** Gives a client calls whose replies are typed by their request. They keep their order with its other requests.
+ *  @example
+ *  interface Calls { length(text: string): number }
+ *  const hub = createHub<string, string, Calls>({ handlers: { length: (text) => String(text).length } });
+ *  const romeo = createHubClient<string>({
+ *    connect(link) {
+ *      const { receive, closed } = hub.accept('romeo', { send: link.receive, close: link.closed });
+ *      link.opened();
+ *      return { send: receive, close: closed };
+ *    },
+ *  });
+ *  await createHubCaller<Calls>(romeo)('length', 'Juliet'); // 6
+ *  await romeo.close(); */
+export function createHubCaller<Calls>(client: Pick<HubClient<never, unknown, unknown>, 'send'>): HubCaller<Calls> {
+  return (call, ...[input, options]) => client.send('server', { call, input } as never, options) as Promise<never>;
 }

@@ -2,7 +2,7 @@
  *  and their answers (requests.ts). @module */
 import type { HubParts } from './connections.ts';
 import { HubError } from './hub-api.ts';
-import type { HubOptions } from './hub-api.ts';
+import type { HubHandlers, HubOptions } from './hub-api.ts';
 import { checkedJson, checkedRequest } from './input.ts';
 import type { Outcome } from './progress.ts';
 import type { HubRequest, HubSender, RequestFrame } from './protocol.ts';
@@ -11,7 +11,8 @@ import { limits } from './users.ts';
 import type { UserConnection } from './users.ts';
 
 type Request = HubRequest<unknown, unknown>;
-type Callbacks = Pick<HubOptions<unknown, unknown>, 'allow' | 'onMessage' | 'replies'>;
+type AnyHandlers = HubHandlers<Record<string, (input: unknown) => unknown>>;
+type Callbacks = Pick<HubOptions<unknown, unknown>, 'allow' | 'onMessage' | 'replies' | 'handlers'>;
 
 export const asHubError = (cause: unknown): HubError =>
   cause instanceof HubError ? cause : new HubError('failed', 'The store has failed', { cause });
@@ -33,9 +34,9 @@ export class Commands {
   readonly #hub: HubParts;
   readonly #callbacks: Callbacks;
 
-  constructor(hub: HubParts, { allow, onMessage, replies }: Callbacks) {
+  constructor(hub: HubParts, { allow, onMessage, replies, handlers }: Callbacks) {
     this.#hub = hub;
-    this.#callbacks = { allow, onMessage, replies };
+    this.#callbacks = { allow, onMessage, replies, handlers };
   }
 
   /** @returns the reply as JSON, if there is one */
@@ -60,12 +61,13 @@ export class Commands {
   }
 
   setStatus(name: string, status: unknown): Promise<void> {
-    const { users, writes, audience } = this.#hub;
+    const { users, writes, audience, outage } = this.#hub;
     if (JSON.stringify(status).length > limits.statusLength)
       throw new HubError('invalid', `A status can have ${limits.statusLength} characters as JSON`);
     return users.run(name, async (user) => {
       const state = await users.stateOf(user);
-      await writes.save(user, { ...state, status }).catch((error: unknown) => {
+      const save = (): Promise<void> => writes.save(user, { ...state, status });
+      await outage.retry(name, save).catch((error: unknown) => {
         // A write that fails may have happened.
         writes.noteState(user);
         throw error;
@@ -107,10 +109,13 @@ export class Commands {
 
   async #send(request: Request & { readonly type: 'send' }, { connection, id }: Attempt): Promise<string | void> {
     const { members, mail } = this.#hub;
-    const { onMessage, replies } = this.#callbacks;
+    const { onMessage, replies, handlers = {} } = this.#callbacks;
     const { to, volatile } = request;
     const message = { type: 'message', id, from: senderOf(connection), message: request.message } as const;
     if (to === 'server') {
+      const { call, input } = Object(request.message) as { readonly call?: unknown; readonly input?: unknown };
+      if (typeof call === 'string' && Object.hasOwn(handlers, call))
+        return replyOf(await (handlers as AnyHandlers)[call]?.(input, { id, from: message.from }));
       if (onMessage === undefined) throw new HubError('forbidden', 'The server takes no messages');
       const reply = await onMessage({ ...message, to, ...(volatile && { volatile }) });
       return replies === true ? replyOf(reply) : undefined;

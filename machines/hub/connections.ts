@@ -82,6 +82,7 @@ export class Connections {
     const { members, mail, audience, terms } = this.#hub;
     const { id, user } = connection;
     const missed = user.state?.missed?.filter((room) => members.has(user.name, room));
+    if (!peer.takesBatches) audience.hasOlderClients = true;
     connection.channel = peer;
     peer.connection = connection;
     peer.missed = user.state?.missed;

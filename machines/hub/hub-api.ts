@@ -1,7 +1,19 @@
 /** The options and the interface of a hub. Not here: what it does (hub.ts). @module */
 import type { InspectionEvent, Observer } from 'xstate';
 import type { HubClock } from './platform.ts';
-import type { HubAddress, HubErrorCode, HubLink, HubMessage, HubRequest, HubSender, HubSocket } from './protocol.ts';
+import type {
+  HubAddress,
+  HubErrorCode,
+  HubInput,
+  HubJson,
+  HubLink,
+  HubMessage,
+  HubReply,
+  HubRequest,
+  HubSender,
+  HubSocket,
+} from './protocol.ts';
+import type { HubOwnership, HubRoomLogs } from './storage/capabilities.ts';
 import type { HubStore, HubStoredUser } from './store.ts';
 
 /** What a hub tells its program. A connection outlives its sockets, so a resumption is no event. `joined` and `left`
@@ -12,11 +24,37 @@ export type HubServerEvent<Message> =
   | { readonly type: 'joined' | 'left'; readonly user: string; readonly room: string }
   | (HubMessage<Message> & { readonly to: HubAddress });
 
+/** Whether a hub serves clients. A `standby` waits for a store that another hub owns, or that it can't reach yet. */
+export type HubRole = 'standby' | 'active' | 'stopped';
+
+/** The server's side of some calls, such as `interface Calls { history(room: string): Row[] }`. The compiler checks
+ *  each reply. An input comes from a client, so check it at run time. `id` stays the same if the call is repeated. */
+export type HubHandlers<Calls> = {
+  readonly [Name in keyof Calls]: (
+    input: HubJson<HubInput<Calls[Name]>>,
+    request: { readonly id: string; readonly from: HubSender },
+  ) => HubReply<Calls[Name]> | Promise<HubReply<Calls[Name]>>;
+};
+
+/** What the store had not taken when a hub stopped. None of it was confirmed to anybody. */
+export interface HubUnsaved {
+  /** The users and rooms with open requests or unsaved acknowledgements. Their messages may come again. */
+  readonly users: readonly string[];
+  readonly rooms: readonly string[];
+  /** The store lacks the snapshot, so clients resume only if the next hub is given it as `restore`. */
+  readonly handover: boolean;
+}
+
 /** How a hub behaves. An option that is `undefined` counts as left out. */
-export interface HubOptions<Message, Status> {
+export interface HubOptions<Message, Status, Calls = object> {
   /** Where messages wait. Default: memory, whose contents are then part of each snapshot. */
-  readonly store?: HubStore | undefined;
-  /** The snapshot of the hub that this one replaces. */
+  readonly store?: (HubStore & Partial<HubOwnership & HubRoomLogs>) | undefined;
+  /** Milliseconds for which requests wait for a store that is away, or that another hub owns, before they fail. May be
+   *  0 or `Infinity`. Default: 30,000. */
+  readonly storeTimeout?: number | undefined;
+  /** Whether a room's message is stored once, where the store can do that, and not for each member. Default: true. */
+  readonly roomLogs?: boolean | undefined;
+  /** The snapshot of the hub that this one replaces. One that the store has from that hub comes first. */
   readonly restore?: HubSnapshot | undefined;
   /** The status of a user who has never chosen one. Default: none, so others don't see her come and go. */
   readonly defaultStatus?: Status | undefined;
@@ -32,6 +70,8 @@ export interface HubOptions<Message, Status> {
   readonly contacts?: ((user: string) => Iterable<string>) | undefined;
   /** Whether the members of a room stay until they leave, with or without a connection. Default: no room's do. */
   readonly persistent?: ((room: string) => boolean) | undefined;
+  /** Whether the members of a room see each other come and go; always the same for one room. Default: they do. */
+  readonly showsMembers?: ((room: string) => boolean) | undefined;
   /** How many requests of one connection are carried out in a second, and at once (default: those of a second).
    *  Further ones wait, and volatile messages are dropped. Default: no limit. */
   readonly rateLimit?: { readonly perSecond: number; readonly burst?: number | undefined } | undefined;
@@ -43,6 +83,11 @@ export interface HubOptions<Message, Status> {
   /** Whether the client's `send` resolves with what `onMessage` returns, which must then be JSON. Default: false, so
    *  that no handler gives a value away by accident. */
   readonly replies?: boolean | undefined;
+  /** Answers the calls that clients make with `createHubCaller`. `allow` sees each as the message `{ call, input }` to
+   *  `'server'`. Errors are as in `onMessage`, which gets all other messages. */
+  readonly handlers?: HubHandlers<Calls> | undefined;
+  /** Is told each new role. Without it, `onError` is told when the hub has to be a standby. */
+  readonly onRole?: ((role: HubRole) => unknown) | undefined;
   /** Gets each event, in order. The hub doesn't wait for a promise; a message is confirmed after this has returned. */
   readonly onEvent?: ((event: HubServerEvent<Message>) => unknown) | undefined;
   /** Gets the errors of sockets, callbacks and the store that no caller gets. Default: `console.error`. */
@@ -57,8 +102,10 @@ export interface HubOptions<Message, Status> {
 export interface HubSnapshot {
   readonly version: 1;
   readonly users: readonly unknown[];
-  /** The hub has gone on after it, so it may be outdated. */
+  /** The hub, or the next one, has gone on after it, so it may be outdated. */
   readonly isOfRunningHub?: boolean;
+  /** What `stop` could not save in time; missing if it saved all. */
+  readonly unsaved?: HubUnsaved;
   /** The contents of the default store; missing if the hub was given a store. */
   readonly store?: readonly (readonly [user: string, stored: HubStoredUser])[];
 }
@@ -87,20 +134,24 @@ export interface Hub<Message, Status> {
   removeUser(user: string): Promise<void>;
   /** Asks `contacts` for a user again. She and each new or former contact see each other come or go. */
   refreshContacts(user: string): void;
+  /** Whether the hub serves clients. A standby knows no users, and its requests and sockets wait. */
+  role(): HubRole;
   /** The status that others see; null if the user is offline or hidden. */
   statusOf(user: string): Status | null;
   /** The ids of a user's connections, with or without a socket. */
   connectionsOf(user: string): string[];
   /** The members of a room, hidden and absent ones included. Those of a store are known once the hub has `settled`. */
   membersOf(room: string): string[];
-  /** Resolves when no request, store call or write is pending. Don't await it inside `allow` or `onMessage`. */
+  /** Resolves when no request, store call or write is pending; a standby doesn't wait for its turn.
+   *  Don't await it inside `allow` or `onMessage`. */
   settled(): Promise<void>;
   /** The state at this moment, with the remaining time of each timer. For a deploy, use `stop`. */
   snapshot(): HubSnapshot;
   /** Closes all sockets, finishes pending work, cancels all timers, and returns the last snapshot. Nobody is said to
-   *  have left. Don't await it inside `allow` or `onMessage`.
-   *  @param options `timeout` is how many milliseconds it waits for those two; default 5,000. A request that takes
-   *  longer is carried out again by the next hub, with the same `id`. */
+   *  have left. A store that has owners keeps the snapshot for the next hub. Don't await it inside `allow` or
+   *  `onMessage`.
+   *  @param options `timeout` is how many milliseconds it may take; default 5,000. A client's request that is not done
+   *  is carried out again by the next hub, with the same `id`. The snapshot's `unsaved` says what the store lacks. */
   stop(options?: { readonly timeout?: number }): Promise<HubSnapshot>;
 }
 

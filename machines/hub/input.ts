@@ -54,10 +54,29 @@ export function checkOptions(options: HubOptions<never, unknown>): void {
   };
   const isCount = (value: number): boolean => Number.isSafeInteger(value) && value > 0;
   check('resumptionTimeout', isTime(resumptionTimeout), '0 or more milliseconds');
+  check('storeTimeout', isTime(options.storeTimeout ?? 0), '0 or more milliseconds');
+  for (const name of ['showsMembers', 'onRole'] as const)
+    check(name, options[name] === undefined || typeof options[name] === 'function', 'a function');
+  const handlers = Object.values(options.handlers ?? {});
+  check(
+    'handlers',
+    handlers.every((each) => typeof each === 'function'),
+    'an object of functions',
+  );
+  const lacks = (...names: (keyof NonNullable<typeof store>)[]): boolean =>
+    names.some((name) => store?.[name] === undefined);
+  check('store', lacks('acquireOwnership') === lacks('releaseOwnership'), 'a store with all of HubOwnership, or none');
+  check(
+    'store',
+    lacks('appendToLog') || !lacks('checkpointLog', 'logHeads', 'loadWithLogs'),
+    'a store with all of HubRoomLogs, or none',
+  );
   check('heartbeat', isTime(heartbeat) && heartbeat > 0, 'more than 0 milliseconds');
   check('queueLimit', isCount(queueLimit), 'a positive integer');
   check('restore', restore === undefined || (restore?.version === 1 && Array.isArray(restore.users)), 'a snapshot');
-  const isMoreThanRooms = restore?.store?.some(([, { state, messages }]) => state !== undefined || messages.length > 0);
+  const isMoreThanRooms = restore?.store?.some(
+    ([, { state, messages, logs }]) => (state ?? logs) !== undefined || messages.length > 0,
+  );
   check('store', store === undefined || isMoreThanRooms !== true, 'left out: the snapshot has a store');
   check(
     'persistent',

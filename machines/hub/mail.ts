@@ -10,6 +10,9 @@ import type { HubStoredMessage } from './store.ts';
 import { isLive, limits, NO_LIMIT } from './users.ts';
 import type { Queued, User, UserConnection } from './users.ts';
 
+/** Beyond so many recipients, acknowledgements may wait: at once they would cost as much as the message itself. */
+const [BULK_RECIPIENTS, BULK_ACK_MS] = [200, 1_000];
+
 /** The connections that get a message, and whether it is for one alone. None: the message waits in the store. */
 function recipientsOf(user: User, addressed: string | undefined): [readonly UserConnection[], isPrivate: boolean] {
   const routes = user.connections.map((connection) => {
@@ -27,6 +30,8 @@ function recipientsOf(user: User, addressed: string | undefined): [readonly User
 export interface MailParts extends RoomParts {
   readonly rooms: Rooms;
   readonly queueLimit: number;
+  /** A room's message goes into its log, and not into each member's mailbox. */
+  readonly hasLogs: boolean;
 }
 
 type Message = HubMessage<unknown> & { readonly to: HubAddress };
@@ -73,58 +78,69 @@ export class Mail {
     return true;
   }
 
-  /** Once one member has the message it can't be refused. Those for whom the store fails then get it from memory. */
-  async #sendToRoom(room: string, message: HubStoredMessage): Promise<void> {
-    const { users, members, rooms, writes, queueLimit, report } = this.#hub;
-    const names = [...members.of(room)];
-    let untried = names.length;
-    let decide: (isAccepted: boolean) => void = () => {};
-    const decision = new Promise<boolean>((resolve) => (decide = resolve));
-    const toMember = async (member: User): Promise<void> => {
-      let failure: { readonly error: unknown } | undefined;
-      let isKept: boolean | undefined;
-      try {
-        if (members.has(member.name, room)) isKept = await this.#addOfRoom(member, room, message);
-      } catch (error) {
-        failure = { error };
-      }
-      untried -= 1;
-      if (isKept === true || untried === 0) decide(isKept === true);
-      if (failure !== undefined) {
-        if (!(await decision)) {
-          writes.remove(member, [message]);
-          throw failure.error;
-        }
-        report(failure.error);
-        isKept = (member.unsaved?.added?.size ?? 0) < queueLimit;
-        if (isKept) writes.add(member, message);
-      }
-      if (isKept === true) this.deliver(member, message);
-      else if (isKept === false) await rooms.overflow(member, room).catch(report);
-    };
-    await Promise.all(names.map((name) => users.run(name, toMember)));
+  /** Nobody gets the message before the store has it for all members who have space. */
+  #sendToRoom(room: string, message: HubStoredMessage): Promise<void> {
+    const { users, members, rooms, audience, logs, hasLogs, report } = this.#hub;
+    return users.runAll(members.of(room), async (all) => {
+      const present = all.filter(({ name }) => members.has(name, room));
+      const limitOf = this.#limitsIn(room);
+      const hasSpace = hasLogs
+        ? present.map((user) => this.#hasSpaceInLogs(user, limitOf(user)))
+        : await this.#addCopies(present, message, limitOf);
+      const recipients = present.filter((_, index) => hasSpace[index]);
+      if (hasLogs && recipients.length > 0 && !(await logs.append(room, message, recipients))) return;
+      const queued = { ...message, isLogged: hasLogs, isBulk: recipients.length > BULK_RECIPIENTS };
+      audience.flush(room);
+      for (const user of recipients) this.deliver(user, queued);
+      const full = present.filter((_, index) => !hasSpace[index]);
+      await Promise.all(full.map((user) => rooms.overflow(user, room).catch(report)));
+    });
   }
 
-  /** A member with a socket may be over the limit for a moment: her acknowledgements of a burst are on their way. One
-   *  who is away keeps half of her space for the messages to herself. */
-  async #addOfRoom(user: User, room: string, message: HubStoredMessage): Promise<boolean> {
-    const { store, queueLimit, isPersistent } = this.#hub;
-    const limit = !user.isConnected && isPersistent(room) ? Math.ceil(queueLimit / 2) : queueLimit;
-    if (await this.#add(user, message, limit)) return true;
-    const hasSocket = user.connections.some((each) => each.channel !== undefined && isLive(each));
-    return hasSocket && this.#isBurst(user) && store.add(user.name, message, NO_LIMIT);
+  /** A member who is away keeps half of her space for the messages to herself. */
+  #limitsIn(room: string): (member: User) => number {
+    const { queueLimit, isPersistent } = this.#hub;
+    const whileAway = isPersistent(room) ? Math.ceil(queueLimit / 2) : queueLimit;
+    return ({ isConnected }) => (isConnected ? queueLimit : whileAway);
+  }
+
+  #hasSpaceInLogs(user: User, limit: number): boolean {
+    if (this.#hub.logs.countOf(user.name) >= limit) return this.#mayExceed(user);
+    user.fullSince = undefined;
+    return true;
+  }
+
+  /** Puts a message into the mailbox of each member, or of none. @returns for each whether she had space */
+  async #addCopies(
+    members: readonly User[],
+    message: HubStoredMessage,
+    limitOf: (member: User) => number,
+  ): Promise<boolean[]> {
+    const copies = members.map(
+      async (user) =>
+        (await this.#add(user, message, limitOf(user)))
+        || (this.#mayExceed(user) && this.#add(user, message, NO_LIMIT)),
+    );
+    if ((await Promise.allSettled(copies)).some(({ status }) => status === 'rejected'))
+      for (const user of members) this.#hub.writes.remove(user, [message]);
+    return Promise.all(copies);
+  }
+
+  /** A member with a socket may be over the limit for a moment: her acknowledgements of a burst are on their way. */
+  #mayExceed(user: User): boolean {
+    return user.connections.some((each) => each.channel !== undefined && isLive(each)) && this.#isBurst(user);
   }
 
   async #add(user: User, message: HubStoredMessage, limit: number): Promise<boolean> {
-    const { store, writes } = this.#hub;
-    if ((user.unsaved?.added?.size ?? 0) > 0) await writes.flush(user);
-    let isAdded = await store.add(user.name, message, limit);
+    const { store, writes, logs, outage } = this.#hub;
+    const add = (): Promise<boolean> => store.add(user.name, message, Math.max(0, limit - logs.countOf(user.name)));
+    let isAdded = await outage.retry(user.name, add);
     // The removal of what has arrived may wait behind a whole burst.
     if (!isAdded && (user.unsaved?.removed.size ?? 0) > 0) {
-      await writes.flush(user);
-      isAdded = await store.add(user.name, message, limit);
+      await writes.commit(user);
+      isAdded = await outage.retry(user.name, add);
     }
-    if (isAdded) user.fullSince = undefined;
+    if (isAdded && limit !== NO_LIMIT) user.fullSince = undefined;
     return isAdded;
   }
 
@@ -135,7 +151,7 @@ export class Mail {
   }
 
   /** Gives a stored message to the user's connections. */
-  deliver(user: User, message: HubStoredMessage, addressed?: string): void {
+  deliver(user: User, message: Queued, addressed?: string): void {
     const [recipients, isPrivate] = recipientsOf(user, addressed);
     for (const connection of recipients) {
       const { lifecycle, channel } = connection;
@@ -152,18 +168,23 @@ export class Mail {
    *  of messages, so no more than the limit are unacknowledged. */
   flush({ lifecycle, channel }: UserConnection): void {
     if (channel === undefined) return;
-    const write = ({ json }: Queued): void => channel.write(json);
+    const write = ({ json, isBulk = false }: Queued): void => {
+      // A queue that fills must be acknowledged at once.
+      const mayWait = isBulk && channel.takesBatches && lifecycle.queue.length < this.#hub.queueLimit / 10;
+      channel.write(mayWait ? `${json.slice(0, -1)},"ackWithin":${BULK_ACK_MS}}` : json);
+    };
     while (lifecycle.queue.length - lifecycle.unwritten < this.#hub.queueLimit && lifecycle.writeNext(write));
   }
 
   /** Queues for a new or restored connection the stored messages that it is due and doesn't have. */
-  catchUp(connection: UserConnection, messages: readonly HubStoredMessage[]): void {
+  catchUp(connection: UserConnection, messages: readonly Queued[]): void {
     const queued = new Set(connection.lifecycle.queue.map(({ id }) => id));
-    for (const { id, json } of messages) {
+    for (const { id, json, isLogged } of messages) {
       if (queued.has(id)) continue;
       const { to } = JSON.parse(json) as { readonly to: { readonly connection?: string } };
       const [recipients, isPrivate] = recipientsOf(connection.user, to.connection);
-      if (recipients.includes(connection)) connection.lifecycle.enqueue({ id, json, isPrivate });
+      if (recipients.includes(connection))
+        connection.lifecycle.enqueue({ id, json, isPrivate, ...(isLogged && { isLogged }) });
     }
   }
 
@@ -179,7 +200,10 @@ export class Mail {
   /** Takes a client's count. @returns whether the count can be right */
   acknowledge({ user, lifecycle }: UserConnection, count: number): boolean {
     const arrived = lifecycle.acknowledge(count);
-    if (arrived !== undefined && arrived.length > 0) this.#hub.writes.remove(user, arrived);
+    for (const message of arrived ?? []) {
+      if (message.isLogged === true) this.#hub.logs.acknowledge(user, message.id);
+      else this.#hub.writes.remove(user, [message]);
+    }
     return arrived !== undefined;
   }
 }

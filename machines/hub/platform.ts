@@ -28,6 +28,24 @@ export const systemClock: HubClock = {
   clearTimeout: (timer) => clearTimeout((timer as SystemTimer).handle),
 };
 
+/** A clock whose timers can be ended together. Its `clearTimeout` takes any value. */
+export function scopedClock(clock: HubClock): HubClock & { readonly end: () => void } {
+  let timers: Set<unknown> | undefined = new Set();
+  return {
+    now: () => clock.now(),
+    setTimeout(run, delayMs) {
+      const timer: unknown = timers && clock.setTimeout(() => timers?.delete(timer) === true && run(), delayMs);
+      timers?.add(timer);
+      return timer;
+    },
+    clearTimeout: (timer) => void (timers?.delete(timer) === true && clock.clearTimeout(timer)),
+    end() {
+      for (const timer of timers ?? []) clock.clearTimeout(timer);
+      timers = undefined;
+    },
+  };
+}
+
 /** A clock whose timers never expire. */
 export const stoppedClock = { setTimeout: (): number => 0, clearTimeout(): void {} };
 

@@ -31,11 +31,22 @@ export type HubRequest<Message, Status> =
   | { readonly type: 'join'; readonly room: string }
   | { readonly type: 'leave'; readonly room: string };
 
+/** A value as it arrives after JSON: a `Date` is a string there. */
+export type HubJson<Value> = Value extends { toJSON(): infer Json }
+  ? Json
+  : Value extends object
+    ? { [Key in keyof Value]: HubJson<Value[Key]> }
+    : Value;
+
+/** What a call takes and what it answers, given its signature. */
+export type HubInput<Call> = Call extends (...args: infer Args) => unknown ? Args[0] : never;
+export type HubReply<Call> = Call extends (...args: never) => infer Reply ? Awaited<Reply> : never;
+
 /** Why a request failed: the `code` of its error.
  *  - `invalid`: a malformed address or name, or a message that is too long or no JSON.
  *  - `forbidden`: `allow` refused it, or the sender is not in the room.
  *  - `full`: the recipient's queue, or the user's list of rooms, is at its limit.
- *  - `failed`: the store or a callback threw.
+ *  - `failed`: a callback threw, or the store refused it or was away for too long.
  *  - `closed`: the hub has stopped, or the connection has ended. */
 export type HubErrorCode = 'invalid' | 'forbidden' | 'full' | 'failed' | 'closed';
 
@@ -85,6 +96,8 @@ export interface Hello {
   /** The clients that it continues, and that may have had that connection. A client that names these also counts what
    *  it reads, and knows volatile messages; that of release 0.3.0 does none of this. */
   readonly earlier?: readonly string[];
+  /** It reads a {@link Batch}, and `ackWithin`. */
+  readonly batches?: boolean;
 }
 
 /** What a client has got. */
@@ -123,10 +136,24 @@ export interface Overview<Status> {
   readonly rooms: readonly (readonly [room: string, members: readonly string[]])[];
 }
 
+/** The latest changes of many users. The client's own user is told hers one by one, and skips them here. */
+export type Batch<Status> =
+  | {
+      readonly type: 'members';
+      readonly room: string;
+      readonly joined: readonly string[];
+      readonly left: readonly string[];
+    }
+  | { readonly type: 'statuses'; readonly presence: readonly (readonly [user: string, status: Status | null])[] };
+
 export type ServerFrame<Message, Status> =
   | Welcome
   | Overview<Status>
-  | HubMessage<Message>
+  | Batch<Status>
+  /** The hub has had no hello, which may have come before the program listened. */
+  | { readonly type: 'prompt' }
+  /** `ackWithin`: milliseconds for which the client may delay its acknowledgement. */
+  | (HubMessage<Message> & { ackWithin?: number })
   | HubChange<Status>
   | { readonly type: 'done'; readonly seq: number; readonly error?: HubErrorCode; readonly value?: unknown }
   | ({ readonly type: 'volatile' } & Omit<HubMessage<Message>, 'type'>)

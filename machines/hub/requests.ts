@@ -9,8 +9,8 @@ import type { RequestFrame } from './protocol.ts';
 import type { Peer } from './sockets.ts';
 import { isLive, limits } from './users.ts';
 import type { User, UserConnection, Users } from './users.ts';
-import { TaskQueue } from './work.ts';
-import type { Writes } from './writes.ts';
+import { Sleepers, TaskQueue } from './work.ts';
+import type { Writes } from './storage/writes.ts';
 
 /** One attempt to carry a request out. */
 export interface Attempt {
@@ -54,12 +54,13 @@ export class Requests {
   readonly #hub: RequestParts;
   readonly #queues = new Map<string, Queues>();
   readonly #running = new Set<Promise<unknown>>();
-  /** What ends each wait for the rate limit. */
-  readonly #sleepers = new Set<() => void>();
+  /** The waits for the rate limit. */
+  readonly #sleepers: Sleepers;
   #phase: 'running' | 'stopping' | 'abandoned' = 'running';
 
   constructor(hub: RequestParts) {
     this.#hub = hub;
+    this.#sleepers = new Sleepers(hub.clock);
   }
 
   /** Queues a request, or drops the socket of a user who has more than her clients may send. */
@@ -102,18 +103,17 @@ export class Requests {
     return this.#phase === 'abandoned' ? [] : [...this.#running];
   }
 
-  /** Waits for the open requests, at most for a time in milliseconds. Their clients send the rest to the next hub. */
-  async stop(timeoutMs: number): Promise<void> {
-    const { clock } = this.#hub;
-    this.#phase = 'stopping';
-    for (const wake of this.#sleepers) wake();
-    if (this.#running.size > 0) {
-      let timer: unknown;
-      const timeout = new Promise<void>((end) => timeoutMs < Infinity && (timer = clock.setTimeout(end, timeoutMs)));
-      await Promise.race([Promise.all(this.#running), timeout]);
-      if (timer !== undefined) clock.clearTimeout(timer);
-    }
+  /** Resolves when the open requests are done, but for those that wait for the rate limit. */
+  drain(): Promise<unknown> {
+    if (this.#phase === 'running') this.#phase = 'stopping';
+    this.#sleepers.wake();
+    return Promise.all(this.pending());
+  }
+
+  /** Gives the open requests up. Their clients send them to the next hub. */
+  abandon(): void {
     this.#phase = 'abandoned';
+    this.#sleepers.wake();
   }
 
   #track(work: Promise<unknown>): void {
@@ -168,21 +168,10 @@ export class Requests {
 
   /** Waits until the rate limit allows one more request. */
   async #pace(connection: UserConnection): Promise<void> {
-    const { clock } = this.#hub;
     const waitMs = this.#waitOf(connection);
     this.#charge(connection);
     if (waitMs <= 0) return;
-    if (this.#phase === 'running') {
-      await new Promise<void>((resolve) => {
-        const wake = (): void => {
-          clock.clearTimeout(timer);
-          this.#sleepers.delete(wake);
-          resolve();
-        };
-        const timer = clock.setTimeout(wake, waitMs);
-        this.#sleepers.add(wake);
-      });
-    }
+    if (this.#phase === 'running') await this.#sleepers.sleep(waitMs);
     if (this.#phase !== 'running') throw interrupted;
   }
 

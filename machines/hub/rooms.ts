@@ -5,10 +5,13 @@ import { HubError } from './hub-api.ts';
 import type { HubServerEvent } from './hub-api.ts';
 import type { Members, Membership } from './members.ts';
 import type { HubClock } from './platform.ts';
+import type { HubRoomLogs } from './storage/capabilities.ts';
+import type { Logs } from './storage/logs.ts';
+import type { Outage } from './storage/outage.ts';
+import type { Writes } from './storage/writes.ts';
 import type { HubStore } from './store.ts';
 import { limits } from './users.ts';
 import type { User, Users } from './users.ts';
-import type { Writes } from './writes.ts';
 
 /** What the rooms use of their hub. */
 export interface RoomParts {
@@ -16,7 +19,9 @@ export interface RoomParts {
   readonly members: Members;
   readonly audience: Audience;
   readonly writes: Writes;
-  readonly store: HubStore;
+  readonly logs: Logs;
+  readonly outage: Outage;
+  readonly store: HubStore & Partial<HubRoomLogs>;
   readonly clock: HubClock;
   readonly resumptionTimeout: number;
   readonly isPersistent: (room: string) => boolean;
@@ -28,20 +33,25 @@ export class Rooms {
   readonly #hub: RoomParts;
   #isLoaded: boolean;
   #loading: Promise<void> | undefined;
-  /** Runs while the members of a crashed hub may still come back. */
-  #grace: unknown;
   /** The memberships that the store had at the start. */
   readonly #confirmed = new WeakSet<Membership>();
 
   constructor(hub: RoomParts) {
     this.#hub = hub;
-    this.#isLoaded = hub.store.members === undefined;
+    this.#isLoaded = hub.store.members === undefined && hub.store.logHeads === undefined;
   }
 
-  /** Reads the store's members, unless that is done. After a failure the next call tries again. */
+  /** Reads the store's members and logs, unless that is done. After a failure the next call tries again. */
   ready(): Promise<void> | undefined {
     if (this.#isLoaded) return undefined;
-    const load = async (): Promise<void> => this.adopt((await this.#hub.store.members?.()) ?? []);
+    const { store, outage, logs } = this.#hub;
+    const load = async (): Promise<void> => {
+      const [stored = [], heads = []] = await outage.retry('', () =>
+        Promise.all([store.members?.(), store.logHeads?.()]),
+      );
+      logs.adopt(heads);
+      this.adopt(stored);
+    };
     return (this.#loading ??= Promise.resolve()
       .then(load)
       .finally(() => (this.#loading = undefined)));
@@ -59,21 +69,17 @@ export class Rooms {
     const expire = (): void => {
       for (const name of absent) void users.run(name, (user) => user.isConnected || this.depart(user));
     };
-    if (absent.size > 0 && resumptionTimeout < Infinity) this.#grace = clock.setTimeout(expire, resumptionTimeout);
+    if (absent.size > 0 && resumptionTimeout < Infinity) clock.setTimeout(expire, resumptionTimeout);
   }
 
   isStored(membership: Membership): boolean {
     return this.#confirmed.has(membership);
   }
 
-  stop(): void {
-    if (this.#grace !== undefined) this.#hub.clock.clearTimeout(this.#grace);
-  }
-
   /** Joining and leaving keep their order with the messages that are being stored for the user.
    *  @param checkRequest for a client's request: throws if it has lost its right while it waited */
   join(name: string, room: string, checkRequest?: () => void): Promise<void> {
-    const { users, members, audience, writes, store, isPersistent, emit, report } = this.#hub;
+    const { users, members, audience, isPersistent, emit } = this.#hub;
     return users.run(name, async (user) => {
       checkRequest?.();
       const isKept = isPersistent(room);
@@ -81,37 +87,26 @@ export class Rooms {
       if (members.has(name, room)) return;
       if (members.roomsOf(name).size >= limits.rooms)
         throw new HubError('full', `A user can be in ${limits.rooms} rooms`);
-      const state = await users.stateOf(user);
-      // A write that fails may have happened.
-      if (isKept) await store.setMember?.(name, room, true).catch((error: unknown) => this.#undo(user, room, error));
-      else if (!user.isConnected) throw new HubError('closed', 'The connection has ended');
-      else writes.noteRoom(user, room);
+      await this.#storeJoin(user, room).catch((error: unknown) => this.#undo(user, room, error));
+      if (!isKept && !user.isConnected) this.#undo(user, room, new HubError('closed', 'The connection has ended'));
       members.add(name, room, checkRequest !== undefined);
-      if (state.removedFrom?.includes(room) === true) {
-        state.removedFrom = state.removedFrom.filter((each) => each !== room);
-        writes.noteState(user);
-      }
       audience.announceJoin(user, room);
       emit({ type: 'joined', user: name, room });
-      await writes.flush(user).catch(report);
     });
   }
 
   /** @param isRemoval the program has decided it: neither an older snapshot nor a waiting message brings her back
-   *  @throws what the store throws for a persistent room. She is out all the same, and the write is tried again. */
+   *  @throws what the store throws. She is out all the same, and the write is tried again. */
   leave(name: string, rooms: readonly string[], isRemoval: boolean): Promise<void> {
-    const { users, writes, isPersistent, report } = this.#hub;
-    const save = async (user: User): Promise<void> => {
+    const { users, writes } = this.#hub;
+    return users.run(name, async (user) => {
+      for (const room of rooms) this.remove(user, room);
       if (isRemoval) {
         const state = await users.stateOf(user);
         state.removedFrom = [...new Set([...(state.removedFrom ?? []), ...rooms])].slice(-limits.rooms);
         writes.noteState(user);
       }
-      await writes.flush(user);
-    };
-    return users.run(name, (user) => {
-      for (const room of rooms) this.remove(user, room);
-      return rooms.some(isPersistent) ? save(user) : save(user).catch(report);
+      await writes.commit(user);
     });
   }
 
@@ -146,6 +141,7 @@ export class Rooms {
     state.missed = [...new Set([...(state.missed ?? []), room])].filter((each) => members.has(user.name, each));
     membership.hasMissed = true;
     writes.noteState(user);
+    await writes.commit(user);
   }
 
   /** A client has read that its user has missed messages of these rooms. */
@@ -157,7 +153,19 @@ export class Rooms {
     this.#hub.writes.noteState(user);
   }
 
+  async #storeJoin(user: User, room: string): Promise<void> {
+    const { users, writes, store, outage } = this.#hub;
+    const state = await users.stateOf(user);
+    await outage.retry(user.name, async () => store.setMember?.(user.name, room, true));
+    if (state.removedFrom?.includes(room) !== true) return;
+    const removedFrom = state.removedFrom.filter((each) => each !== room);
+    await outage.retry(user.name, () => writes.save(user, { ...state, removedFrom }));
+    state.removedFrom = removedFrom;
+  }
+
+  /** A write that fails may have happened. */
   #undo(user: User, room: string, error: unknown): never {
+    this.#hub.writes.noteState(user);
     this.#hub.writes.noteRoom(user, room);
     throw error;
   }

@@ -42,6 +42,8 @@ export function saveUsers({ users, members }: HubParts): SavedUser[] {
 export interface Trust {
   /** Whether a membership is taken from it. */
   readonly has: (room: string) => boolean;
+  /** The store has each membership that was confirmed, so one that it lacks has ended since. */
+  readonly isStoreNewer?: boolean;
   /** Asks again whether a user may be in a room that a client of hers has joined. */
   readonly mayJoin: ((user: User, room: string) => boolean | Promise<boolean>) | undefined;
 }
@@ -69,15 +71,15 @@ export function restoreUsers(hub: HubParts, connections: Connections, saved: rea
   return Promise.all(refreshes);
 }
 
-async function refresh(hub: HubParts, user: User, { mayJoin }: Trust): Promise<void> {
+async function refresh(hub: HubParts, user: User, { mayJoin, isStoreNewer = false }: Trust): Promise<void> {
   const { users, members, rooms, writes, audience, mail } = hub;
+  await rooms.ready();
   const { stored, messages } = await users.read(user);
   user.state = { ...stored, progress: merged(user.state?.progress ?? [], stored.progress) };
-  // A failure here is reported where the members are needed.
-  await rooms.ready()?.catch(() => {});
+  audience.forgetShown();
   for (const [room, membership] of [...members.roomsOf(user.name)]) {
     const { isRequested } = membership;
-    const isRemoved = stored.removedFrom?.includes(room) === true;
+    const isRemoved = stored.removedFrom?.includes(room) === true || (isStoreNewer && !rooms.isStored(membership));
     if (isRemoved || (isRequested && mayJoin && !(await answerOf(hub, () => mayJoin(user, room)))))
       rooms.remove(user, room);
     else if (!rooms.isStored(membership)) writes.noteRoom(user, room);

@@ -1,5 +1,5 @@
 /** The sockets of a hub: reads and checks their frames, writes to them, and finds those that are dead or don't read.
- *  Not here: what a frame does (hub.ts, connections.ts). @module */
+ *  Not here: what a frame does (active.ts, connections.ts). @module */
 import type { HubClock } from './platform.ts';
 import type { ClientFrame, Hello, HubLink, HubSocket } from './protocol.ts';
 import { limits } from './users.ts';
@@ -50,6 +50,11 @@ export class Peer implements Channel {
   wanted: string | null = null;
   /** The rooms whose gaps its welcome has named, until the client has answered. */
   missed: readonly string[] | undefined;
+  takesBatches = false;
+  /** It was asked for its hello, so that one may come twice. */
+  isPrompted = false;
+  /** Runs until its first frame. */
+  helloTimer: unknown;
   /** It has given no sign of life since the last heartbeat. */
   isSilent = false;
   /** How many characters it may leave unread beside its messages. */
@@ -73,7 +78,8 @@ export class Peer implements Channel {
   }
 
   /** Takes the first frame. */
-  greet({ connection, earlier }: Hello): void {
+  greet({ connection, earlier, batches }: Hello): void {
+    this.takesBatches = batches === true;
     this.state = 'greeted';
     this.wanted = connection;
     this.#isCounting = earlier !== undefined;
@@ -161,6 +167,7 @@ export class Sockets {
     this.#clock = clock;
     this.#heartbeatMs = heartbeatMs;
     const forget = (peer: Peer): void => {
+      clock.clearTimeout(peer.helloTimer);
       this.#peers.delete(peer);
       this.#newcomers.delete(peer);
       this.#schedule();
@@ -174,6 +181,10 @@ export class Sockets {
     this.#peers.add(peer);
     this.#newcomers.add(peer);
     this.#schedule();
+    peer.helloTimer = this.#clock.setTimeout(() => {
+      peer.isPrompted = true;
+      peer.write('{"type":"prompt"}');
+    }, limits.helloTime);
     return {
       receive: (text) => {
         if (peer.state === 'closed') return;
@@ -181,6 +192,13 @@ export class Sockets {
         if (!isText) this.#owner.report(new TypeError('The receive of a hub takes a string: use String(data)'));
         const frame = isText ? frameIn(text) : undefined;
         if (frame === undefined) return peer.drop();
+        if (peer.state === 'new') {
+          this.#clock.clearTimeout(peer.helloTimer);
+          peer.helloTimer = undefined;
+        } else if (frame.type === 'hello' && peer.isPrompted) {
+          peer.isPrompted = false;
+          return;
+        }
         peer.hear(frame);
         handle(peer, frame);
       },

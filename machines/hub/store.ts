@@ -1,43 +1,22 @@
-/** Where a hub keeps what must outlive a connection: messages that wait, each user's state, and her rooms. @module */
+/** The store of a hub in memory. Not here: what any store must do (storage/contract.ts). @module */
+import { withHiddenAppend } from './storage/capabilities.ts';
+import type { HubLogCheckpoint, HubLogEntry, HubLogHead, HubRoomLogs } from './storage/capabilities.ts';
+import type { HubStore, HubStoredMessage, HubStoredUser } from './storage/contract.ts';
+import { includes } from './storage/ranges.ts';
 
-/** A message that waits for a user. */
-export interface HubStoredMessage {
-  /** Unique among the messages of one user. */
-  readonly id: string;
-  /** The message with its sender and address. A store need not read it. */
-  readonly json: string;
-}
+export type { HubStore, HubStoredMessage, HubStoredUser };
 
-/** What a store has for one user. */
-export interface HubStoredUser {
-  /** The text that `save` was last given; undefined if it never was. */
-  readonly state?: string | undefined;
-  /** In the order in which they were added. */
-  readonly messages: readonly HubStoredMessage[];
-  /** Only in the contents of a store in memory: her rooms. */
-  readonly rooms?: readonly string[];
+/** Orders a user's messages with the entries of logs: an entry raises it, and a message has that of the last entry.
+ *  A message that no entry precedes has none. */
+interface Positioned {
+  readonly position?: number;
 }
+type Entry = HubLogEntry & Positioned;
+type SavedLog = HubLogHead & { readonly entries: readonly Entry[] };
 
-/** The store of a hub. Each promise resolves when the change is as safe as the store can make it. The hub makes one
- *  call at a time for each user; calls for different users overlap. */
-export interface HubStore {
-  /** Appends a message, unless the user has one with its id already.
-   *  @returns false, and adds nothing, if `limit` messages already wait for the user */
-  add(user: string, message: HubStoredMessage, limit: number): Promise<boolean>;
-  /** Removes messages that have arrived. Ids that it doesn't have are ignored. */
-  remove(user: string, ids: readonly string[]): Promise<void>;
-  /** Replaces the user's state, a short text that holds her status. */
-  save(user: string, state: string): Promise<void>;
-  /** Reads all that is stored for a user, who may be unknown. */
-  load(user: string): Promise<HubStoredUser>;
-  /** Deletes the user's state. Without this method, a state that says nothing any more is saved. */
-  deleteState?(user: string): Promise<void>;
-  /** Makes the user a member of a room, or takes her out; she may be so already. With this method and `members`,
-   *  rooms outlast a crash, and may be persistent. */
-  setMember?(user: string, room: string, isMember: boolean): Promise<void>;
-  /** Reads all members of all rooms. The hub calls it when it starts. */
-  members?(): Promise<Iterable<readonly [user: string, room: string]>>;
-}
+/** The logs in the contents of a store. */
+export const logsIn = (contents: readonly (readonly [string, HubStoredUser])[]): readonly SavedLog[] =>
+  contents.flatMap(([, { logs = [] }]) => logs as SavedLog[]);
 
 /** A store in memory. */
 export interface MemoryHubStore extends HubStore {
@@ -53,9 +32,17 @@ export interface MemoryHubStore extends HubStore {
  *  await store.add('romeo', { id: '2', json: '{}' }, 1); // false */
 export function createMemoryHubStore(contents: Iterable<readonly [string, HubStoredUser]> = []): MemoryHubStore {
   const states = new Map<string, string>();
-  const mailboxes = new Map<string, Map<string, HubStoredMessage>>();
+  const mailboxes = new Map<string, Map<string, HubStoredMessage & Positioned>>();
   const roomsOf = new Map<string, Set<string>>();
-  for (const [user, { state, messages, rooms = [] }] of contents) {
+  const logs = new Map<string, { cursors: string; readonly entries: Map<string, Entry> }>();
+  const all = [...contents];
+  for (const { room, cursors, entries } of logsIn(all))
+    logs.set(room, { cursors, entries: new Map(entries.map((entry) => [entry.id, entry])) });
+  let position = [
+    ...all.flatMap(([, { messages }]) => messages),
+    ...logsIn(all).flatMap(({ entries }) => entries),
+  ].reduce((highest, each) => Math.max(highest, (each as Positioned).position ?? 0), 0);
+  for (const [user, { state, messages, rooms = [] }] of all) {
     if (rooms.length > 0) roomsOf.set(user, new Set(rooms));
     if (state !== undefined) states.set(user, state);
     if (messages.length > 0) mailboxes.set(user, new Map(messages.map((message) => [message.id, message])));
@@ -64,12 +51,23 @@ export function createMemoryHubStore(contents: Iterable<readonly [string, HubSto
     ...(states.has(user) && { state: states.get(user) }),
     messages: [...(mailboxes.get(user)?.values() ?? [])],
   });
-  return {
+  const entriesOf = (room: string): Entry[] => [...(logs.get(room)?.entries.values() ?? [])];
+  const heads = (): HubLogHead[] =>
+    [...logs].map(([room, { cursors }]) => ({ room, cursors, last: entriesOf(room).at(-1)?.number ?? 0 }));
+
+  function saveCheckpoint(room: string, { cursors, obsolete }: HubLogCheckpoint): void {
+    const entries = logs.get(room)?.entries ?? new Map<string, Entry>();
+    for (const { id, number } of entries.values()) if (includes(obsolete, number)) entries.delete(id);
+    if (cursors === undefined) logs.delete(room);
+    else logs.set(room, { cursors, entries });
+  }
+
+  return withHiddenAppend<MemoryHubStore & HubRoomLogs>({
     add(user, message, limit) {
-      const mailbox = mailboxes.get(user) ?? new Map<string, HubStoredMessage>();
+      const mailbox = mailboxes.get(user) ?? new Map<string, HubStoredMessage & Positioned>();
       if (mailbox.has(message.id)) return Promise.resolve(true);
       if (mailbox.size >= limit) return Promise.resolve(false);
-      mailboxes.set(user, mailbox.set(message.id, message));
+      mailboxes.set(user, mailbox.set(message.id, position > 0 ? { ...message, position } : message));
       return Promise.resolve(true);
     },
     remove(user, ids) {
@@ -90,10 +88,31 @@ export function createMemoryHubStore(contents: Iterable<readonly [string, HubSto
     },
     members: () =>
       Promise.resolve([...roomsOf].flatMap(([user, rooms]) => [...rooms].map((room) => [user, room] as const))),
-    contents: () =>
-      [...new Set([...states.keys(), ...mailboxes.keys(), ...roomsOf.keys()])].map((user) => {
+    appendToLog(entry, checkpoint) {
+      if (checkpoint !== undefined) saveCheckpoint(entry.room, checkpoint);
+      const entries = logs.get(entry.room)?.entries;
+      const kept = entries?.get(entry.id) ?? { ...entry, position: ++position };
+      entries?.set(entry.id, kept);
+      return Promise.resolve(kept.number);
+    },
+    checkpointLog: (room, checkpoint) => Promise.resolve(saveCheckpoint(room, checkpoint)),
+    logHeads: () => Promise.resolve(heads()),
+    loadWithLogs(user, unread) {
+      const entries = unread.flatMap(([room, range]) =>
+        entriesOf(room).filter(({ number }) => includes([range], number)),
+      );
+      const messages = [...entries, ...(mailboxes.get(user)?.values() ?? [])];
+      messages.sort((a, b) => (a.position ?? 0) - (b.position ?? 0));
+      return Promise.resolve({ state: states.get(user), messages });
+    },
+    contents() {
+      const names = new Set([...states.keys(), ...mailboxes.keys(), ...roomsOf.keys()]);
+      const users = [...names].map((user): [string, HubStoredUser] => {
         const rooms = roomsOf.get(user);
         return [user, { ...read(user), ...(rooms && { rooms: [...rooms] }) }];
-      }),
-  };
+      });
+      const saved = heads().map((head): SavedLog => ({ ...head, entries: entriesOf(head.room) }));
+      return saved.length === 0 ? users : [...users, ['', { messages: [], logs: saved }]];
+    },
+  });
 }

@@ -2,7 +2,7 @@
  *  which gives her stored data one order. Not here: who hears what (audience.ts). @module */
 import type { Lifecycle } from './lifecycle.ts';
 import type { HubErrorCode } from './protocol.ts';
-import type { HubStore, HubStoredMessage } from './store.ts';
+import type { HubStoredMessage } from './store.ts';
 import { TaskQueue } from './work.ts';
 
 /** The limits that no option changes. */
@@ -18,6 +18,9 @@ export const limits = {
   window: 64,
   /** Milliseconds for which the hub waits until a client confirms the end of its connection. */
   drainTimeout: 5_000,
+  /** Milliseconds for which a standby holds a socket, and after which a socket without a hello is asked for one. */
+  standbyTime: 5_000,
+  helloTime: 100,
   /** Milliseconds for which a user with a socket may have more messages of rooms than `queueLimit`. */
   burstTime: 5_000,
   /** Characters that a client may leave unread beside its messages, and how many of them stop volatile messages. */
@@ -27,16 +30,24 @@ export const limits = {
   repliesLength: 1_000_000,
 } as const;
 
+export const DEFAULT_STORE_TIMEOUT_MS = 30_000;
+
 /** The `limit` of a message that the store must take. It fits the integers of any database. */
 export const NO_LIMIT = 2 ** 31 - 1;
 
 /** A message in the queue of a connection. `isPrivate`: the user's other connections don't have it. */
 export interface Queued extends HubStoredMessage {
   readonly isPrivate?: boolean;
+  /** It is stored in the log of its room, and not in the user's mailbox. */
+  readonly isLogged?: boolean;
+  /** So many get it that their clients may acknowledge it later, together with others. */
+  readonly isBulk?: boolean;
 }
 
 /** A socket, as far as a connection needs it. */
 export interface Channel {
+  /** Its client reads changes in batches, and can acknowledge in batches. */
+  readonly takesBatches: boolean;
   write(text: string): void;
   /** Writes a volatile message, unless the client is behind or doesn't know these. */
   offer(text: string): void;
@@ -84,11 +95,10 @@ export interface UserState {
   missed?: readonly string[];
 }
 
-/** What the store has yet to take of a user (writes.ts). */
+/** What the store has yet to take of a user (storage/writes.ts). */
 export interface Unsaved {
   /** Messages by id. */
   readonly removed: Set<string>;
-  added?: Map<string, HubStoredMessage>;
   rooms?: Set<string>;
   isStateChanged: boolean;
   /** A task of the user will write it, or else a timer will after a failure. */
@@ -113,6 +123,8 @@ export class User {
   requests = 0;
   /** Since when her mailbox is over the limit. */
   fullSince: number | undefined;
+  /** Where the logs have the unacknowledged messages that her connections were given, by id. */
+  entries: Map<string, { readonly room: string; readonly number: number }> | undefined;
   /** Calls of the store, and the changes that must keep their order with them. */
   readonly storage = new TaskQueue();
 
@@ -130,12 +142,14 @@ export class User {
   }
 }
 
+type Load = (user: User) => Promise<{ readonly state?: string | undefined; readonly messages: readonly Queued[] }>;
+
 export class Users {
   readonly byName = new Map<string, User>();
-  readonly #store: HubStore;
+  readonly #load: Load;
 
-  constructor(store: HubStore) {
-    this.#store = store;
+  constructor(load: Load) {
+    this.#load = load;
   }
 
   /** Finds or adds a user. */
@@ -160,20 +174,29 @@ export class Users {
     );
   }
 
+  /** Runs a task in the turn of several users at once. */
+  runAll(names: Iterable<string>, task: (users: readonly User[]) => Promise<void>): Promise<void> {
+    const users = Array.from(names, (name) => this.named(name));
+    return TaskQueue.addToAll(
+      users.map(({ storage }) => storage),
+      () => task(users),
+      () => users.forEach((user) => this.release(user)),
+    );
+  }
+
   /** Reads a user's stored state, and her messages as they are with all unsaved changes. Only in her turn. */
-  async read(user: User): Promise<{ readonly stored: UserState; readonly messages: readonly HubStoredMessage[] }> {
-    const { state, messages } = await this.#store.load(user.name);
-    const { added, removed } = user.unsaved ?? {};
+  async read(user: User): Promise<{ readonly stored: UserState; readonly messages: readonly Queued[] }> {
+    const { state, messages } = await this.#load(user);
     user.isStored = state !== undefined;
     return {
       stored: state === undefined ? { progress: [] } : (JSON.parse(state) as UserState),
-      messages: [...messages.filter(({ id }) => !removed?.has(id) && !added?.has(id)), ...(added?.values() ?? [])],
+      messages: messages.filter(({ id }) => user.unsaved?.removed.has(id) !== true),
     };
   }
 
   /** The same, and gives the user her state unless she has it: the one in memory is the newer.
    *  @returns her messages */
-  async load(user: User): Promise<readonly HubStoredMessage[]> {
+  async load(user: User): Promise<readonly Queued[]> {
     const { stored, messages } = await this.read(user);
     user.state ??= stored;
     return messages;

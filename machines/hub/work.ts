@@ -1,5 +1,45 @@
 /** The asynchronous work of a hub: tasks that run one after the other, and output that waits until the hub's state is
  *  consistent. @module */
+import type { HubClock } from './platform.ts';
+
+/** Waits for some work, at most for a time in milliseconds. @returns whether the work was done by then */
+export async function within(clock: HubClock, timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
+  let timer: unknown;
+  const timeout = new Promise<boolean>((resolve) => {
+    if (timeoutMs < Infinity) timer = clock.setTimeout(() => resolve(false), timeoutMs);
+  });
+  try {
+    return await Promise.race([work.then(() => true), timeout]);
+  } finally {
+    if (timer !== undefined) clock.clearTimeout(timer);
+  }
+}
+
+/** Pauses that can be ended early. */
+export class Sleepers {
+  readonly #clock: HubClock;
+  readonly #wakers = new Set<() => void>();
+
+  constructor(clock: HubClock) {
+    this.#clock = clock;
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        this.#clock.clearTimeout(timer);
+        this.#wakers.delete(wake);
+        resolve();
+      };
+      const timer = this.#clock.setTimeout(wake, ms);
+      this.#wakers.add(wake);
+    });
+  }
+
+  wake(): void {
+    for (const wake of this.#wakers) wake();
+  }
+}
 
 /** Runs tasks one at a time, in the order in which they were added. */
 export class TaskQueue {
@@ -16,6 +56,26 @@ export class TaskQueue {
     this.size += 1;
     const result = (this.#last ?? Promise.resolve()).then(task);
     this.#last = result.then(finish, finish);
+    return result;
+  }
+
+  /** Adds one task to several queues. It takes its place in all at once, so two such tasks can't wait for each
+   *  other. */
+  static addToAll<Result>(
+    queues: readonly TaskQueue[],
+    task: () => Promise<Result>,
+    onFinished: () => void,
+  ): Promise<Result> {
+    const finish = (): void => {
+      for (const queue of queues) if (--queue.size === 0) queue.#last = undefined;
+      onFinished();
+    };
+    const result = Promise.all(new Set(queues.flatMap((queue) => queue.#last ?? []))).then(task);
+    const last = result.then(finish, finish);
+    for (const queue of queues) {
+      queue.size += 1;
+      queue.#last = last;
+    }
     return result;
   }
 

@@ -1,4 +1,5 @@
 /** The contract of a hub's store, as rules that a program can run on a store of its own. @module */
+import type { HubOwnership, HubRoomLogs } from '../../machines/hub/storage/capabilities.ts';
 import type { HubStore, HubStoredMessage } from '../../machines/hub/store.ts';
 import type { Awaitable } from '../server/tested-server.ts';
 
@@ -139,6 +140,38 @@ const rules: Readonly<Record<string, Rule>> = {
         ['r', 'b'],
       ],
     ];
+  },
+  async 'a log, if there are logs, keeps an id once, in order with the mailbox, until a checkpoint deletes it'(store) {
+    if (!('appendToLog' in store)) return [null, null];
+    const logs = store as HubStore & HubRoomLogs;
+    const append = (room: string, id: string, number: number): Promise<number> =>
+      logs.appendToLog({ ...messageOf(id), room, number }, number === 1 ? { cursors: 'old', obsolete: [] } : undefined);
+    const numbers = [await append('romeo', 'a', 1), await append('inn', 'a', 1), await append('romeo', 'b', 2)];
+    await addAll(store, 'romeo', ['direct']);
+    numbers.push(await append('romeo', 'b', 3), await append('romeo', 'c', 3), await append('romeo', 'd', 4));
+    await logs.checkpointLog('romeo', { cursors: 'new', obsolete: [[1, 1]] });
+    await logs.checkpointLog('inn', { cursors: undefined, obsolete: [[1, Number.MAX_SAFE_INTEGER]] });
+    const { messages } = await logs.loadWithLogs(
+      'romeo',
+      ['romeo', 'inn'].map((room) => [room, [1, 3]]),
+    );
+    const read = messages.map((each) => ('room' in each ? `${each.id} ${each.room} ${each.number}` : each.id));
+    const heads = (await logs.logHeads()).map(({ room, cursors, last }) => `${room} ${cursors} ${last}`);
+    return [
+      [numbers, read, heads],
+      [[1, 1, 2, 2, 3, 4], ['b romeo 2', 'direct', 'c romeo 3'], ['romeo new 4']],
+    ];
+  },
+  async 'the next owner, if there are owners, gets the handover, and no later one does'(store) {
+    if (!('acquireOwnership' in store)) return [null, null];
+    const owned = store as HubStore & HubOwnership;
+    const handovers = [];
+    for (const text of ['"left"', undefined, undefined]) {
+      const claim = await owned.acquireOwnership(() => {});
+      handovers.push(claim.isOwner && (claim.handover ?? 'none'));
+      await owned.releaseOwnership(text);
+    }
+    return [handovers, ['none', '"left"', 'none']];
   },
 };
 

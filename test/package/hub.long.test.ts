@@ -1,5 +1,5 @@
 /** The hub's examples from the installed package: they compile in a strict project, and in Chromium they lose and
- *  repeat nothing with two tabs, a reload, a half-open connection, a restart and a crash. @module */
+ *  repeat nothing with two tabs, a reload, a half-open connection, rolling deploys and crashes. @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,6 +12,7 @@ import { minifySync } from 'vite';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { startProxy } from '../bench/hub/proxy.ts';
 import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
+import { withPostgres } from '../stores/postgres/suite.ts';
 import { Project } from './installed.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -38,8 +39,8 @@ test('hub: the client is one file without imports, of under 5 kB minified and co
   expect(gzipSync(minifySync('client.js', code).code).length).toBeLessThan(5_000);
 });
 
-async function start(example: string, port: number): Promise<{ server: ChildProcess; address: URL }> {
-  const env = { ...process.env, HEARTBEAT_MS: '1500', NODE_NO_WARNINGS: '1' };
+async function start(example: string, port: number, more = {}): Promise<{ server: ChildProcess; address: URL }> {
+  const env = { ...process.env, HEARTBEAT_MS: '1500', NODE_NO_WARNINGS: '1', DATABASE_URL: '', ...more };
   const server = spawn(process.execPath, [example, String(port)], {
     cwd: project.folder,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -66,7 +67,7 @@ describe.skipIf(!isInstalled)('hub in Chromium', () => {
     '%s: two tabs, a reload, a half-open connection, a restart',
     async (example) => {
       for (const name of readdirSync(project.folder))
-        if (/^(chat\.db|hub\.json)/.test(name)) rmSync(join(project.folder, name));
+        if (name.startsWith('chat.db')) rmSync(join(project.folder, name));
       const { server, address } = await start(example, 0);
       const proxy = await startProxy(Number(address.port));
       const window = await browser.together();
@@ -110,6 +111,77 @@ describe.skipIf(!isInstalled)('hub in Chromium', () => {
       expect(browser.complaints).toEqual([]);
     },
   );
+
+  withPostgres('hub-ws.ts on PostgreSQL', (cluster) => {
+    test(
+      'ten rolling deploys, a kill and a restart of the database, while all write',
+      { timeout: 300_000 },
+      async () => {
+        const launch = () => start('hub-ws.ts', 0, { DATABASE_URL: cluster.url(), HEARTBEAT_MS: '10000' });
+        let current = await launch();
+        const balancer = await startProxy(() => Number(current.address.port));
+        const window = await browser.together();
+        onTestFinished(() => window.close().finally(() => balancer.close()));
+        const users = ['juliet', 'romeo'];
+        const pages: Page[] = [];
+        for (const user of users) {
+          const page = await window.newPage();
+          await page.goto(`http://127.0.0.1:${balancer.port}/?user=${user}`);
+          await shows(page, '#state', 'connected');
+          await write(page, '#lobby', 'here');
+          await shows(page, 'li', `${user}: here`);
+          pages.push(page);
+        }
+        await shows(pages[0]!, 'li', 'juliet: here', 'romeo: here');
+        // Each page writes numbers, in turns to the room and to the other user, and notes each list of people.
+        const writing = (other: string) => `
+        var [count, lists] = [0, new Set()];
+        messages.replaceChildren();
+        new MutationObserver(() => lists.add(people.textContent)).observe(people, { childList: true });
+        var writer = setInterval(() => {
+          [to.value, text.value] = [count % 2 ? '${other}' : '#lobby', count++];
+          document.forms[0].requestSubmit();
+        }, 100);`;
+        for (const [index, page] of pages.entries()) await page.evaluate(writing(users[1 - index]!));
+        /** Waits until each page has read what the other writes next, or has written last. */
+        async function caughtUp(offset = 0): Promise<number[]> {
+          const counts = await Promise.all(pages.map((page) => page.evaluate<number>('count')));
+          for (const [index, count] of counts.entries())
+            await pages[1 - index]!.waitForSelector(`li:text-is("${users[index]}: ${count + offset}")`, { timeout: 0 });
+          return counts;
+        }
+        async function replace(signal: NodeJS.Signals): Promise<void> {
+          const { server } = current;
+          current = await launch();
+          await caughtUp();
+          server.kill(signal);
+          await once(server, 'exit');
+          await caughtUp();
+        }
+
+        for (let deploy = 0; deploy < 10; deploy += 1) await replace('SIGTERM');
+        for (const page of pages)
+          expect(await page.evaluate('[...lists]')).toEqual(['juliet is online, romeo is online']);
+        await replace('SIGKILL');
+        await cluster.stop();
+        await pages[0]!.waitForFunction(`count > ${(await pages[0]!.evaluate<number>('count')) + 10}`);
+        await cluster.start();
+        await caughtUp();
+
+        for (const page of pages) await page.evaluate('clearInterval(writer)');
+        const counts = await caughtUp(-1);
+        for (const [reader, page] of pages.entries()) {
+          for (const [writer, user] of users.entries()) {
+            const all = Array.from({ length: counts[writer]! }, (_, number) => `${user}: ${number}`);
+            await shows(page, `li:has-text("${user}: ")`, ...all.filter((_, at) => reader !== writer || at % 2 === 0));
+          }
+          await shows(page, 'li:has-text("failed")');
+        }
+        current.server.kill('SIGTERM');
+        await once(current.server, 'exit');
+      },
+    );
+  });
 
   test('team-chat.ts: a login, a private room, history, a duplicated tab, the back button, a killed server', async () => {
     const { server, address } = await start('team-chat.ts', 0);

@@ -1,9 +1,9 @@
-/** The hub and its client as they were released in 0.3.0 (46862e80), bundled from their sources. @module */
+/** The hub and its client as they were in 0.3.0 (46862e80) and in 741f7705, bundled from their sources. @module */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { gunzipSync } from 'node:zlib';
 import type { createHubClient } from '../../machines/hub/client.ts';
-import type { createHub, createMemoryHubStore } from '../../machines/index.ts';
+import type { createHub, createMemoryHubStore, HubStore } from '../../machines/index.ts';
 
 const code = gunzipSync(readFileSync(new URL('hub-0.3.0.js.gz', import.meta.url)))
   .toString()
@@ -14,4 +14,14 @@ export const released = new Function('xstate', `'use strict';${code}`)(createReq
   createHub: typeof createHub;
   createHubClient: typeof createHubClient;
   createMemoryHubStore: typeof createMemoryHubStore;
+};
+
+const later = {};
+const laterCode = gunzipSync(readFileSync(new URL('hub-741f7705.cjs.gz', import.meta.url))).toString();
+new Function('exports', 'require', `'use strict';${laterCode}`)(later, createRequire(import.meta.url));
+
+/** The same of 741f7705, with its two stores. */
+export const previous = later as typeof released & {
+  sqliteHubStore(file: string): Required<HubStore> & { close(): void };
+  postgresHubStore(url: string): Promise<Required<HubStore> & { close(): Promise<void> }>;
 };

@@ -12,6 +12,7 @@ export const lockKeys = {
   database: '6296447290821407845',
   joining: '6296447290821407846',
   number: '6296447290821407847',
+  hubSchema: '6296447290821407848',
 } as const;
 
 /** The database's clock, in milliseconds since the epoch.

@@ -5,10 +5,11 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { makeDirectory } from '../directory.ts';
+import { tryLock } from './lock.ts';
+import type { Lock } from './lock.ts';
 import { settleReplacement } from './replacement.ts';
-import { busy, codeOf, createPrivately, defaultPatienceMs, failureOf, pause } from './sqlite-database.ts';
+import { defaultPatienceMs, failureOf, pause } from './sqlite-database.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
 
 /** The process that has a directory to itself.
@@ -70,14 +71,10 @@ export function own(options: OwnerOptions): () => void {
 export function lockDirectory(options: OwnerOptions): () => void {
   const { directory, exclusive, database, busyTimeoutMs = defaultPatienceMs } = options;
   const file = join(directory, 'waystate.lock');
-  let lock: DatabaseSync | undefined;
+  let lock: Lock | undefined;
   try {
     makeDirectory(directory, 0o700);
-    createPrivately(file);
-    // The lock file is never written, so it needs no journal. SQLite doesn't wait, since it could not name the owner.
-    lock = new DatabaseSync(file, { timeout: 0 });
-    lock.exec('PRAGMA journal_mode = MEMORY');
-    take(lock, directory, busyTimeoutMs);
+    lock = take(file, directory, busyTimeoutMs);
     describe(directory, {
       pid: process.pid,
       host: hostname(),
@@ -96,19 +93,16 @@ export function lockDirectory(options: OwnerOptions): () => void {
   };
 }
 
-function take(lock: DatabaseSync, directory: string, patienceMs: number): void {
+function take(file: string, directory: string, patienceMs: number): Lock {
   const stepMs = 10;
   for (let waitedMs = 0; ; waitedMs += stepMs) {
-    try {
-      return lock.exec('BEGIN IMMEDIATE');
-    } catch (error) {
-      if (codeOf(error) !== busy) throw error;
-      // An owner describes itself as soon as it is one.
-      pause(stepMs);
-      const owner = ownerOf(directory);
-      if (owner?.isBrief === false || waitedMs >= patienceMs)
-        throw Object.assign(new Error(refusalOf(directory, owner)), { code: ownedCode });
-    }
+    const lock = tryLock(file);
+    if (lock !== undefined) return lock;
+    // An owner describes itself as soon as it is one.
+    pause(stepMs);
+    const owner = ownerOf(directory);
+    if (owner?.isBrief === false || waitedMs >= patienceMs)
+      throw Object.assign(new Error(refusalOf(directory, owner)), { code: ownedCode });
   }
 }
 

@@ -4,11 +4,13 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 
-export async function startProxy(target: number) {
+/** @param target the server's port, or what chooses one for each connection, as a load balancer does */
+export async function startProxy(target: number | (() => number)) {
   const sockets = new Set<Socket>();
   const live = new Set<readonly [Socket, Socket]>();
   const server = createServer({ noDelay: true }, (front) => {
-    const pair = [front, connect({ port: target, host: '127.0.0.1', noDelay: true })] as const;
+    const port = typeof target === 'number' ? target : target();
+    const pair = [front, connect({ port, host: '127.0.0.1', noDelay: true })] as const;
     live.add(pair);
     for (const [from, to] of [pair, [pair[1], pair[0]] as const]) {
       sockets.add(from);

@@ -41,6 +41,18 @@ export const codeOf = (promise: Promise<unknown>) =>
     (error) => error.code,
   );
 
+/** A store whose calls go through a function, with all that it has beyond `HubStore`. */
+export const intercepted = <Store extends object>(
+  store: Store,
+  around: (name: string, call: () => unknown) => unknown,
+) =>
+  new Proxy(store, {
+    get(_, name) {
+      const method = Reflect.get(store, name) as ((...args: unknown[]) => unknown) | undefined;
+      return method && ((...args: unknown[]) => around(String(name), () => method(...args)));
+    },
+  });
+
 export class Network {
   readonly clock = new SteppedClock();
   readonly errors: unknown[] = [];

@@ -98,6 +98,16 @@ describe('after a crash', () => {
     expect([...(await store.members!())]).toHaveLength(2);
   });
 
+  test('an older snapshot does not undo a leave that was confirmed to a client', async () => {
+    const net = new Network({ store: createMemoryHubStore() });
+    const [, romeo] = await ball(net);
+    const older = net.hub.snapshot();
+    await Promise.all([romeo.client.leave('ball'), net.settle()]);
+    await net.restart('crash', older);
+    await net.settle();
+    expect(net.hub.membersOf('ball')).toEqual(['juliet']);
+  });
+
   test('a start whose store fails is made up for by the next request', async () => {
     const memory = createMemoryHubStore([['romeo', { messages: [], rooms: ['ball'] }]]);
     let isDown = true;
@@ -201,7 +211,7 @@ describe('when the store fails', () => {
     return { memory, down, net: new Network({ store, persistent: () => true }) };
   }
 
-  test('for one member, she gets the message in its order; for all, nobody does', async () => {
+  test('for one member or for all, the message is refused, and nobody gets it', async () => {
     const { down, net } = failing();
     const [juliet] = await net.connect('juliet');
     for (const user of ['juliet', 'romeo']) await net.hub.join(user, 'ball');
@@ -214,11 +224,7 @@ describe('when the store fails', () => {
     }
     await net.restart('crash');
     const [romeo] = await net.connect('romeo');
-    expect([codes, juliet.messages, romeo.messages]).toEqual([
-      ['done', 'failed', 'done'],
-      ['one', 'two'],
-      ['one', 'two'],
-    ]);
+    expect([codes, juliet.messages, romeo.messages]).toEqual([['failed', 'failed', 'done'], ['two'], ['two']]);
   });
 
   test('a removal is tried again, and its message is not delivered meanwhile', async () => {

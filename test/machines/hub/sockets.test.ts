@@ -96,3 +96,27 @@ test('a frame that is no string is reported', async () => {
   deaf(net, {}).receive(Buffer.from('{}') as never);
   expect(String(net.errors)).toContain('use String(data)');
 });
+
+test.each(['lost before `accept`', 'only slow'])('a client whose hello is %s connects on that socket', async (fate) => {
+  const net = new Network();
+  const romeo = net.open('romeo');
+  romeo.wire.down.shift()!();
+  await net.hub.settled();
+  expect(romeo.wire.up).toHaveLength(1);
+  if (fate !== 'only slow') romeo.wire.up.length = 0;
+  await net.advance(100);
+  expect([romeo.heard(), net.wires.size]).toEqual([['connected', 'romeo is online'], 1]);
+});
+
+test('sockets that close soon after their welcome are failures, whatever they carry, until one lasts', async () => {
+  const [net, counts] = [new Network(), [] as number[]];
+  const romeo = net.open('romeo', { retryDelay: (failures) => counts.push(failures) && 10 });
+  for (const lifeMs of [50, 50, 2_000, 50, 3_000]) {
+    void romeo.client.send({ user: 'romeo' }, 'busy');
+    await net.advance(10);
+    await net.advance(lifeMs);
+    romeo.wire.closed();
+    await net.settle();
+  }
+  expect([counts, romeo.messages.length]).toEqual([[0, 1, 2, 3, 0], 5]);
+});

@@ -29,7 +29,7 @@ async function tabWith(items = new Map<string, string>()) {
     hide({ persisted: false });
   }
   const received = () => romeo.events.flatMap((e) => (e.type === 'message' ? `${e.from?.user} ${e.message}` : []));
-  return { visit, received };
+  return { visit, received, errors: net.errors };
 }
 
 test.each<[Page[], string[]]>([
@@ -51,6 +51,16 @@ test.each<[Page[], string[]]>([
   const { visit, received } = await tabWith();
   for (const [index, page] of pages.entries()) await visit(page, String(index + 1));
   expect(received()).toEqual(expected);
+});
+
+test.each<[Page, object[]]>([
+  ['juliet offline', [{ code: 'closed', uncertain: false }]],
+  ['juliet cut', []],
+])('after %s, the next page is told of a dropped request, but never what another user wrote', async (page, told) => {
+  const { visit, errors } = await tabWith();
+  await visit(page, 'private');
+  await visit('nurse online', 'hello');
+  expect(errors.map((error) => ({ ...(error as object) }))).toEqual(told);
 });
 
 test('requests without a user are not taken from the storage, but a program may restore them', async () => {

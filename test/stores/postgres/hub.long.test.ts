@@ -2,17 +2,34 @@
 import pg from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
 import { createHub } from '../../../machines/index.ts';
+import type { HubStore } from '../../../machines/index.ts';
 import { checkHubStore } from '../../../properties/index.ts';
 import { postgresHubStore } from '../../../src/stores/hub/postgres.ts';
+import { codeOf, Network } from '../../machines/hub/network.ts';
+import { checkUpgrade } from '../../released/hub-upgrade.ts';
+import { previous } from '../../released/hub.ts';
 import { checkOddNames } from '../hub-names.ts';
 import { withPostgres } from './suite.ts';
 
 withPostgres('the store of a hub', (cluster) => {
+  const drop = () => cluster.sql('DROP TABLE IF EXISTS hub_states, hub_messages, hub_members');
+  async function opened(database: Parameters<typeof postgresHubStore>[0] = cluster.url()) {
+    const store = await postgresHubStore(database);
+    onTestFinished(() => store.close());
+    return store;
+  }
+  async function launch(store: HubStore) {
+    const hub = createHub<string>({ store, persistent: () => true, storeTimeout: Infinity, onError() {} });
+    await hub.settled();
+    return hub;
+  }
+  const mailOf = async (store: HubStore, user: string) => (await new Network({ store }).connect(user))[0].messages;
+
   function emptied() {
     const pool = new pg.Pool({ connectionString: cluster.url() });
     onTestFinished(() => pool.end());
     const open = async () => {
-      await pool.query('DROP TABLE IF EXISTS hub_states, hub_messages, hub_members');
+      await drop();
       return postgresHubStore(pool);
     };
     return { pool, open };
@@ -35,6 +52,70 @@ withPostgres('the store of a hub', (cluster) => {
     await pool.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'hub'");
     await expect.poll(() => store.members().catch(() => [])).toEqual([['romeo', 'ball']]);
     await createHub({ store, persistent: () => true }).send({ room: 'ball' }, 'Come');
-    expect((await store.load('romeo')).messages).toMatchObject([{ json: expect.stringContaining('Come') }]);
+    expect(await mailOf(store, 'romeo')).toEqual(['Come']);
+  });
+
+  test('a database of 741f7705 opens whole', async () => {
+    await drop();
+    const old = await previous.postgresHubStore(cluster.url());
+    await checkUpgrade(old, () => old.close().then(() => opened()));
+  });
+
+  test('first starts at once all succeed, and one hub is active', async () => {
+    await drop();
+    const hubs = await Promise.all(Array.from({ length: 4 }, () => opened().then(launch)));
+    expect(hubs.map((hub) => hub.role()).sort()).toEqual(['active', 'standby', 'standby', 'standby']);
+  });
+
+  test('a role that can only read and write the three tables runs a hub; a wrong schema is named', async () => {
+    const url = await cluster.database('chat');
+    const asApp = url.replace('user=waystate', 'user=app');
+    await cluster.sql('CREATE ROLE app LOGIN; REVOKE CREATE ON SCHEMA public FROM PUBLIC', 'chat');
+    await expect(postgresHubStore(asApp)).rejects.toThrow("Open the store once as the database's owner");
+    await opened(url);
+    const tables = 'public.hub_states, public.hub_messages, public.hub_members';
+    await cluster.sql(`GRANT SELECT, INSERT, UPDATE, DELETE ON ${tables} TO app`, 'chat');
+    const hub = await launch(await opened(asApp));
+    await hub.join('romeo', 'ball');
+    await hub.send({ room: 'ball' }, 'Come');
+    expect((await hub.stop({ timeout: Infinity })).unsaved).toBeUndefined();
+    expect(await mailOf(await opened(asApp), 'romeo')).toEqual(['Come']);
+    await cluster.sql("UPDATE public.hub_states SET state = '3' WHERE name LIKE '_version'", 'chat');
+    await expect(postgresHubStore(asApp)).rejects.toThrow('newer release of Waystate (schema 3');
+  });
+
+  test('an owner that hangs loses its lease, and what it writes afterwards is fenced out', async () => {
+    const { pool } = emptied();
+    await drop();
+    let thaw = Promise.resolve();
+    const old = await launch(await opened({ query: (...given) => thaw.then(() => pool.query(...given)) }));
+    const store = await opened();
+    const next = await launch(store);
+    const gate = Promise.withResolvers<void>();
+    thaw = gate.promise;
+    const late = codeOf(old.send({ user: 'romeo' }, 'late'));
+    // In place of the ten seconds of the lease.
+    await pool.query(`UPDATE hub_states SET state = state::jsonb || '{"lease": 0}' WHERE name LIKE '_owner'`);
+    await next.send({ user: 'romeo' }, 'next');
+    gate.resolve();
+    expect([await late, old.role(), await mailOf(store, 'romeo')]).toEqual(['closed', 'standby', ['next']]);
+    await old.stop();
+  });
+
+  test('sends wait through a crash of the database', async () => {
+    await drop();
+    const store = await opened();
+    const hub = await launch(store);
+    await hub.join('romeo', 'ball');
+    await cluster.stop('crash');
+    await Promise.all([hub.send({ room: 'ball' }, 'a'), hub.send({ user: 'romeo' }, 'b'), cluster.start()]);
+    expect(await mailOf(store, 'romeo')).toEqual(['a', 'b']);
+  });
+
+  test('a call that the database refuses takes no other of its group with it', async () => {
+    await drop();
+    const store = await opened();
+    const calls = await Promise.allSettled(['1', '\0', '3'].map((state, index) => store.save(`user ${index}`, state)));
+    expect(calls.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
   });
 });

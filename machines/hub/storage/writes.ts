@@ -1,11 +1,11 @@
 /** The changes that a hub has made in memory, and that its store has yet to take. They are written in the user's turn,
  *  and tried again until the store works. Not here: writes whose failure refuses a request (mail.ts, rooms.ts).
  *  @module */
-import type { Members } from './members.ts';
-import type { HubClock } from './platform.ts';
-import type { HubStore, HubStoredMessage } from './store.ts';
-import { NO_LIMIT } from './users.ts';
-import type { Unsaved, User, Users, UserState } from './users.ts';
+import type { Members } from '../members.ts';
+import type { HubClock } from '../platform.ts';
+import type { Unsaved, User, Users, UserState } from '../users.ts';
+import type { HubStore } from './contract.ts';
+import type { Outage } from './outage.ts';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 30_000;
@@ -16,12 +16,20 @@ export class Writes {
   readonly #store: HubStore;
   readonly #clock: HubClock;
   readonly #report: (error: unknown) => void;
-  #isStopped = false;
+  readonly #outage: Outage;
 
-  constructor(users: Users, members: Members, store: HubStore, clock: HubClock, report: (error: unknown) => void) {
+  constructor(
+    users: Users,
+    members: Members,
+    store: HubStore,
+    outage: Outage,
+    clock: HubClock,
+    report: (error: unknown) => void,
+  ) {
     this.#users = users;
     this.#members = members;
     this.#store = store;
+    this.#outage = outage;
     this.#clock = clock;
     this.#report = report;
   }
@@ -29,15 +37,7 @@ export class Writes {
   /** Messages have arrived, or were refused. */
   remove(user: User, messages: readonly { readonly id: string }[]): void {
     const unsaved = this.#schedule(user);
-    for (const { id } of messages) {
-      unsaved.removed.add(id);
-      unsaved.added?.delete(id);
-    }
-  }
-
-  /** A message is accepted although the store has failed for this user. */
-  add(user: User, message: HubStoredMessage): void {
-    (this.#schedule(user).added ??= new Map()).set(message.id, message);
+    for (const { id } of messages) unsaved.removed.add(id);
   }
 
   /** The user may have joined or left a room. */
@@ -71,7 +71,6 @@ export class Writes {
     const errors: unknown[] = [];
     const fail = (error: unknown): void => void errors.push(error);
     if (unsaved.removed.size > 0) await this.#removeAll(user, unsaved).catch(fail);
-    if (unsaved.added !== undefined) await this.#addAll(user, unsaved.added).catch(fail);
     for (const room of [...(unsaved.rooms ?? [])]) await this.#setMember(user, room).catch(fail);
     if (unsaved.isStateChanged) await this.#saveState(user, unsaved).catch(fail);
     if (errors.length > 0) {
@@ -81,33 +80,20 @@ export class Writes {
     if (unsaved.timer !== undefined) this.#clock.clearTimeout(unsaved.timer);
     unsaved.timer = undefined;
     unsaved.failures = 0;
-    const { removed, added, rooms, isStateChanged } = unsaved;
-    if (removed.size + (added?.size ?? 0) + (rooms?.size ?? 0) === 0 && !isStateChanged) user.unsaved = undefined;
+    const { removed, rooms, isStateChanged } = unsaved;
+    if (removed.size + (rooms?.size ?? 0) === 0 && !isStateChanged) user.unsaved = undefined;
     else this.#schedule(user);
   }
 
-  /** Tries each failed write a last time. */
-  stop(): void {
-    this.#isStopped = true;
-    for (const user of this.#users.byName.values()) {
-      if (user.unsaved?.timer === undefined) continue;
-      this.#clock.clearTimeout(user.unsaved.timer);
-      user.unsaved.timer = undefined;
-      this.#schedule(user);
-    }
+  /** The same for a caller who waits for the result, also through an outage. */
+  commit(user: User): Promise<void> {
+    return this.#outage.retry(user.name, () => this.flush(user));
   }
 
   async #removeAll({ name }: User, { removed }: Unsaved): Promise<void> {
     const ids = [...removed];
     await this.#store.remove(name, ids);
     for (const id of ids) removed.delete(id);
-  }
-
-  async #addAll({ name }: User, added: Map<string, HubStoredMessage>): Promise<void> {
-    for (const message of added.values()) {
-      await this.#store.add(name, message, NO_LIMIT);
-      added.delete(message.id);
-    }
   }
 
   /** A change during the write keeps the room on the list. */
@@ -141,7 +127,7 @@ export class Writes {
   }
 
   #retry(user: User, unsaved: Unsaved): void {
-    if (this.#isStopped || unsaved.timer !== undefined) return;
+    if (unsaved.timer !== undefined) return;
     const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** unsaved.failures++, LONGEST_PAUSE_MS);
     unsaved.timer = this.#clock.setTimeout(() => {
       unsaved.timer = undefined;

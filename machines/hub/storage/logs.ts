@@ -1,0 +1,224 @@
+/** The logs of a hub's rooms, and each member's cursor: the entries that she has yet to acknowledge. Cursors move in
+ *  memory, and reach the store in checkpoints, so a crash repeats messages and loses none. Not here: who gets a message
+ *  (../mail.ts). @module */
+import type { HubClock } from '../platform.ts';
+import type { Queued, User } from '../users.ts';
+import { TaskQueue } from '../work.ts';
+import type { HubLogCheckpoint, HubLogHead, HubRoomLogs } from './capabilities.ts';
+import type { HubStore, HubStoredMessage } from './contract.ts';
+import type { Outage } from './outage.ts';
+import { complementOf, extended, includes, sizeOf, without } from './ranges.ts';
+import type { Ranges } from './ranges.ts';
+
+/** A checkpoint grows with its room, so a larger room gathers acknowledgements for longer. */
+const READERS_PER_MS = 10;
+const LONGEST_DELAY_MS = 1_000;
+const RETRY_MS = 5_000;
+
+/** The text of a checkpoint. The entries after `last` are unread by all `recipients`, so an append for the same
+ *  recipients needs no checkpoint. */
+interface SavedCursors {
+  readonly last: number;
+  readonly recipients: readonly string[];
+  readonly unread: readonly (readonly [user: string, ranges: Ranges])[];
+}
+
+interface Log {
+  readonly room: string;
+  last: number;
+  readonly unread: Map<string, Ranges>;
+  /** Those of the stored checkpoint; none if that is in doubt. */
+  recipients: readonly string[];
+  /** The store's calls for this room. */
+  readonly calls: TaskQueue;
+  /** `saved`: the store has the cursors, or is being given them. `delayed` and `failed` have a timer. */
+  checkpoint: 'saved' | 'delayed' | 'queued' | 'failed';
+  timer?: unknown;
+}
+
+function checkpointOf({ last, unread }: Log, recipients: readonly string[]): HubLogCheckpoint {
+  const saved: SavedCursors = { last, recipients, unread: [...unread] };
+  return {
+    cursors: unread.size + recipients.length > 0 ? JSON.stringify(saved) : undefined,
+    obsolete: complementOf([...unread.values()].flat()),
+  };
+}
+
+export class Logs {
+  readonly #store: HubStore & HubRoomLogs;
+  readonly #outage: Outage;
+  readonly #clock: HubClock;
+  readonly #report: (error: unknown) => void;
+  readonly #byRoom = new Map<string, Log>();
+  /** The logs in which a user has unread entries, and how many those are. */
+  readonly #byUser = new Map<string, { readonly logs: Set<Log>; count: number }>();
+
+  /** @param store is asked for logs only after `adopt` or `append` */
+  constructor(store: HubStore, outage: Outage, clock: HubClock, report: (error: unknown) => void) {
+    this.#store = store as HubStore & HubRoomLogs;
+    this.#outage = outage;
+    this.#clock = clock;
+    this.#report = report;
+  }
+
+  /** Takes the logs that the store has at the start. */
+  adopt(heads: readonly HubLogHead[]): void {
+    for (const { room, cursors, last } of heads) {
+      const [log, saved] = [this.#logOf(room), JSON.parse(cursors) as SavedCursors];
+      log.last = Math.max(last, saved.last);
+      for (const [user, ranges] of saved.unread) this.#setCursor(log, user, ranges);
+      if (last > saved.last) this.#extendCursors(log, saved.recipients, saved.last + 1);
+    }
+  }
+
+  /** How many entries wait for a user. */
+  countOf(user: string): number {
+    return this.#byUser.get(user)?.count ?? 0;
+  }
+
+  /** Stores a message for some members of a room; only in the turn of them all.
+   *  @returns false if an earlier hub has stored it, so that it is on its way already */
+  append(room: string, message: HubStoredMessage, members: readonly User[]): Promise<boolean> {
+    const log = this.#logOf(room);
+    const names = members.map(({ name }) => name);
+    return this.#run(log, async () => {
+      const place = { room, number: log.last + 1 };
+      const isSame = names.length === log.recipients.length && names.every((name, at) => name === log.recipients[at]);
+      const checkpoint = isSame ? undefined : checkpointOf(log, names);
+      const write = (): Promise<number> => this.#store.appendToLog({ ...message, ...place }, checkpoint);
+      log.recipients = [];
+      const number = await this.#outage.retry(room, write).catch((error: unknown) => {
+        // A write that fails may have happened. A checkpoint deletes each entry that no cursor has.
+        this.#noteChange(log);
+        throw error;
+      });
+      log.recipients = names;
+      if (number !== place.number) return false;
+      log.last = number;
+      this.#extendCursors(log, names, number);
+      for (const user of members) if (user.connections.length > 0) (user.entries ??= new Map()).set(message.id, place);
+      return true;
+    });
+  }
+
+  /** Reads a user's state, and her messages with the entries that wait for her. Only in her turn. */
+  async load(user: User): Promise<{ readonly state?: string | undefined; readonly messages: readonly Queued[] }> {
+    const { name } = user;
+    const unread = this.#logsOf(name).flatMap(({ room }) =>
+      this.#cursorOf(room, name).map((range) => [room, range] as const),
+    );
+    if (unread.length === 0) return this.#outage.retry(name, () => this.#store.load(name));
+    const stored = await this.#outage.retry(name, () => this.#store.loadWithLogs(name, unread));
+    const messages = stored.messages.flatMap((message): Queued | [] => {
+      if (!('room' in message)) return message;
+      const { id, json, room, number } = message;
+      // Another connection may have acknowledged the entry during the call.
+      if (!includes(this.#cursorOf(room, name), number)) return [];
+      (user.entries ??= new Map()).set(id, { room, number });
+      return { id, json, isLogged: true };
+    });
+    return { state: stored.state, messages };
+  }
+
+  /** Moves a user's cursor over an entry, unless another of her connections has done so. */
+  acknowledge({ name, entries }: User, id: string): void {
+    const place = entries?.get(id);
+    if (place === undefined) return;
+    entries?.delete(id);
+    const log = this.#logOf(place.room);
+    this.#setCursor(log, name, without(this.#cursorOf(place.room, name), place.number));
+    this.#noteChange(log);
+  }
+
+  /** Deletes a user's cursors, and resolves when the store has none of hers. */
+  async forget(user: User): Promise<void> {
+    user.entries = undefined;
+    for (const log of this.#logsOf(user.name)) {
+      this.#setCursor(log, user.name, []);
+      this.#noteChange(log);
+    }
+    await this.commit();
+  }
+
+  /** Saves all cursors that have moved, and waits out an outage for that. */
+  async commit(): Promise<void> {
+    await Promise.all(this.unsaved().map((room) => this.#outage.retry(room, () => this.#save(this.#logOf(room)))));
+  }
+
+  /** The rooms whose cursors the store may not have. */
+  unsaved(): string[] {
+    return [...this.#byRoom.values()].flatMap(({ room, checkpoint, calls }) =>
+      checkpoint !== 'saved' || calls.size > 0 ? room : [],
+    );
+  }
+
+  /** Begins the checkpoints that are delayed, and returns the promises of all pending calls. */
+  flush(): Promise<unknown>[] {
+    for (const log of this.#byRoom.values()) if (log.checkpoint === 'delayed') this.#save(log).catch(this.#report);
+    return [...this.#byRoom.values()].flatMap(({ calls }) => calls.finished ?? []);
+  }
+
+  #logOf(room: string): Log {
+    let log = this.#byRoom.get(room);
+    if (log === undefined) {
+      log = { room, last: 0, unread: new Map(), recipients: [], calls: new TaskQueue(), checkpoint: 'saved' };
+      this.#byRoom.set(room, log);
+    }
+    return log;
+  }
+
+  #logsOf(user: string): Log[] {
+    return [...(this.#byUser.get(user)?.logs ?? [])];
+  }
+
+  #cursorOf(room: string, user: string): Ranges {
+    return this.#byRoom.get(room)?.unread.get(user) ?? [];
+  }
+
+  #extendCursors(log: Log, users: readonly string[], first: number): void {
+    const added = [first, log.last] as const;
+    for (const user of users) this.#setCursor(log, user, extended(log.unread.get(user) ?? [], added));
+  }
+
+  #setCursor(log: Log, user: string, ranges: Ranges): void {
+    const reader = this.#byUser.get(user) ?? { logs: new Set(), count: 0 };
+    reader.count += sizeOf(ranges) - sizeOf(log.unread.get(user) ?? []);
+    reader.logs[ranges.length > 0 ? 'add' : 'delete'](log);
+    if (ranges.length > 0) log.unread.set(user, ranges);
+    else log.unread.delete(user);
+    if (reader.count > 0) this.#byUser.set(user, reader);
+    else this.#byUser.delete(user);
+  }
+
+  #noteChange(log: Log): void {
+    if (log.checkpoint !== 'saved') return;
+    const delayMs = Math.min(Math.floor(log.unread.size / READERS_PER_MS), LONGEST_DELAY_MS);
+    if (delayMs > 0) this.#saveLater(log, 'delayed', delayMs);
+    else this.#save(log).catch(this.#report);
+  }
+
+  #saveLater(log: Log, reason: 'delayed' | 'failed', delayMs: number): void {
+    log.checkpoint = reason;
+    log.timer = this.#clock.setTimeout(() => void this.#save(log).catch(this.#report), delayMs);
+  }
+
+  #save(log: Log): Promise<void> {
+    log.checkpoint = 'queued';
+    return this.#run(log, () => {
+      this.#clock.clearTimeout(log.timer);
+      log.checkpoint = 'saved';
+      log.recipients = [];
+      return this.#store.checkpointLog(log.room, checkpointOf(log, [])).catch((error: unknown) => {
+        if (log.checkpoint === 'saved') this.#saveLater(log, 'failed', RETRY_MS);
+        throw error;
+      });
+    });
+  }
+
+  /** Runs a task after the log's earlier ones, and forgets a log that is empty. */
+  #run<Result>(log: Log, task: () => Promise<Result>): Promise<Result> {
+    return log.calls.add(task, () => {
+      if (log.unread.size + log.calls.size === 0 && log.checkpoint === 'saved') this.#byRoom.delete(log.room);
+    });
+  }
+}

@@ -1,0 +1,51 @@
+/** Snapshots, files, custom stores and clients of 741f7705 work with today's hub. PostgreSQL:
+ *  test/stores/postgres/hub.long.test.ts. @module */
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { createMemoryHubStore } from '../../machines/index.ts';
+import type { HubStore } from '../../machines/index.ts';
+import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
+import { temporaryFolder } from '../embedded/embedded.ts';
+import { codeOf, Network } from '../machines/hub/network.ts';
+import { checkUpgrade } from './hub-upgrade.ts';
+import { previous } from './hub.ts';
+
+test('a snapshot with the default store', () => checkUpgrade(undefined, () => undefined));
+
+test('a SQLite file', async () => {
+  const file = join(temporaryFolder(), 'hub.db');
+  const old = previous.sqliteHubStore(file);
+  await checkUpgrade(old, () => {
+    old.close();
+    const store = sqliteHubStore(file);
+    onTestFinished(() => store.close());
+    return store;
+  });
+});
+
+test('a custom store that has every method of then', async () => {
+  const { add, remove, save, load, deleteState, setMember, members } = previous.sqliteHubStore(':memory:');
+  const store: Required<HubStore> = { add, remove, save, load, deleteState, setMember, members };
+  await checkUpgrade(store, () => store);
+});
+
+test.each([createMemoryHubStore, () => sqliteHubStore(':memory:')])(
+  'a wrapper sees each message (%#)',
+  async (create) => {
+    const [inner, notified] = [create(), [] as string[]];
+    const add: HubStore['add'] = (user, message, limit) => {
+      if (user === 'nurse') notified.push(JSON.parse(message.json).message);
+      return inner.add(user, message, limit);
+    };
+    await checkUpgrade({ ...inner, add }, () => ({ ...inner, add }));
+    expect(notified).toEqual(['before', 'direct', 'unsent', 'after']);
+  },
+);
+
+test.each(['createHub', 'createHubClient'] as const)('%s of then works with a slow hello of today', async (name) => {
+  const net = new Network({}, { [name]: previous[name] });
+  const romeo = net.open('romeo');
+  const sent = codeOf(romeo.client.send({ user: 'romeo' }, 'hello'));
+  await net.advance(1_000);
+  expect([await sent, romeo.heard(), net.errors]).toEqual(['done', ['connected', 'romeo is online', 'hello'], []]);
+});

@@ -1,0 +1,71 @@
+/** An adapter with all optional steps of `checkChat`: a slow and failing store, crashes, copied tabs, and calls of the
+ *  program. check-hub.ts has only the steps that every adapter needs. @module */
+import type * as clients from 'waystate/client';
+import type * as machines from 'waystate/machines';
+import type { Hub, HubSnapshot, HubStore } from 'waystate/machines';
+import type { ChatHost, TestedChat } from 'waystate/properties';
+
+export type Tested = Pick<typeof machines & typeof clients, 'createHub' | 'createHubClient' | 'createMemoryHubStore'>;
+
+/** The second argument has the package's functions, or wrong ones: so one sees what the check finds. */
+export function adapter(host: ChatHost, { createHub, createHubClient, createMemoryHubStore }: Tested): TestedChat {
+  const disk = createMemoryHubStore();
+  function start(restore?: unknown): Hub<string, string> {
+    const { clock, wait } = host.spawn();
+    const methods = Object.entries(disk) as [string, (...args: unknown[]) => unknown][];
+    const delayed = methods.map(([name, call]) => [name, (...args: []) => wait('store').then(() => call(...args))]);
+    return createHub({
+      clock,
+      defaultStatus: 'online',
+      restore: restore as HubSnapshot | undefined,
+      store: Object.fromEntries(delayed) as HubStore,
+      async allow(request, { user }) {
+        const isAllowed = request.type !== 'join' || host.isAllowed(user, request.room);
+        await wait('callback');
+        return isAllowed;
+      },
+      onMessage: () => wait('handler'),
+      onError() {},
+    });
+  }
+  let hub = start();
+  return {
+    advance: host.advance,
+    restart: async () => (hub = start(await hub.stop())),
+    snapshot: () => hub.snapshot(),
+    crash: (snapshot) => (hub = start(snapshot)),
+    send: (user, text) => hub.send({ user }, text),
+    sendToRoom: (room, text) => hub.send({ room }, text),
+    kick: (user, room) => hub.leave(user, room),
+    ban: (user) => hub.end(user),
+    resendsToRooms: true,
+    connect(user, screen, carry, saved) {
+      const client = createHubClient<string>({
+        clock: host,
+        restore: saved as string | undefined,
+        retryDelay: () => Infinity,
+        connect(link) {
+          const server = hub.accept(user, { send: carry(link.receive), close: carry(link.closed) });
+          link.opened();
+          return { send: carry(server.receive), close: carry(server.closed) };
+        },
+        onEvent(event) {
+          if (event.type === 'message') screen.message(event.message);
+          if (event.type === 'presence') screen.presence(event.user, event.status ?? undefined);
+          if (event.type === 'left' && event.user === user) screen.left(event.room);
+          if (event.type === 'connected' && !event.resumed) screen.reset();
+          if (event.type === 'closed') screen.closed();
+        },
+      });
+      return {
+        ...client, // join, leave and close
+        send: (to, text) => client.send({ user: to }, text),
+        sendToRoom: (room, text) => client.send({ room }, text),
+        sendToServer: (text) => client.send('server', text),
+        setStatus: (status) => client.setStatus(status === 'hidden' ? null : status),
+        resume: client.reconnect,
+        save: client.stop,
+      };
+    },
+  };
+}
