@@ -1,8 +1,5 @@
-/** `npm run bench -- --only hub`: the hub beside that of 0.3.0 and Socket.IO with connection state recovery, in one
+/** `npm run bench -- --only hub`: the hub beside that of 741f7705 and Socket.IO with connection state recovery, in one
  *  run, all over WebSocket on loopback. docs/guides/hub.md has the method. @module */
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
@@ -10,7 +7,8 @@ import { runInNewContext } from 'node:vm';
 import { io } from 'socket.io-client';
 import { createHubClient } from '../../machines/hub/client.ts';
 import { createHub } from '../../machines/index.ts';
-import { released } from '../released/hub.ts';
+import { previous } from '../released/hub.ts';
+import { start } from './hub/process.ts';
 import { startProxy } from './hub/proxy.ts';
 import { table } from './report.ts';
 
@@ -62,13 +60,6 @@ const socketIoClient =
       );
     });
 
-async function start(kind: string) {
-  const child = fork(join(import.meta.dirname, 'hub/server.ts'), [kind], { execArgv: ['--expose-gc'] });
-  child.on('exit', (code) => code === 0 || process.exit(1));
-  const answer = async () => (await once(child, 'message'))[0] as { port: number; cpu: number; heap: number };
-  const { port } = await answer();
-  return { port, ask: (order: string) => (child.send(order), answer()), stop: () => child.disconnect() };
-}
 type Server = Awaited<ReturnType<typeof start>>;
 
 /** Lost and duplicated messages, while connections are cut and the server restarts. */
@@ -160,7 +151,7 @@ async function ownMemory(): Promise<string> {
 const own = await ownMemory();
 const kinds = [
   ['hub', 'hub', hubClient(createHubClient)],
-  ['hub of 0.3.0', 'released', hubClient(released.createHubClient)],
+  ['hub of 741f7705', 'previous', hubClient(previous.createHubClient)],
   ['Socket.IO, recovery', 'socket.io', socketIoClient(false)],
   ['Socket.IO, recovery and retries', 'socket.io', socketIoClient(true)],
 ] as const;

@@ -9,6 +9,7 @@ import type { Command, Option } from '../../properties/command-line.ts';
 const solo: Readonly<Record<string, string>> = {
   accounts: '[ACCOUNTS]',
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
+  crowd: '[--members N] [--rounds N] [--previous]',
   files: '',
   growth: '[--curves LIST] [--most SIZE] [--seconds S] [--profile]',
   hub: '[--cuts N] [--restarts N] [--messages N]',

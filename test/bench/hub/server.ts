@@ -1,18 +1,22 @@
 /** The server of the hub's benchmark, in a process of its own: a hub over `ws`, or Socket.IO with connection state
  *  recovery. It answers its parent's orders with its port, its CPU time and its heap. @module */
 import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server as HttpServer } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Server } from 'socket.io';
 import { WebSocketServer } from 'ws';
 import { createHub } from '../../../machines/index.ts';
-import { released } from '../../released/hub.ts';
+import type { Hub } from '../../../machines/index.ts';
+import { sqliteHubStore } from '../../../src/stores/hub/sqlite.ts';
+import { previous } from '../../released/hub.ts';
 
 const userOf = ({ url = '' }: IncomingMessage) => new URLSearchParams(url.split('?')[1]).get('user') ?? '';
 
-const hubOf = (create: typeof createHub) => (http: HttpServer, saved?: string) => {
-  const hub = create({ restore: saved && JSON.parse(saved) });
+function attach(http: HttpServer, hub: Hub<unknown, string>) {
   new WebSocketServer({ server: http }).on('connection', (socket, request) => {
     const link = hub.accept(userOf(request), socket);
     socket
@@ -21,17 +25,34 @@ const hubOf = (create: typeof createHub) => (http: HttpServer, saved?: string) =
       .on('error', link.closed);
   });
   return async () => JSON.stringify(await hub.stop());
-};
+}
+
+const hubOf = (create: typeof createHub) => (http: HttpServer, saved?: string) =>
+  attach(http, create({ restore: saved && JSON.parse(saved) }));
+
+/** A hub on disk, whose persistent room has as many members as the command line says. */
+const roomOf =
+  (code: Pick<typeof previous, 'createHub' | 'sqliteHubStore'>, isShown: boolean) => async (http: HttpServer) => {
+    const folder = mkdtempSync(join(tmpdir(), 'waystate-bench-'));
+    process.on('exit', () => rmSync(folder, { recursive: true }));
+    const store = code.sqliteHubStore(join(folder, 'hub.db'));
+    const hub = code.createHub({ store, persistent: () => true, contacts: () => [], showsMembers: () => isShown });
+    await Promise.all(Array.from({ length: Number(process.argv[3]) }, (_, number) => hub.join(`u${number}`, 'all')));
+    return attach(http, hub);
+  };
 
 /** Each starts to serve, and returns how to stop. What that returns is all that the next start gets. */
 const servers = {
   hub: hubOf(createHub),
-  released: hubOf(released.createHub),
+  previous: hubOf(previous.createHub),
+  room: roomOf({ createHub, sqliteHubStore }, true),
+  'quiet room': roomOf({ createHub, sqliteHubStore }, false),
+  'previous room': roomOf(previous, true),
   'socket.io'(http: HttpServer) {
     const io = new Server(http, { connectionStateRecovery: {} });
     io.on('connection', (socket) => {
       const from = userOf(socket.request);
-      void socket.join(from);
+      void socket.join(socket.handshake.query['room'] ?? from);
       // Recovery needs an event that the client has received.
       if (!socket.recovered) socket.emit('welcome');
       socket.on('chat', (to, text, confirm) => {
@@ -47,7 +68,7 @@ async function serve(port: number, saved?: string): Promise<{ port: number; rest
   const http = createServer();
   const sockets = new Set<Socket>();
   http.on('connection', (socket) => sockets.add(socket.on('close', () => sockets.delete(socket))));
-  const stop = servers[process.argv[2] as keyof typeof servers](http, saved);
+  const stop = await servers[process.argv[2] as keyof typeof servers](http, saved);
   await once(http.listen(port, '127.0.0.1'), 'listening');
   const { port: chosen } = http.address() as AddressInfo;
   async function restart() {
