@@ -22,7 +22,9 @@ export type { StoreCheckOptions, StoreCheckFailure, StoreVerdict } from './store
 export type { Awaitable, TestedClient, TestedServer } from './server/tested-server.ts';
 export { checkChat } from './chat/check.ts';
 export type { ChatCheckOptions, ChatVerdict } from './chat/check.ts';
-export type { ChatClient, ChatClock, ChatHost, ChatNetwork, ChatProcess, ChatScreen, ChatStatus, TestedChat } from './chat/adapter.ts';
+export type {
+  ChatClient, ChatClock, ChatHost, ChatNetwork, ChatOverlap, ChatProcess, ChatScreen, ChatStatus, TestedChat,
+} from './chat/adapter.ts';
 export { checkHubStore } from './chat/store-contract.ts';
 export type { HubStoreFailure } from './chat/store-contract.ts';
 export type { ChatFailure } from './chat/failure.ts';

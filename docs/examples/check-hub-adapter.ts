@@ -1,19 +1,41 @@
-/** An adapter with all optional steps of `checkChat`: a slow and failing store, crashes, copied tabs, and calls of the
- *  program. check-hub.ts has only the steps that every adapter needs. @module */
+/** An adapter with all optional steps of `checkChat`: a slow and failing store, crashes, rolling deploys, copied tabs,
+ *  and calls of the program. check-hub.ts has only the steps that every adapter needs. @module */
 import type * as clients from 'waystate/client';
 import type * as machines from 'waystate/machines';
-import type { Hub, HubSnapshot, HubStore } from 'waystate/machines';
+import type { Hub, HubOwnership, HubSnapshot, HubStore } from 'waystate/machines';
 import type { ChatHost, TestedChat } from 'waystate/properties';
 
 export type Tested = Pick<typeof machines & typeof clients, 'createHub' | 'createHubClient' | 'createMemoryHubStore'>;
 
+/** What a database does for the processes that share it: one has its lock, until that one lets go or dies. */
+function createLock(): HubOwnership {
+  let [isHeld, kept]: [boolean, string | undefined] = [false, undefined];
+  return {
+    acquireOwnership() {
+      const claim = isHeld
+        ? { isOwner: false as const, holder: 'the old process' }
+        : { isOwner: true as const, handover: kept };
+      isHeld = true;
+      return Promise.resolve(claim);
+    },
+    releaseOwnership(handover) {
+      [isHeld, kept] = [false, handover];
+      return Promise.resolve();
+    },
+  };
+}
+
 /** The second argument has the package's functions, or wrong ones: so one sees what the check finds. */
 export function adapter(host: ChatHost, { createHub, createHubClient, createMemoryHubStore }: Tested): TestedChat {
-  const disk = createMemoryHubStore();
+  const lock = createLock();
+  const disk = Object.assign(createMemoryHubStore(), lock) as unknown as Record<string, (...args: []) => unknown>;
   function start(restore?: unknown): Hub<string, string> {
     const { clock, wait } = host.spawn();
-    const methods = Object.entries(disk) as [string, (...args: unknown[]) => unknown][];
-    const delayed = methods.map(([name, call]) => [name, (...args: []) => wait('store').then(() => call(...args))]);
+    const delay =
+      (name: string) =>
+      (...args: []) =>
+        wait('store').then(() => disk[name]?.(...args));
+    const delayed = Object.getOwnPropertyNames(disk).map((name) => [name, delay(name)]);
     return createHub({
       clock,
       defaultStatus: 'online',
@@ -31,9 +53,19 @@ export function adapter(host: ChatHost, { createHub, createHubClient, createMemo
   let hub = start();
   return {
     advance: host.advance,
-    restart: async () => (hub = start(await hub.stop())),
+    async restart() {
+      const snapshot = await hub.stop();
+      // The lock ends with the process.
+      if (snapshot.unsaved?.handover === true) await lock.releaseOwnership();
+      hub = start(snapshot);
+    },
     snapshot: () => hub.snapshot(),
-    crash: (snapshot) => (hub = start(snapshot)),
+    crash: (snapshot) => lock.releaseOwnership().then(() => (hub = start(snapshot))),
+    overlap() {
+      const [old, next] = [hub, start()];
+      return { route: () => (hub = next), retire: (isDead) => (isDead ? lock.releaseOwnership() : old.stop()) };
+    },
+    waitsForStore: true,
     send: (user, text) => hub.send({ user }, text),
     sendToRoom: (room, text) => hub.send({ room }, text),
     kick: (user, room) => hub.leave(user, room),

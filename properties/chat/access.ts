@@ -15,7 +15,7 @@ export class AccessJudge {
   readonly #joiners = new Set<Client>();
   /** By user who is certainly out of the room: the first message that is not for her, and whether she was removed. */
   readonly #outside = new Map<string, { readonly from: number; readonly isRemoved: boolean }>(
-    users.map((user) => [user, { from: 0, isRemoved: false }]),
+    users.map((user) => [user, { from: -Infinity, isRemoved: false }]),
   );
   /** By client whose session the program has ended: the first message that was sent afterwards. */
   readonly #ended = new Map<Client, number>();
@@ -56,7 +56,7 @@ export class AccessJudge {
 
   /** A crash may undo a user's own leave, and never what the program has done. */
   crashed(): void {
-    for (const [user, { from, isRemoved }] of this.#outside) if (from > 0 && !isRemoved) this.#outside.delete(user);
+    for (const [user, { from, isRemoved }] of this.#outside) if (from >= 0 && !isRemoved) this.#outside.delete(user);
   }
 
   shown(client: Client, text: string): void {

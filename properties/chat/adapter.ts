@@ -19,6 +19,10 @@ export interface TestedChat {
   /** Starts a server in the place of one that has died, with its store. Its {@link ChatProcess} has ended.
    *  @param snapshot an earlier result of `snapshot`, or undefined */
   crash?(snapshot: unknown): unknown;
+  /** Starts the next process on the same store, while the old one goes on serving, as a rolling deploy does. */
+  overlap?(): Awaitable<ChatOverlap>;
+  /** No message is refused because the store is away for a fortieth of `timeoutMs`. */
+  readonly waitsForStore?: boolean;
   /** The program sends a message to a user. */
   send?(to: string, text: string): unknown;
   /** The program sends a message to a room; also many at once. */
@@ -31,6 +35,14 @@ export interface TestedChat {
   readonly resendsToRooms?: boolean;
   /** Releases sockets and timers at the end of a history. */
   stop?(): unknown;
+}
+
+/** The end of a rolling deploy. The new process then has a hundredth of `timeoutMs` to take over. */
+export interface ChatOverlap {
+  /** From now on, new sockets and the program's calls go to the new process. */
+  route(): unknown;
+  /** Stops the old process in order, or does what follows its death: its {@link ChatProcess} has then ended. */
+  retire(isDead: boolean): unknown;
 }
 
 /** What a user and the network do to one client. The check does not use an optional method that is left out.
@@ -97,7 +109,8 @@ export interface ChatHost extends ChatClock {
 export interface ChatProcess {
   readonly clock: ChatClock;
   /** Await this in each call of the `store`, and in each `callback` that decides about a request: it may take 20 ms on
-   *  the simulated clock, or reject. In the `handler` of `sendToServer` it lasts for many acts. */
+   *  the simulated clock, or reject. In the `handler` of `sendToServer` it lasts for many acts; await it once
+   *  there, since the check counts the handler's runs by it. */
   readonly wait: (kind: 'store' | 'callback' | 'handler') => Promise<void>;
 }
 

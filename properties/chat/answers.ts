@@ -1,5 +1,5 @@
-/** Judges refusals: a message is refused only for a reason, and one that is refused doesn't arrive. Not here: that a
- *  confirmed message arrives (messages.ts). @module */
+/** Judges refusals: a message is refused only for a reason, and one that is refused doesn't arrive. Also counts the
+ *  runs of handlers. Not here: that a confirmed message arrives (messages.ts). @module */
 import { room } from './history.ts';
 import type { Client, World } from './world.ts';
 
@@ -17,6 +17,9 @@ interface Message {
 export class AnswerJudge {
   readonly #world: World;
   readonly #messages = new Map<string, Message>();
+  /** The requests to a handler, and how many runs they may have had: a crash allows each one more. */
+  #asked = 0;
+  #allowedRuns = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -47,7 +50,18 @@ export class AnswerJudge {
     this.#excuse(({ sender, to }) => to === client.user || (sender === client && to !== room));
   }
 
+  asked(): void {
+    this.#asked += 1;
+    this.#allowedRuns += 1;
+  }
+
+  handled(runs: number): void {
+    const fault = `the server's handler has run ${runs} times, and clients have asked for ${this.#asked}`;
+    this.#world.fail('no duplicates', this.#asked > 0 && runs > this.#allowedRuns && fault);
+  }
+
   crashed(): void {
+    this.#allowedRuns += this.#asked;
     for (const message of this.#messages.values()) message.isForgotten = true;
   }
 

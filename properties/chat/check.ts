@@ -26,8 +26,11 @@ export interface ChatCheckOptions {
   /** The longest time in milliseconds for which the server keeps the session of a client that is gone: the time to
    *  notice a dead socket, plus the resumption window. A larger value does no harm. Default: 120,000. */
   readonly timeoutMs?: number;
-  /** How many messages the program sends to the room at once. Default: 1,200. */
+  /** How many messages the program sends to the room at once. Up to half as many wait for a user who is away.
+   *  Default: 1,200. */
   readonly burst?: number;
+  /** Whether users also visit the room `garden`. Default: if a message there arrives in a first trial. */
+  readonly secondRoom?: boolean;
 }
 
 /** What `checkChat` has found. */
@@ -41,6 +44,7 @@ export interface ChatVerdict {
 }
 
 const names = Object.keys(statements) as ChatTheoremName[];
+const trialVisit: History = [{ user: 'juliet', tab: 0, deed: { do: 'visit', guest: 'romeo' }, isOverlapped: false }];
 
 /** Checks a server of any protocol, with its clients, for both guarantees, loss, duplicates, order, stale presence,
  *  access and true answers. Three users send, change status, join a room, lose the network, resume, reload and
@@ -66,7 +70,7 @@ const names = Object.keys(statements) as ChatTheoremName[];
  *  failures.map(({ theorem }) => theorem).includes('no loss'); // true */
 export async function checkChat(
   makeServer: (clock: ChatHost) => Awaitable<TestedChat>,
-  { runs = 200, seed = 1, acts = 40, timeoutMs = 120_000, burst = 1_200 }: ChatCheckOptions = {},
+  { runs = 200, seed = 1, acts = 40, timeoutMs = 120_000, burst = 1_200, secondRoom }: ChatCheckOptions = {},
 ): Promise<ChatVerdict> {
   for (const [name, value] of Object.entries({ runs, acts, timeoutMs, burst })) {
     if (!Number.isSafeInteger(value) || value < 1) throw new RangeError(`${name} must be a whole number, at least 1`);
@@ -80,7 +84,10 @@ export async function checkChat(
 
   const premises = Object.fromEntries(names.map((name) => [name, 0])) as Record<ChatTheoremName, number>;
   const found = new Map<ChatTheoremName, ChatFailure>();
-  for (const history of historiesOf(seed, runs, acts)) {
+  const isServed = ({ faults }: World): boolean => !faults.has('no loss') && !faults.has('no errors');
+  const hasSecondRoom = secondRoom ?? isServed(await run(trialVisit));
+  for (const drawn of historiesOf(seed, runs, acts)) {
+    const history = drawn.filter(({ deed }) => hasSecondRoom || deed.do !== 'visit');
     const world = await run(history);
     for (const [name, count] of world.premises) premises[name] += count;
     for (const [name, fault] of world.faults) {
@@ -99,6 +106,7 @@ export async function checkChat(
   const lines = names.map(
     (name) => `${found.has(name) ? 'FAILS   ' : premises[name] > 0 ? 'holds   ' : 'not seen'}  ${name}`,
   );
+  if (!hasSecondRoom) lines.push('not seen  a second room');
   const stories = failures.map(({ theorem, fault, story }) => `${theorem}: ${fault}\n${story}`);
   return { failures, premises, report: [lines.join('\n'), ...stories].join('\n\n') };
 }

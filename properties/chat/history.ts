@@ -7,10 +7,20 @@ import type { ChatStatus } from './adapter.ts';
 
 export const users = ['juliet', 'romeo', 'nurse'] as const;
 export const room = 'lobby';
+export const secondRoom = 'garden';
 
 export type Deed =
   | { readonly do: 'connect' | 'join' | 'leave' | 'sendToRoom' | 'cut' | 'resume' | 'reload' | 'close' | 'restart' }
-  | { readonly do: 'sendToServer' | 'snapshot' | 'burst' }
+  /** After an `overlap`, the next restart or crash is that of the old process. */
+  | { readonly do: 'snapshot' | 'burst' | 'overlap' }
+  /** `isCut`: the answer is lost, so that the client asks again. */
+  | { readonly do: 'sendToServer'; readonly isCut?: boolean }
+  /** The user and a `guest` enter the second room, talk in both rooms, and leave the second. */
+  | { readonly do: 'visit'; readonly guest: string }
+  /** So many messages, as a share of a burst, wait for a user who is away; then she comes back. */
+  | { readonly do: 'backlog'; readonly to: string; readonly share: number }
+  /** The store is away `during` a call of the program, and the server dies or is stopped before the store is back. */
+  | { readonly do: 'outage'; readonly during: 'announce' | 'kick'; readonly then: 'crash' | 'restart' }
   /** `cuts`: this client loses the network just as the message is shown, before any acknowledgement can travel. With
    *  `downlink` there are two messages: the reader's acknowledgement of the first travels, and the second doesn't. */
   | { readonly do: 'send'; readonly to: string; readonly cuts?: 'sender' | 'reader' | 'downlink' }
@@ -33,7 +43,7 @@ export interface Act {
   /** The next act follows while a message or a cut is still on its way. */
   readonly isOverlapped: boolean;
   /** How the store and the callbacks behave for a message. */
-  readonly trouble?: 'slow' | 'failing' | undefined;
+  readonly trouble?: 'slow' | 'failing' | 'away' | undefined;
 }
 
 export type History = readonly Act[];
@@ -46,7 +56,7 @@ const someTab = weighted([3, 0], [1, 1]);
 const hide: Deed = { do: 'setStatus', status: 'hidden' };
 const wait = (share: number): Deed => ({ do: 'wait', share });
 
-const someTrouble = weighted<Act['trouble']>([4, undefined], [2, 'slow'], [1, 'failing']);
+const someTrouble = weighted<Act['trouble']>([8, undefined], [4, 'slow'], [2, 'failing'], [1, 'away']);
 
 const anyAct: fc.Arbitrary<Act> = fc.record({
   user: someUser,
@@ -82,6 +92,9 @@ const by = (user: string, tab: number, ...deeds: Deed[]): fc.Arbitrary<Act> =>
   });
 const crashes = [true, false].map((hasSnapshot): Deed => ({ do: 'crash', hasSnapshot }));
 const restores = [true, false].map((isCopied): Deed => ({ do: 'restore', isCopied }));
+const storeOutages = (['announce', 'kick'] as const).flatMap((during) =>
+  (['crash', 'restart'] as const).map((then): Deed => ({ do: 'outage', during, then })),
+);
 
 /** One client loses the network, things happen that concern it, and it comes back or doesn't. Most faults need such a
  *  sequence, and independent acts seldom form one. */
@@ -126,6 +139,9 @@ const incident: fc.Arbitrary<Act[]> = fc.tuple(someUser, someTab).chain(([user, 
   const [join, snapshot, cut] = [own({ do: 'join' }), own({ do: 'snapshot' }), own({ do: 'cut' })];
   const some = (...acts: fc.Arbitrary<Act>[]): fc.Arbitrary<Act[]> => fc.array(fc.oneof(...acts), { maxLength: 3 });
   const bans = (['connect', 'send'] as const).map((during): Deed => ({ do: 'ban', during }));
+  const visits = users.filter((guest) => guest !== user).map((guest): Deed => ({ do: 'visit', guest }));
+  const backlogs = [0.025, 0.1, 0.1, 0.5].map((share): Deed => ({ do: 'backlog', to: user, share }));
+  const [close, changes] = [own({ do: 'close' }), own({ do: 'kick' }, { do: 'join' }, hide)];
   const kinds = weighted<readonly fc.Arbitrary<Act | Act[]>[]>(
     [4, [join, snapshot, some(toUser, toRoom, fromUser, cut, anyAct), own(...crashes), own({ do: 'resume' }), toRoom]],
     [2, [join, cut, own({ do: 'sendToRoom' }), own(wait(1), ...crashes), own({ do: 'resume' })]],
@@ -133,8 +149,17 @@ const incident: fc.Arbitrary<Act[]> = fc.tuple(someUser, someTab).chain(([user, 
     [3, [join, snapshot, some(cut, fromUser), own({ do: 'kick' }), some(own(...crashes), anyAct), toRoom]],
     [2, [own({ do: 'kick', during: 'join' }), toRoom]],
     [3, [some(join, snapshot), own({ do: 'ban' }, ...bans), some(own(...crashes)), toUser, toRoom]],
-    [2, [own({ do: 'sendToServer' }), fromOtherTab, toUser]],
+    [2, [own({ do: 'sendToServer' }, { do: 'sendToServer', isCut: true }), fromOtherTab, toUser]],
     [1, [join, own(wait(1)), own({ do: 'burst' })]],
+    [2, [some(join), own(...visits), toRoom]],
+    [2, [fc.oneof(close, cut), by(other, 0, ...backlogs)]],
+    [1, [own(hide), cut, own(wait(1)), own({ do: 'resume' })]],
+    [1, [toUser, close, own({ do: 'connect' })]],
+    [
+      3,
+      [some(join), own({ do: 'overlap' }), changes, some(toUser, anyAct), own({ do: 'restart' }, ...crashes), toRoom],
+    ],
+    [4, [join, some(cut), own(...storeOutages), own({ do: 'resume' }), toRoom]],
   );
   return kinds.chain((acts) => fc.tuple(by(other, 0, { do: 'join' }), ...acts)).map((parts) => parts.flat());
 });
@@ -162,7 +187,7 @@ const simplifications: readonly ((act: Act) => Partial<Act> | false)[] = [
   ({ deed }) => deed.do === 'reload' && { deed: { do: 'cut' } },
   ({ deed }) => deed.do === 'send' && deed.cuts !== undefined && { deed: { do: 'send', to: deed.to } },
   ({ deed }) => deed.do === 'send' && deed.cuts === 'downlink' && { deed: { ...deed, cuts: 'reader' } },
-  ({ deed }) => 'during' in deed && { deed: { do: deed.do } },
+  ({ deed }) => 'during' in deed && deed.do !== 'outage' && { deed: { do: deed.do } },
   ({ deed }) => deed.do === 'restore' && deed.isCopied && { deed: { ...deed, isCopied: false } },
   ({ trouble }) => trouble !== undefined && { trouble: undefined },
   ({ tab }) => tab > 0 && { tab: 0 },

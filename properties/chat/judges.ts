@@ -6,6 +6,7 @@ import { GoodbyeJudge } from './goodbye.ts';
 import { room, users } from './history.ts';
 import { MessageJudge } from './messages.ts';
 import { PresenceJudge } from './presence.ts';
+import { SecondRoomJudge } from './second-room.ts';
 import type { Client, World } from './world.ts';
 
 export class Judges {
@@ -15,6 +16,7 @@ export class Judges {
   readonly goodbye: GoodbyeJudge;
   readonly access: AccessJudge;
   readonly answers: AnswerJudge;
+  readonly secondRoom: SecondRoomJudge;
   /** Whether the clients can set a status; presence is judged only then. */
   hasStatuses = false;
   /** What clients show while the server is being stopped is not judged. */
@@ -29,6 +31,7 @@ export class Judges {
     this.goodbye = new GoodbyeJudge(world);
     this.access = new AccessJudge(world);
     this.answers = new AnswerJudge(world);
+    this.secondRoom = new SecondRoomJudge(world);
   }
 
   /** Notes a new message, and returns its text.
@@ -89,6 +92,7 @@ export class Judges {
     return {
       message: (text) =>
         show(text, () => {
+          if (this.secondRoom.shown(client, text)) return;
           this.messages.shown(client, text);
           this.access.shown(client, text);
           this.answers.shown(client, text);

@@ -21,6 +21,10 @@ interface Message {
   isConfirmed: boolean;
   /** The users with a client that has shown it. */
   readonly readers: Set<string>;
+  /** The clients that have shown it, and have had the network since, so that the server could learn of it. */
+  readonly witnesses: Set<Client>;
+  /** A witness has logged out as the last client of its user: no later login has a reason to show it. */
+  isRead: boolean;
 }
 
 export class MessageJudge {
@@ -59,6 +63,8 @@ export class MessageJudge {
       isShown: false,
       isConfirmed: false,
       readers: new Set(),
+      witnesses: new Set(),
+      isRead: false,
     });
     this.#ledger.accepted(text);
     if (to === room) this.#ledger.excuse(text);
@@ -71,6 +77,9 @@ export class MessageJudge {
     if (message === undefined) return this.#world.fail('no loss', `${client.name} shows "${text}", which nobody sent`);
     // A copy for the sender's clients is no delivery.
     if (message.to !== room && message.to !== client.user) return;
+    const replay = `${client.name} shows ${text}, which ${client.user} had read before logging out`;
+    this.#world.fail('no duplicates', message.isRead && replay);
+    if (message.to !== room && client.state === 'connected') message.witnesses.add(client);
     message.isShown = true;
     message.readers.add(client.user);
     message.members.delete(client);
@@ -108,6 +117,8 @@ export class MessageJudge {
   crashed(program: Client): void {
     for (const message of this.#messages.values()) {
       const { sender, state, isConfirmed, members, readers } = message;
+      message.witnesses.clear();
+      message.isRead = false;
       if (sender === program && state === 'sent' && !isConfirmed) message.state = 'void';
       for (const member of members) if (readers.has(member.user)) members.delete(member);
     }
@@ -115,7 +126,10 @@ export class MessageJudge {
 
   /** A client was cut, or has begun to close. */
   disconnected(client: Client): void {
-    for (const { holders } of this.#messages.values()) holders.add(client);
+    for (const { holders, witnesses } of this.#messages.values()) {
+      holders.add(client);
+      if (client.state === 'cut') witnesses.delete(client);
+    }
   }
 
   /** A client is not in the room any more, so that it can expect no message from there. */
@@ -126,10 +140,17 @@ export class MessageJudge {
 
   /** Nothing is on its way. */
   settled(): void {
+    const { connected, lingering } = this.#world;
+    const present = new Set(
+      [...connected, ...lingering].flatMap(({ user, state }) => (state === 'closed' ? [] : user)),
+    );
+    const open = new Set(this.#ledger.open);
     for (const message of this.#messages.values()) {
+      message.isRead ||= message.witnesses.size > 0 && !present.has(message.to);
       if (message.state === 'sent' && message.sender.state === 'connected') {
         message.state = 'due';
-        if (message.to !== room) this.#judgeDelivery(message);
+        // The judge of answers decides about a refusal.
+        if (message.to !== room && (message.isShown || open.has(message.text))) this.#judgeDelivery(message);
       }
       if (message.state === 'sent' && message.isConfirmed) message.state = 'due';
       // Its sender may come back in a new session, which is in no room.
@@ -154,8 +175,6 @@ export class MessageJudge {
   }
 
   #judgeDelivery({ text, to, isShown }: Message): void {
-    // The judge of answers decides about a refusal.
-    if (!isShown && !this.#ledger.open.includes(text)) return;
     const { connected, lingering } = this.#world;
     const client = connected.find(({ user }) => user === to);
     // Presence may choose a client that is cut; the message then waits for it.

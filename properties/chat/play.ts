@@ -1,6 +1,6 @@
 /** Plays one history on a server, and tells the judges what is done. Not here: the steps that acts are made of
  *  (stage.ts), the acts of the server's side (server-acts.ts). @module */
-import { room } from './history.ts';
+import { room, secondRoom } from './history.ts';
 import type { Act, Deed, History } from './history.ts';
 import { SLOW_MS } from './host.ts';
 import { ServerActs } from './server-acts.ts';
@@ -24,6 +24,12 @@ export async function play(stage: Stage, history: History, burst: number): Promi
   return stage.world;
 }
 
+const troubles = {
+  slow: 'the store and the callbacks are slow',
+  failing: 'the store and the callbacks fail now and then',
+  away: 'the store is away',
+};
+
 class Player {
   readonly #stage: Stage;
   readonly #server: ServerActs;
@@ -39,7 +45,8 @@ class Player {
     const stage = this.#stage;
     const { user, deed } = act;
     if (deed.do === 'wait') return stage.wait(Math.ceil(deed.share * stage.world.timeoutMs));
-    if (deed.do === 'restart' || deed.do === 'snapshot') return this.#server[deed.do]();
+    if (deed.do === 'restart' || deed.do === 'snapshot' || deed.do === 'overlap') return this.#server[deed.do]();
+    if (deed.do === 'outage') return this.#server.outage(user, deed);
     if (deed.do === 'crash') return this.#server.crash(deed.hasSnapshot);
     if (deed.do === 'burst') return this.#server.burst(this.#burst);
     if (deed.do === 'announce') return this.#troubled(act, (each) => this.#server.announce(deed.to, each));
@@ -82,11 +89,11 @@ class Player {
     const { name, state } = client;
     const isMember = judges.messages.members.has(client);
     if (deed.do === 'send' && deed.cuts !== undefined) return this.#sendAndCut(tab, deed.to, deed.cuts);
-    if (deed.do === 'send') return this.#troubled(act, (each) => this.#send(tab, deed.to, each));
+    if (deed.do === 'send') return this.#troubled(act, (each) => stage.say(tab, deed.to, each));
     if (deed.do === 'resume' && state === 'cut') return stage.step(`${name} resumes`, () => stage.resume(tab));
     const canSend = state === 'connected' || stage.server.resendsToRooms === true;
     if (deed.do === 'sendToRoom' && driver.sendToRoom !== undefined && isMember && canSend)
-      return this.#troubled(act, (each) => this.#send(tab, room, each));
+      return this.#troubled(act, (each) => stage.say(tab, room, each));
     if (state !== 'connected') return;
     if (deed.do === 'cut') return stage.step(`${name} is cut`, () => stage.cut(tab), isOverlapped);
     if (deed.do === 'close') return this.#close(tab);
@@ -102,12 +109,9 @@ class Player {
       await stage.request(`${name} leaves the ${room}`, () => driver.leave?.(room));
       judges.access.left(client);
     }
-    if (deed.do === 'sendToServer' && driver.sendToServer !== undefined) {
-      await stage.settle(0);
-      stage.waiting.add(client);
-      const label = `${name} asks the server for something that takes long`;
-      return stage.request(label, () => driver.sendToServer?.('work'), { mayFail: true });
-    }
+    if (deed.do === 'sendToServer' && driver.sendToServer !== undefined) return this.#ask(tab, deed.isCut === true);
+    if (deed.do === 'visit') return this.#visit(tab, { ...act, user: deed.guest });
+    if (deed.do === 'backlog') return this.#backlog(tab, deed.to, Math.ceil(deed.share * this.#burst));
   }
 
   async #join({ client, driver }: Tab, isOverlapped: boolean): Promise<void> {
@@ -122,29 +126,68 @@ class Player {
     await this.#stage.request(`${client.name} joins the ${room}`, () => driver.join?.(room), options);
   }
 
-  #send({ client, driver, screen }: Tab, to: string, isOverlapped: boolean): Promise<void> {
+  async #ask(tab: Tab, isCut: boolean): Promise<void> {
     const stage = this.#stage;
-    const text = stage.judges.sent(client, to, stage.host.mode === 'failing');
-    const send = stage.send(screen, text, () =>
-      to === room ? driver.sendToRoom?.(room, text) : driver.send(to, text),
-    );
-    return stage.step(`${client.name} sends ${text} to ${to === room ? 'the ' : ''}${to}`, send, isOverlapped);
+    const { client, driver } = tab;
+    await stage.settle(0);
+    stage.waiting.add(client);
+    stage.judges.answers.asked();
+    const label = `${client.name} asks the server for something that takes long`;
+    await stage.request(label, () => driver.sendToServer?.('work'), { mayFail: true });
+    if (!isCut) return;
+    await stage.step(`${client.name} is cut, and the handler ends`, () => stage.cut(tab));
+    await stage.heal();
+    await stage.step(`${client.name} resumes`, () => stage.resume(tab));
+  }
+
+  async #visit(host: Tab, invitation: Act): Promise<void> {
+    const stage = this.#stage;
+    const { judges } = stage;
+    const { driver } = host;
+    if (driver.join === undefined || driver.leave === undefined || driver.sendToRoom === undefined) return;
+    await stage.heal();
+    const guest = this.#aliveTab(invitation) ?? (await stage.connect(invitation.user, keyOf(invitation)));
+    if (guest.client.state !== 'connected') return;
+    const both = async (verb: 'join' | 'leave'): Promise<void> => {
+      for (const { client, driver } of [host, guest])
+        await stage.request(`${client.name} ${verb}s the ${secondRoom}`, () => driver[verb]?.(secondRoom));
+    };
+    const text = judges.secondRoom.visited([host.client, guest.client]);
+    await both('join');
+    const label = `${host.client.name} sends ${text} to the ${secondRoom}`;
+    await stage.request(label, () => driver.sendToRoom?.(secondRoom, text));
+    judges.secondRoom.due(guest.client, text);
+    const member = stage.connectedTabs.find(({ client }) => judges.messages.members.has(client));
+    if (member !== undefined) await stage.say(member, room, false);
+    await both('leave');
+  }
+
+  async #backlog({ client, driver, screen }: Tab, to: string, size: number): Promise<void> {
+    const stage = this.#stage;
+    await stage.settle(0);
+    for (const tab of stage.connectedTabs) if (tab.client.user === to) await this.#close(tab);
+    await stage.step(`${client.name} sends ${size} messages to ${to}`, () => {
+      for (let number = 0; number < size; number += 1) {
+        const text = stage.judges.sent(client, to, false);
+        stage.send(screen, text, () => driver.send(to, text))();
+      }
+    });
+    for (const back of ['connect', 'resume'] as const)
+      await this.perform({ user: to, tab: 0, deed: { do: back }, isOverlapped: false });
   }
 
   /** Sends while the store and the callbacks are slow, or fail, if the act says so. */
   async #troubled({ trouble, isOverlapped }: Act, send: (isOverlapped: boolean) => Promise<void>): Promise<void> {
     const stage = this.#stage;
     if (trouble === undefined || !stage.host.isUsed) return send(isOverlapped);
-    if (trouble === 'failing') await stage.settle(0);
+    if (trouble !== 'slow') await stage.settle(0);
     stage.host.mode = trouble;
-    stage.begin(`the store and the callbacks ${trouble === 'slow' ? 'are slow' : 'fail now and then'}`);
-    await send(isOverlapped || trouble === 'failing');
+    stage.begin(troubles[trouble]);
+    await send(isOverlapped || trouble !== 'slow');
     if (trouble === 'slow') return;
-    await stage.pass(0);
+    await (trouble === 'away' ? stage.elapse(1 / 40, 'the store stays away') : stage.pass(0));
     stage.host.mode = 'normal';
-    const ms = Math.ceil(stage.world.timeoutMs / 10);
-    stage.begin(`they work again, and ${ms / 1000} s pass`);
-    await stage.pass(ms);
+    await stage.elapse(1 / 10, 'all works again');
     await stage.settle(0);
   }
 
@@ -166,8 +209,8 @@ class Player {
       // Not at once, so that the adapter is never called from inside its own call. An error is thrown below.
       (cutting = Promise.resolve().then(cut)).catch(() => {});
     };
-    await this.#send(sender, to, true);
-    if (cuts === 'downlink') await this.#send(sender, to, true);
+    await stage.say(sender, to, true);
+    if (cuts === 'downlink') await stage.say(sender, to, true);
     await stage.pass(0);
     stage.judges.onMessage = undefined;
     await (cuts === 'downlink' ? cut() : cutting);
@@ -203,8 +246,7 @@ class Player {
       if (deed.during === 'connect' && known === undefined) await stage.open(act.user, keyOf(act));
       if (tab === undefined) await stage.pass(SLOW_MS / 2);
       else if (deed.during === 'join' && tab.client.state === 'connected') await this.#join(tab, true);
-      else
-        for (let left = 3; left > 0; left -= 1) await this.#send(tab, act.user === 'nurse' ? 'romeo' : 'nurse', true);
+      else for (let left = 3; left > 0; left -= 1) await stage.say(tab, act.user === 'nurse' ? 'romeo' : 'nurse', true);
     }
     await this.#server[deed.do](act.user);
   }
@@ -220,4 +262,4 @@ class Player {
   }
 }
 
-const keyOf = ({ user, tab }: Act): string => `${user} ${tab}`;
+const keyOf = ({ user, tab }: Pick<Act, 'user' | 'tab'>): string => `${user} ${tab}`;

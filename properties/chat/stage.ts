@@ -1,6 +1,7 @@
 /** The server, the clients and the time of one history, and the steps that all acts are made of. Not here: the acts
  *  (play.ts, server-acts.ts). @module */
 import type { ChatClient, ChatClock, ChatScreen, TestedChat } from './adapter.ts';
+import { room } from './history.ts';
 import { SLOW_MS } from './host.ts';
 import type { Host } from './host.ts';
 import { Judges } from './judges.ts';
@@ -38,6 +39,15 @@ export class Stage {
     this.#clock = clock;
     this.world = new World(timeoutMs);
     this.judges = new Judges(this.world);
+  }
+
+  get connectedTabs(): Tab[] {
+    return [...this.tabs.values()].filter(({ client }) => client.state === 'connected');
+  }
+
+  /** Whether the store or a callback gives the server a reason to refuse a message now. */
+  get mayRefuse(): boolean {
+    return this.host.mode === 'failing' || (this.host.mode === 'away' && this.server.waitsForStore !== true);
   }
 
   /** Starts a client, and doesn't wait for its login.
@@ -131,6 +141,20 @@ export class Stage {
     this.world.steps.push({ at: this.world.now, label, shown: [] });
   }
 
+  /** Lets a share of `timeoutMs` pass as a step of the story, and judges nothing. */
+  async elapse(share: number, label: string): Promise<void> {
+    const ms = Math.ceil(share * this.world.timeoutMs);
+    this.begin(`${label}, and ${ms / 1000} s pass`);
+    await this.pass(ms);
+  }
+
+  /** A client sends a message to a user, or to the room. */
+  say({ client, driver, screen }: Tab, to: string, isOverlapped: boolean): Promise<void> {
+    const text = this.judges.sent(client, to, this.mayRefuse);
+    const send = this.send(screen, text, () => (to === room ? driver.sendToRoom?.(room, text) : driver.send(to, text)));
+    return this.step(`${client.name} sends ${text} to ${to === room ? 'the ' : ''}${to}`, send, isOverlapped);
+  }
+
   /** Lets time pass, and judges nothing. */
   async pass(ms: number): Promise<void> {
     await this.server.advance(ms);
@@ -145,5 +169,6 @@ export class Stage {
     }
     this.host.mode = 'normal';
     this.judges.settled();
+    this.judges.answers.handled(this.host.handlerRuns);
   }
 }

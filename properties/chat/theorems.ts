@@ -21,7 +21,7 @@ export const statements: Readonly<Record<ChatTheoremName, string>> = {
   'goodbye before close':
     'A connection ends only when its user logs out, and only after the client was told that it left its rooms.',
   'no loss': 'A message reaches its recipient or the members of its room, or else its sender is told.',
-  'no duplicates': 'No client shows a message twice.',
+  'no duplicates': 'No client shows a message twice, no login repeats what was read, and no request is handled twice.',
   order: 'A client shows the messages of one sender in the order in which they were sent.',
   'no stale presence': 'Each connected client shows the current status of every other user.',
   'hidden stays hidden': 'No client shows a hidden user as present, not even for a moment.',

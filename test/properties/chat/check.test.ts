@@ -60,7 +60,7 @@ describe('checkChat: wrong servers', () => {
   ];
 
   test.each(wrong)('one that %s breaks "%s" within 8 steps', async (mistake, theorem) => {
-    const { failures, report } = await checkChat((clock) => referenceChat(clock, mistake), { runs: 80 });
+    const { failures, report } = await checkChat((clock) => referenceChat(clock, mistake), { runs: 80, burst: 60 });
     const failure = failures.find((each) => each.theorem === theorem);
     expect(failure, report).toBeDefined();
     expect(labelsOf(failure!.story).length, report).toBeLessThanOrEqual(8);
