@@ -59,7 +59,9 @@ function partsOf(
   const tell = async (event: HubServerEvent<unknown>): Promise<unknown> => onEvent?.(event);
   const emit = (event: HubServerEvent<unknown>): void =>
     onEvent && sockets.outbox.add(() => void tell(event).catch(report));
-  const outage = new Outage(store, clock, options.storeTimeout ?? DEFAULT_STORE_TIMEOUT_MS, report);
+  // The default store is never away.
+  const storeTimeout = options.store === undefined ? 0 : (options.storeTimeout ?? DEFAULT_STORE_TIMEOUT_MS);
+  const outage = new Outage(store, clock, storeTimeout, report);
   const logs = new Logs(store, outage, clock, report);
   const [users, members] = [new Users((user) => logs.load(user)), new Members()];
   const contactsOf = contacts && guarded((user) => [...contacts(user)], []);

@@ -34,6 +34,7 @@ export class Outage {
    *  @param name the user or the room that the call is for
    *  @param call must be idempotent */
   retry<Result>(name: string, call: () => Promise<Result>): Promise<Result> {
+    if (this.#timeoutMs === 0) return call();
     const begun = this.#clock.now();
     return call().catch((error: unknown) => this.#repeat(name, call, begun, error));
   }
