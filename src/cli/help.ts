@@ -124,7 +124,8 @@ all machines together.
 
 Examples:
   waystate export --format scxml --out machines
-  waystate export --format table --format golden --machine route --out machines`;
+  waystate export --format table --format golden --machine route --out machines
+  waystate export src/door.ts --format mermaid --out diagrams`;
 
 /** Under the help of `account move`. */
 export const moveText = `

@@ -1,32 +1,81 @@
 /** A machine as a Mermaid state diagram: the levels of the machine, nested as they are. @module */
 import { EMBEDDING_ONLY } from './model.ts';
-import type { MachineModel } from './model.ts';
+import type { MachineModel, MachineState, MachineTransition } from './model.ts';
 
-/** Writes the diagram, without the transitions that stay. */
-export function mermaid(model: MachineModel): string {
-  return ['stateDiagram-v2', ...levelOf(model, undefined, '  ')].join('\n');
-}
+/** The words of Mermaid's grammar, which can't name a state. */
+const isReserved = /^(state\w*|note|class(Def)?|style|scale|default|click|href|as|end|hide|root|acc(Title|Descr))$/i;
+/** Mermaid finds `direction TB` even across lines, and names the dots of a level `LEVEL_start` and `LEVEL_end`. */
+const isPlain = (name: string): boolean =>
+  /^[a-z]\w*$/i.test(name) && !isReserved.test(name) && !/(direction|_start|_end)$/i.test(name);
 
-/** One level: where it begins, the states inside its states, and the arrows that stay on it or come from
- *  below and leave it. Arrows between the same two states share a line. */
-function levelOf(model: MachineModel, level: string | undefined, indent: string): string[] {
-  const states = model.states.filter(({ parent }) => parent === level);
-  const parents = new Map(model.states.map(({ id, parent }) => [id, parent]));
-  const nested = states.filter(({ kind }) => kind === 'compound').flatMap(({ id, name }) =>
-    [`${indent}state ${name} {`, ...levelOf(model, id, `${indent}  `), `${indent}}`]);
-  const labels = new Map<string, Set<string>>();
-  for (const { source, event, guard, target, isForEmbedding } of model.transitions) {
-    if (target === undefined || target === source || parents.get(target) !== level) continue;
-    const arrow = `${lastOf(source)} --> ${lastOf(target)}`;
-    const label = guard === undefined ? event : `${event} [${guard}]`;
-    labels.set(arrow, (labels.get(arrow) ?? new Set()).add(isForEmbedding ? `${label} (${EMBEDDING_ONLY})` : label));
+/** Writes whatever Mermaid would read as syntax, HTML or Markdown as an entity. */
+const escape = (text: string): string =>
+  text
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll(/[#;:"<>&%{}*`\\$~[\]]|\b_|_\b|(?<=directio)n/gi, (letter) => `#${letter.charCodeAt(0)};`);
+
+/** Writes the diagram, without actions and without the transitions that stay. */
+export function mermaid({ states, transitions }: MachineModel): string {
+  const levels = Map.groupBy(states, ({ parent }) => parent);
+  const byId = new Map(states.map((state) => [state.id, state]));
+  const namesakes = Map.groupBy(states, ({ name }) => name);
+  // Mermaid has one namespace for all levels. No plain name begins with an underscore.
+  const nodes = new Map(
+    states.map(({ id, name }, index) => [id, isPlain(name) && namesakes.get(name)?.length === 1 ? name : `_${index}`]),
+  );
+  const arrows = transitions.flatMap((transition) => {
+    const { source, target, moreTargets = [], isReentering } = transition;
+    const targets = target === undefined ? [] : [target, ...moreTargets];
+    return targets.filter((to) => to !== source || isReentering).map((to) => {
+      // Mermaid moves a state into the last level that mentions it, unless that is the outermost.
+      const parent = byId.get(source)?.parent;
+      const isLocal = parent === byId.get(to)?.parent && byId.get(parent ?? '')?.kind !== 'parallel';
+      const line = `${nodes.get(source)} --> ${nodes.get(to)}`;
+      return { level: isLocal ? parent : undefined, ends: [source, to], line, label: labelOf(transition) };
+    });
+  });
+
+  function levelOf(level: MachineState | undefined): string[] {
+    const children = levels.get(level?.id) ?? [];
+    if (level?.kind === 'parallel') return children.flatMap((child) => ['--', ...stateOf(child, false)]).slice(1);
+    const own = arrows.filter((arrow) => arrow.level === level?.id);
+    const mentioned = new Set(own.flatMap(({ ends }) => ends));
+    return [
+      ...children.filter(({ isInitial }) => isInitial).map(({ id }) => `[*] --> ${nodes.get(id)}`),
+      ...children.flatMap((child) => stateOf(child, child.isInitial || mentioned.has(child.id))),
+      ...[...Map.groupBy(own, ({ line }) => line)].map(([line, group]) => {
+        return `${line} : ${[...new Set(group.map(({ label }) => label))].join('<br/>')}`;
+      }),
+      ...children.filter(({ kind }) => kind === 'final').map(({ id }) => `${nodes.get(id)} --> [*]`),
+    ];
   }
-  return [
-    ...states.filter(({ isInitial }) => isInitial).map(({ name }) => `${indent}[*] --> ${name}`),
-    ...nested,
-    ...[...labels].map(([arrow, events]) => `${indent}${arrow} : ${[...events].join('<br/>')}`),
-    ...states.filter(({ kind }) => kind === 'final').map(({ name }) => `${indent}${name} --> [*]`),
-  ];
+
+  function stateOf(state: MachineState, isMentioned: boolean): string[] {
+    const isOpen = transitions.some(({ source, effects }) => source === state.id && /^→ .*\?\)$/.test(effects[0] ?? ''));
+    const [node, title] = [nodes.get(state.id), titleOf(state, isOpen)];
+    const declaration = `state "${escape(title)}" as ${node}`;
+    if (!levels.has(state.id)) return isMentioned && node === title ? [] : [declaration];
+    return [`${node === title ? `state ${node}` : declaration} {`, ...indented(levelOf(state)), '}'];
+  }
+
+  return ['stateDiagram-v2', ...indented(levelOf(undefined))].join('\n');
 }
 
-const lastOf = (path: string): string => path.slice(path.lastIndexOf('.') + 1);
+const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+
+/** A state's name, with what Mermaid has no symbol for.
+ *  @param isOpen whether one of its targets is not known */
+function titleOf({ name, kind, marks = [], notes = [] }: MachineState, isOpen: boolean): string {
+  const remarks = [
+    ...(kind === 'history' ? notes.slice(0, 1) : []),
+    ...(isOpen || marks.includes('unknown') ? ['incomplete'] : []),
+    ...notes.filter((note) => note.startsWith('assumes ')),
+    ...(marks.includes('mistaken') ? ['has a mistake'] : []),
+  ];
+  return remarks.length === 0 ? name.trim() || '…' : `${name} (${remarks.join(', ')})`;
+}
+
+function labelOf({ event, branch, guard, isForEmbedding }: MachineTransition): string {
+  const parts = [escape(event), branch, guard && `[${escape(guard)}]`, isForEmbedding && `(${EMBEDDING_ONLY})`];
+  return parts.filter(Boolean).join(' ');
+}

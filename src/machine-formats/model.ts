@@ -81,12 +81,15 @@ export function modelOf({ name, about, spec, step }: CatalogueEntry): MachineMod
 /** The id of the machine itself, where it is drawn as a state around all others. */
 export const rootId = '(root)';
 
+/** The key of a state that is not drawn. XState 5 needs an initial state on each level, and XState 4 does not. */
+export const NO_STATE = '(no state)';
+
 /** Reads any machine whose guards and actions have names.
  *  @param name the title of the drawing */
 export function modelOfMachine(name: string, machine: AnyStateMachine): MachineModel {
   const root = machine.root as AnyStateNode;
   const hasBox = root.type !== 'compound' || definedIn(root).length > 0 || notesOf(root).length > 0;
-  const nodes = [...(hasBox ? [root] : []), ...inOrderOfEntry(root)];
+  const nodes = [...(hasBox ? [root] : []), ...inOrderOfEntry(root)].filter(({ key }) => key !== NO_STATE);
   const states = nodes.map((node) => ({
     ...stateOf(node),
     ...(node === root && { name }),
@@ -95,6 +98,7 @@ export function modelOfMachine(name: string, machine: AnyStateMachine): MachineM
     marks: [
       ...(node.parent?.type === 'parallel' && node.type !== 'history' ? ['region'] : []),
       ...(unknownIn(node).length > 0 ? ['unknown'] : []),
+      ...(mistakesIn(node).length > 0 ? ['mistaken'] : []),
     ],
     ...placeOf(node.meta),
   }));
@@ -104,10 +108,16 @@ export function modelOfMachine(name: string, machine: AnyStateMachine): MachineM
 }
 
 /** What the reading of a user's file puts into `meta`. */
-type SourceMeta = { readonly place?: string; readonly unknown?: readonly string[] } | undefined;
+type SourceMeta =
+  | ({ readonly place?: string } & Partial<Record<'unknown' | 'assumptions' | 'mistakes', readonly string[]>>)
+  | undefined;
 
 const placeOf = (meta: SourceMeta): { place?: string } => (meta?.place === undefined ? {} : { place: meta.place });
-const unknownIn = ({ meta }: AnyStateNode): readonly string[] => (meta as SourceMeta)?.unknown ?? [];
+const unknownIn = ({ meta }: AnyStateNode): readonly string[] => [
+  ...((meta as SourceMeta)?.unknown ?? []).map((text) => `not known: ${text}`),
+  ...((meta as SourceMeta)?.assumptions ?? []).map((text) => `assumes ${text}`),
+];
+const mistakesIn = ({ meta }: AnyStateNode): readonly string[] => (meta as SourceMeta)?.mistakes ?? [];
 
 /** The event by which XState goes to any state that has a `route`. */
 export const ROUTE_EVENT = 'xstate.route';
@@ -194,7 +204,8 @@ function notesOf(node: AnyStateNode): readonly string[] {
     ...named(node.entry).map((action) => `entry / ${action}`),
     ...named(node.exit).map((action) => `exit / ${action}`),
     ...node.invoke.map((invoke, index) => `invoke / ${actorName(node, index)}${sourceNote(invoke, index)}`),
-    ...unknownIn(node).map((text) => `not known: ${text}`),
+    ...unknownIn(node),
+    ...mistakesIn(node),
   ];
 }
 

@@ -1,12 +1,15 @@
 /** `waystate export`: writes the machines into files for other languages and tools. Not here: the formats of one machine
  *  (src/machine-formats/formats.ts), how the composed system is written in Promela (properties/checker/promela). @module */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { Renderer } from '../../machine-formats/diagram/renderer.ts';
 import { formats } from '../../machine-formats/formats.ts';
 import { modelOf } from '../../machine-formats/model.ts';
+import { printable } from '../../printable.ts';
+import { ModuleFile } from '../modules/module-file.ts';
+import { writeDiagrams } from './inspect-module.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 
 /** Every format that there is; `promela` is one file for the composed system. */
@@ -18,6 +21,8 @@ export interface ExportOptions {
   /** By name; left out, all of them. */
   readonly machine?: readonly string[];
   readonly out: string;
+  /** With `false` no file of the user is run: machines are read from their sources. */
+  readonly run?: boolean;
 }
 
 /** A file by its name, and what it will hold. */
@@ -29,8 +34,8 @@ type ExportFile = readonly [name: string, text: () => string];
  *  await exportMachines({ format: ['scxml'], machine: ['route'], out: 'out' }); // out/route.scxml */
 export async function exportMachines({ format, machine: wanted, out }: ExportOptions): Promise<Outcome> {
   const names = catalogue.map(({ name }) => name);
-  const unknown = wanted?.find((name) => !names.includes(name));
-  if (unknown !== undefined) return misused(`there is no machine ${JSON.stringify(unknown)}; choose from ${names.join(', ')}`);
+  const refusal = refuseUnknown(wanted, names);
+  if (refusal !== undefined) return refusal;
   const strange = format.find((name) => !exportFormats.includes(name));
   if (strange !== undefined) return misused(`there is no format ${JSON.stringify(strange)}; choose from ${exportFormats.join(', ')}`);
   if (wanted !== undefined && format.includes('promela')) return misused('promela is one model of all machines; remove --machine');
@@ -44,6 +49,29 @@ export async function exportMachines({ format, machine: wanted, out }: ExportOpt
     return failed(`can't write to ${out} (${code})`);
   }
   return done(files.map(([name]) => join(out, name)).join('\n'));
+}
+
+/** Writes the diagrams of the machines in a user's file or folder.
+ *  @returns the paths and the warnings; 2 when the machines can't be read, 1 when the files can't be written */
+export async function exportOwn(path: string, options: ExportOptions, warn: (text: string) => void): Promise<Outcome> {
+  const { format, machine: wanted, out } = options;
+  if (!format.every((name) => name === 'mermaid' || name === 'svg')) {
+    return misused('your own machines can be written as mermaid or svg');
+  }
+  if (!existsSync(path)) return misused(`${path}: cannot read the file (ENOENT)`);
+  const module = new ModuleFile(path, options);
+  await module.read();
+  if (module.error !== undefined) return misused(printable(module.error));
+  for (const notice of module.notices()) warn(printable(notice));
+  const machines = module.machines();
+  const chosen = new Map([...machines].filter(([name]) => wanted?.includes(name) ?? true));
+  return refuseUnknown(wanted, [...machines.keys()]) ?? writeDiagrams(chosen, out, format);
+}
+
+function refuseUnknown(wanted: readonly string[] | undefined, names: readonly string[]): Outcome | undefined {
+  const unknown = wanted?.find((name) => !names.includes(name));
+  if (unknown === undefined) return undefined;
+  return misused(printable(`there is no machine ${JSON.stringify(unknown)}; choose from ${names.join(', ')}`));
 }
 
 async function filesOf(format: string, wanted: readonly string[]): Promise<readonly ExportFile[]> {

@@ -2,12 +2,16 @@
  *  something. All else is unknown. Not here: imports (source-modules.ts), XState's functions (libraries.ts). @module */
 import type * as t from '@babel/types';
 import { globals, methodOf } from './libraries.ts';
-import { childrenOf, Scope, unwrapped } from './scope.ts';
-import { callOf, newFunction, newObject, originOf, spread, Unknown } from './values.ts';
+import { declarations, Scope } from './scope.ts';
+import { returnsIn, unwrapped } from './syntax-tree.ts';
+import { assume, callOf, Conditional, newFunction, newObject, originOf, spread } from './values.ts';
+import { Unknown, withAssumptions } from './values.ts';
 
 /** Calls may recurse for ever, and texts and lists may double with each. Beyond these limits they are unknown. */
 const limits = { depth: 60, calls: 200_000, length: 100_000 };
 const used = { depth: 0, calls: 0 };
+/** The keys of a configuration whose values no diagram shows, so that assumptions about them don't matter. */
+const isUndrawn = /^(context|input|output|data|meta|types|tags|description)$/;
 
 /** @param name the variable or key at which a function stands */
 export function evaluate(wrapped: t.Node, scope: Scope, name = ''): unknown {
@@ -39,15 +43,22 @@ export function evaluate(wrapped: t.Node, scope: Scope, name = ''): unknown {
     case 'ArrowFunctionExpression':
     case 'FunctionExpression':
     case 'FunctionDeclaration':
-    case 'ObjectMethod':
-      return newFunction(
-        (args) => resultOf(node, args, scope),
-        ('id' in node && node.id?.name) || name,
-        scope.textOf(node),
-      );
+    case 'ObjectMethod': {
+      const ownName = ('id' in node && node.id?.name) || name;
+      const made = newFunction((args) => resultOf(node, args, scope), ownName, scope.textOf(node));
+      declarations.set(made, [node, scope]);
+      return made;
+    }
     case 'ConditionalExpression': {
       const test = evaluate(node.test, scope);
-      return test instanceof Unknown ? scope.unknown(node) : evaluate(test ? node.consequent : node.alternate, scope);
+      if (!(test instanceof Unknown)) return evaluate(test ? node.consequent : node.alternate, scope);
+      const branches = () => [node.consequent, node.alternate].map((each) => evaluate(each, scope));
+      return new Conditional(scope.unknown(node), scope.unknown(node.test), branches);
+    }
+    case 'UnaryExpression': {
+      if (node.operator === 'void') return undefined;
+      const operand = node.operator === '!' ? evaluate(node.argument, scope) : scope.unknown(node);
+      return operand instanceof Unknown ? scope.unknown(node) : !operand;
     }
     case 'LogicalExpression': {
       const left = evaluate(node.left, scope);
@@ -83,13 +94,18 @@ function keyOf(node: t.Node, isComputed: boolean, scope: Scope): string | undefi
 function memberOf(object: unknown, key: string | undefined, node: t.Node, scope: Scope): unknown {
   const isData = typeof object === 'object' && object !== null && !(object instanceof Unknown);
   if (!isData || key === undefined) return scope.unknown(node);
-  if (Object.hasOwn(object, key)) return (object as Record<string, unknown>)[key];
+  if (Object.hasOwn(object, key)) {
+    const value = (object as Record<string, unknown>)[key];
+    if (originOf(object)?.replaceable.has(key) === true)
+      assume(isPrimitive(value) ? `${key} = ${JSON.stringify(value)}` : `${key} as it is written`);
+    return value;
+  }
   return methodOf(object, key) ?? (originOf(object)?.gaps.length === 0 ? undefined : scope.unknown(node));
 }
 
 function objectOf(node: t.ObjectExpression, scope: Scope): object {
   const made = newObject(scope.placeOf(node));
-  const [object, { keys, gaps }] = made;
+  const [object, { keys, gaps, replaceable }] = made;
   for (const property of node.properties) {
     if (property.type === 'SpreadElement') {
       spread(evaluate(property.argument, scope), made);
@@ -100,7 +116,9 @@ function objectOf(node: t.ObjectExpression, scope: Scope): object {
     else {
       const isGetter = property.type === 'ObjectMethod' && property.kind !== 'method';
       const value = property.type === 'ObjectMethod' ? property : property.value;
-      object[key] = isGetter ? scope.unknown(property) : evaluate(value, scope, key);
+      const compute = (): unknown => (isGetter ? scope.unknown(property) : evaluate(value, scope, key));
+      object[key] = isUndrawn.test(key) ? withAssumptions(compute)[0] : compute();
+      replaceable.delete(key);
       keys.set(key, scope.placeOf(property));
     }
   }
@@ -124,7 +142,10 @@ function call(node: t.CallExpression, scope: Scope): unknown {
   if (callee === undefined || used.depth >= limits.depth) return scope.unknown(node);
   used.depth += 1;
   try {
-    return callee(listOf(node.arguments, scope), placeOfCall(node, scope)) ?? scope.unknown(node);
+    const [first, assumptions] = withAssumptions(() => listOf(node.arguments.slice(0, 1), scope));
+    assumptions.forEach(assume);
+    const args = [...first, ...listOf(node.arguments.slice(1), scope)];
+    return callee(args, placeOfCall(node, scope), assumptions) ?? scope.unknown(node);
   } finally {
     used.depth -= 1;
   }
@@ -146,15 +167,10 @@ function resultOf(node: t.Function, args: readonly unknown[], outer: Scope): unk
   const scope = scopeOf(node, args, outer);
   if (node.body.type !== 'BlockStatement') return evaluate(node.body, scope);
   const last = node.body.body.find((each) => each.type === 'ReturnStatement');
-  if (!last?.argument || node.body.body.some((each) => each !== last && mayReturn(each))) return undefined;
+  if (!last?.argument || node.body.body.some((each) => each !== last && returnsIn(each).length > 0)) return undefined;
   declare(node.body.body, scope);
   return evaluate(last.argument, scope);
 }
-
-export const isFunction = (node: t.Node): node is t.Function =>
-  /^(ArrowFunctionExpression|Function(Expression|Declaration)|(Object|Class|ClassPrivate)Method)$/.test(node.type);
-const mayReturn = (node: t.Node): boolean =>
-  node.type === 'ReturnStatement' || (!isFunction(node) && childrenOf(node).some(mayReturn));
 
 /** An argument of a function that nobody is known to call. */
 const ABSENT = Symbol('absent');
@@ -174,6 +190,8 @@ function bindPattern(node: t.Node, value: () => unknown, scope: Scope): void {
   else if (node.type === 'AssignmentPattern') {
     const orDefault = (given: unknown): unknown => {
       const isKept = given === ABSENT ? node.left.type !== 'Identifier' : given !== undefined;
+      if (!isKept && given === ABSENT)
+        assume(`${(node.left as t.Identifier).name} = ${scope.unknown(node.right).text}`);
       return isKept ? given : evaluate(node.right, scope);
     };
     bindPattern(node.left, () => orDefault(value()), scope);

@@ -1,16 +1,20 @@
 /** The machines of one file: those that it exports or creates, and their children. They are taken from a run where
  *  there is one, and else from the source. @module */
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { definitionOf, fieldsOf, isMachine, outlineOf } from '../../inspector/own/definition.ts';
 import type { Outline } from '../../inspector/own/definition.ts';
 import type { Provenance } from '../../inspector/own/listing.ts';
 import { SourceMachine } from './libraries.ts';
+import { usesVersion4 } from './project.ts';
 import type { Run } from './run-module.ts';
 import { copyMeta, placeText, SourceConfig } from './source-config.ts';
 import type { Site, SourceModules } from './source-modules.ts';
 import type { Place } from './values.ts';
+import { upgradeAction } from './version4.ts';
 
 export interface FoundMachine {
+  readonly id: string | undefined;
+  /** That of its export, variable, function or class; or else its id, or that of its file. */
   readonly name: string;
   readonly outline: Outline;
   readonly provenance: Provenance;
@@ -18,13 +22,19 @@ export interface FoundMachine {
   readonly isChild: boolean;
 }
 
+type Table = Readonly<Record<string, unknown>>;
+
 /** What a machine of a run and one of a source have in common. */
 interface Machine {
   readonly config: unknown;
-  readonly implementations: { readonly actions?: Readonly<Record<string, unknown>>; readonly actors?: object };
+  readonly implementations?: { readonly actions?: Table; readonly actors?: object };
+  /** The implementations in XState 4. */
+  readonly options?: object;
 }
 
-const isAnyMachine = (value: unknown): value is Machine => value instanceof SourceMachine || isMachine(value);
+const isOfVersion4 = (value: unknown): boolean => fieldsOf(value)['__xstatenode'] === true;
+const isAnyMachine = (value: unknown): value is Machine =>
+  value instanceof SourceMachine || isMachine(value) || isOfVersion4(value);
 
 /** A machine itself, that of a step function, or that of an actor. */
 function machineIn(value: unknown): Machine | undefined {
@@ -47,13 +57,14 @@ function exportedBy(exports: unknown): Map<Machine, string | undefined> {
 }
 
 /** The machines that one invokes or spawns, with the names that it has for them. */
-function childrenOf({ config, implementations }: Machine): [Machine, string | undefined][] {
+function childrenOf({ config, implementations, options }: Machine): [Machine, string | undefined][] {
   const states = new Set([config]);
   for (const state of states) for (const child of Object.values(fieldsOf(fieldsOf(state)['states']))) states.add(child);
   const invoked = [...states].flatMap((state) =>
-    [fieldsOf(state)['invoke']].flat().map((each) => fieldsOf(each)['src']),
+    [fieldsOf(state)['invoke']].flat().map((each) => fieldsOf(each)['src'] ?? each),
   );
-  const all = [...Object.entries(implementations.actors ?? {}), ...invoked.map((each) => [undefined, each] as const)];
+  const actors = implementations?.actors ?? fieldsOf(fieldsOf(options)['services']);
+  const all = [...Object.entries(actors), ...invoked.map((each) => [undefined, each] as const)];
   return all.flatMap(([name, logic]) => (isAnyMachine(logic) ? [[logic, name]] : []));
 }
 
@@ -67,20 +78,21 @@ export class MachineFinder {
 
   /** @param why the reason for reading the source, for the machines that a run has not created
    *  @throws if the file has no run, and can't be parsed */
-  find(file: string, why: string, run?: Run): readonly FoundMachine[] {
+  find(file: string, why: string, attempt?: Run): readonly FoundMachine[] {
+    const run = attempt?.failure === undefined ? attempt : undefined;
     const placeOf = (machine: Machine): Place | undefined =>
-      machine instanceof SourceMachine ? machine.place : run?.places.get(machine.config);
+      machine instanceof SourceMachine ? machine.place : attempt?.places.get(machine.config);
     // The calls of a factory are different machines; a source is read anew wherever it is needed.
     const keyOf = (machine: Machine): unknown =>
       machine instanceof SourceMachine ? this.#siteAt(machine.place) : machine.config;
     const names = exportedBy(run === undefined ? this.#modules.exportsOf(file) : run.exports);
+    const exported = new Map(names);
     const keys = new Set([...names.keys()].map(keyOf));
     const add = (machine: Machine, name?: string): void => {
       if (!keys.has(keyOf(machine))) names.set(machine, this.#siteAt(placeOf(machine))?.name ?? name);
       keys.add(keyOf(machine));
     };
-    // A machine whose constructor has thrown has no root.
-    for (const machine of run?.machines ?? []) if (machine.root && placeOf(machine)?.file === file) add(machine);
+    for (const machine of run?.machines ?? []) if (placeOf(machine)?.file === file) add(machine);
     for (const machine of names.keys()) keys.add(this.#siteAt(placeOf(machine)));
     for (const { machine } of this.#sitesIn(file)) add(machine);
     const children = new Set<unknown>();
@@ -91,23 +103,25 @@ export class MachineFinder {
       }
     }
     return [...names].map(([machine, name]) => {
-      const { id } = fieldsOf(machine.config);
-      const fallback = typeof id === 'string' ? id : basename(file).replace(/\.\w+$/, '');
-      const described =
-        machine instanceof SourceMachine ? fromSource(machine, why) : this.#fromRun(machine, placeOf(machine));
-      return { name: name ?? fallback, isChild: children.has(keyOf(machine)), ...described };
+      const place = placeOf(machine);
+      const site = this.#siteAt(place);
+      const describeAs = (each: Machine) => describe(each, why, file, site?.machine.place ?? place, site?.machine);
+      const described = describeAs(machine);
+      // A run that has failed, perhaps at a wrong target, may still have built what the source leaves open.
+      const isOpen = run === undefined && site !== undefined && described.provenance.unknown.length > 0;
+      const built = isOpen ? attempt?.machines.find((each) => this.#siteAt(placeOf(each)) === site) : undefined;
+      const { outline, provenance } = built === undefined ? described : describeAs(built);
+      const written = fieldsOf((built ?? machine).config)['id'];
+      const id = typeof written === 'string' && written !== '' ? written : undefined;
+      const exportName = exported.get(machine);
+      return {
+        id,
+        name: name ?? id ?? basename(file).replace(/\.\w+$/, ''),
+        isChild: children.has(keyOf(machine)),
+        outline,
+        provenance: { ...provenance, ...(exportName !== undefined && { exportName }) },
+      };
     });
-  }
-
-  #fromRun({ config, implementations }: Machine, place: Place | undefined): Described {
-    const source = this.#siteAt(place)?.machine;
-    const outline = outlineOf(() => {
-      const definition = definitionOf(config, implementations);
-      if (source) copyMeta(definition.config, new SourceConfig(source.config, source.place).config, ['place']);
-      return definition;
-    });
-    const where = source?.place ?? place;
-    return { outline, provenance: { how: 'run', place: where && placeText(where), unknown: [] } };
   }
 
   #sitesIn(file: string): readonly Site[] {
@@ -130,14 +144,36 @@ export class MachineFinder {
 
 type Described = Pick<FoundMachine, 'outline' | 'provenance'>;
 
-function fromSource({ config, implementations, place }: SourceMachine, why: string): Described {
-  const unknown = new Set<string>();
+/** @param source the call that has made a machine of a run, which gives it its lines */
+function describe(machine: Machine, why: string, file: string, place?: Place, source?: SourceMachine): Described {
+  const isRead = machine instanceof SourceMachine;
+  const circumstances = {
+    place: place ?? { file, line: 1 },
+    version: isRead ? machine.version : isOfVersion4(machine) ? (4 as const) : source?.version,
+    isProjectOfVersion4: !isMachine(machine) && usesVersion4(dirname(place?.file ?? file)),
+    assumptions: isRead ? machine.assumptions : [],
+  };
+  let provenance: Provenance = {
+    ...(isRead ? { how: 'source', why } : { how: 'run' }),
+    place: place && placeText(place),
+    unknown: [],
+  };
   const outline = outlineOf(() => {
-    const source = new SourceConfig(config, place);
-    for (const each of source.unknown) unknown.add(`${each.text} (${placeText(each.place)})`);
-    const definition = definitionOf(source.config, implementations);
-    copyMeta(definition.config, source.config, ['place', 'unknown']);
+    const { config, unknown, mistakes, whyVersion4 } = new SourceConfig(machine.config, circumstances);
+    provenance = {
+      ...provenance,
+      unknown: [...new Set(unknown.map((each) => `${each.text} (${placeText(each.place)})`))],
+      assumptions: circumstances.assumptions,
+      mistakes,
+      ...(whyVersion4 !== undefined && { whyVersion4 }),
+    };
+    const actions = fieldsOf(fieldsOf(machine.implementations ?? machine.options)['actions']);
+    const upgraded = () => Object.fromEntries(Object.entries(actions).map(([key, each]) => [key, upgradeAction(each)]));
+    const definition = definitionOf(config, { actions: whyVersion4 === undefined ? actions : upgraded() });
+    copyMeta(definition.config, config, ['unknown', 'assumptions', 'mistakes']);
+    const written = isRead ? config : source && new SourceConfig(source.config, circumstances).config;
+    if (written) copyMeta(definition.config, written, ['place']);
     return definition;
   });
-  return { outline, provenance: { how: 'source', why, place: placeText(place), unknown: [...unknown] } };
+  return { outline, provenance };
 }

@@ -9,14 +9,25 @@ export class SourceMachine {
   readonly config: unknown;
   readonly implementations: Readonly<Record<'actions' | 'actors', Readonly<Record<string, unknown>>>>;
   readonly place: Place;
-  readonly provide = newFunction(([more]) => new SourceMachine(this.config, [this.implementations, more], this.place));
+  readonly version: 4 | 5 | undefined;
+  readonly assumptions: readonly string[];
+  readonly provide = newFunction(([more]) => new SourceMachine(this.config, [this.implementations, more], this));
+  readonly withConfig = this.provide;
+  readonly withContext = newFunction(() => this);
 
   /** @param given what `setup`, `createMachine` and `provide` have been given, in this order */
-  constructor(config: unknown, given: readonly unknown[], place: Place) {
-    const merged = (key: string) => Object.assign({}, ...given.map((each) => fieldsOf(fieldsOf(each)[key]))) as never;
+  constructor(
+    config: unknown,
+    given: readonly unknown[],
+    call: Pick<SourceMachine, 'place' | 'version' | 'assumptions'>,
+  ) {
+    const merged = (...keys: string[]) =>
+      Object.assign({}, ...given.flatMap((each) => keys.map((key) => fieldsOf(fieldsOf(each)[key])))) as never;
     this.config = config;
-    this.implementations = { actions: merged('actions'), actors: merged('actors') };
-    this.place = place;
+    this.implementations = { actions: merged('actions'), actors: merged('actors', 'services') };
+    this.place = call.place;
+    this.version = call.version;
+    this.assumptions = call.assumptions;
   }
 }
 
@@ -33,19 +44,39 @@ const creators = [
 
 const identity = newFunction(([value]) => value);
 
+/** The creators of actions that only XState 4 has. */
+const olderCreators = {
+  ...Object.fromEntries(
+    ['choose', 'pure', 'respond', 'escalate', 'sendUpdate', 'start', 'stop'].map((type) => [
+      type,
+      newFunction(() => ({ type })),
+    ]),
+  ),
+  send: newFunction(([event, options]) => ({ ...fieldsOf(options), type: 'xstate.send', event })),
+};
+
+const machineCreator = (given: readonly unknown[], version: 4 | 5 | undefined) =>
+  newFunction(([config, more], place, assumptions = []) => {
+    return new SourceMachine(config, [...given, more], { place, version, assumptions });
+  });
+
 const setupOf = (given: readonly unknown[]): object => ({
   ...Object.fromEntries(creators),
-  createMachine: newFunction(([config, more], place) => new SourceMachine(config, [...given, more], place)),
+  createMachine: machineCreator(given, given.length > 0 ? 5 : undefined),
   extend: newFunction(([more]) => setupOf([...given, more])),
   createStateConfig: identity,
   createAction: identity,
 });
 
-/** The exports of the package `xstate`. */
+/** The exports of the package `xstate`, in versions 4 and 5. */
 export const xstateExports: object = {
   ...setupOf([]),
   setup: newFunction(setupOf),
   createActor: newFunction(([logic]) => ({ logic })),
+  ...olderCreators,
+  actions: { ...Object.fromEntries(creators), ...olderCreators },
+  Machine: machineCreator([], 4),
+  interpret: newFunction(([machine]) => ({ machine })),
 };
 
 /** Only of an object that is known whole. */

@@ -1,7 +1,7 @@
 /** The machines of a user's file or folder, read again when a file changes. Not here: how a file is read
  *  (read-module.ts). @module */
 import { realpathSync, statSync, unwatchFile, watchFile } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { parse, relative, resolve } from 'node:path';
 import type { MachineSource, OwnMachine } from '../../inspector/own/listing.ts';
 import { machineName } from '../../inspector/own/registry.ts';
 import { ownMachine } from '../../inspector/own/shown.ts';
@@ -67,7 +67,7 @@ export class ModuleFile implements MachineSource {
     const machines = named(reports.flatMap((report) => report.machines));
     const failure = reports.find(({ error }) => error !== undefined)?.error;
     const isUseless = [...machines.values()].every(({ model }) => model === undefined);
-    const none = machines.size === 0 ? 'it has no XState 5 machine: nothing calls createMachine.' : undefined;
+    const none = machines.size === 0 ? 'it has no XState machine: nothing calls createMachine or Machine.' : undefined;
     this.#error = isUseless ? (failure ?? none) : undefined;
     this.#notices = notices;
     if (this.#error === undefined) this.#machines = machines;
@@ -124,16 +124,19 @@ export class ModuleFile implements MachineSource {
   }
 }
 
-/** Gives each machine a name of its own. One that several files lead to is kept once, from a run if there is one. */
+/** Names each machine, by its id if it has one. One that several files lead to is kept once, from a run if there is
+ *  one. */
 function named(all: readonly FoundMachine[]): ReadonlyMap<string, OwnMachine> {
   const machines = new Map<string, OwnMachine>();
   const children = new Set(all.flatMap(({ isChild, provenance }) => (isChild ? (provenance.place ?? []) : [])));
   for (const group of Map.groupBy(all, ({ name, provenance }) => `${provenance.place} ${name}`).values()) {
     const ran = group.filter(({ provenance }) => provenance.how === 'run');
     const distinct = new Map((ran.length > 0 ? ran : group).map((each) => [JSON.stringify(each.outline), each]));
-    for (const { name, outline, provenance, isChild } of distinct.values()) {
-      let free = machineName(name);
-      for (let number = 2; machines.has(free); number += 1) free = `${machineName(name)}(${number})`;
+    for (const { id, name, outline, provenance, isChild } of distinct.values()) {
+      const wanted = machineName(id ?? name);
+      const hints = [name, parse(provenance.place ?? name).name].map(machineName).filter((hint) => hint !== wanted);
+      let free = [wanted, ...hints.map((hint) => `${wanted}(${hint})`)].find((each) => !machines.has(each)) ?? wanted;
+      for (let number = 2; machines.has(free); number += 1) free = `${wanted}(${number})`;
       const options = { isChild: isChild || children.has(provenance.place ?? '') };
       machines.set(free, { ...ownMachine(free, outline, options), provenance });
     }

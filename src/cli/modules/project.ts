@@ -49,6 +49,21 @@ function aliasesOf(tsconfig: string): Record<string, string> {
   );
 }
 
+/** Whether the nearest folder that installs XState, or depends on it, has version 4. */
+export function usesVersion4(directory: string): boolean {
+  const read = (path: string) => {
+    try {
+      return fieldsOf(parseJsonc(readFileSync(join(directory, path), 'utf8').replace(/^\ufeff/, '')));
+    } catch {
+      return {};
+    }
+  };
+  const { dependencies, devDependencies, peerDependencies } = read('package.json');
+  const declared = [dependencies, devDependencies, peerDependencies].map((each) => fieldsOf(each)['xstate']);
+  const [major] = /\d+/.exec([read('node_modules/xstate/package.json')['version'], ...declared].join()) ?? [];
+  return major === undefined ? dirname(directory) !== directory && usesVersion4(dirname(directory)) : major === '4';
+}
+
 export class Project {
   /** The files that were parsed or run. */
   readonly files = new Set<string>();

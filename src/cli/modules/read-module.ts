@@ -53,12 +53,10 @@ async function answer({ files, isRun, why }: ModuleRequest): Promise<void> {
   if (!isRun || file === undefined) return;
   // The first report must be out before the module can end or block the process.
   await new Promise((sent) => process.send?.('flush', sent));
-  try {
-    const run = await runModule(file, project);
-    report(file, true, () => finder.find(file, 'running the file does not create it', run));
-  } catch (error) {
-    report(file, true, () => finder.find(file, `running the file fails: ${reasonOf(error)}`), reasonOf(error));
-  }
+  const run = await runModule(file, project);
+  const failure = run.failure && reasonOf(run.failure.error);
+  const reason = failure === undefined ? 'running the file does not create it' : `running the file fails: ${failure}`;
+  report(file, true, () => finder.find(file, reason, run), failure);
 }
 
 // The module may have started servers or timers, which must not outlive the inspector, nor end the reading.

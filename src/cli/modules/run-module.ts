@@ -13,7 +13,9 @@ const isAsset = /\.(s?css|sass|less|styl|svg|png|jpe?g|gif|webp|avif|ico|woff2?|
 const frames = /(?:\(|at (?:async )?)((?:file:|\/|[A-Za-z]:[\\/])[^\n]*?):(\d+):\d+/g;
 
 export interface Run {
-  readonly exports: unknown;
+  readonly exports?: unknown;
+  /** What the module has thrown, if it has. */
+  readonly failure?: { readonly error: unknown };
   /** Where each machine was created, by its configuration, which `provide` keeps. */
   readonly places: ReadonlyMap<unknown, Place | undefined>;
   readonly machines: readonly AnyStateMachine[];
@@ -28,30 +30,27 @@ export function placeIn(stack = ''): Place | undefined {
   return undefined;
 }
 
-/** XState has no hook for a new machine, but its constructor begins by assigning `config`. */
+/** XState has no hook for a new machine, but its constructor begins by assigning `config`. In XState 4 a machine is
+ *  a state node without a parent. */
 function watchMachines(file: string, created: (machine: AnyStateMachine) => void): void {
   try {
-    const { StateMachine } = createRequire(file)('xstate') as { readonly StateMachine: { readonly prototype: object } };
-    Object.defineProperty(StateMachine.prototype, 'config', {
+    const { StateMachine, StateNode } = createRequire(file)('xstate') as Record<string, { prototype: object }>;
+    Object.defineProperty((StateMachine ?? StateNode)?.prototype, 'config', {
       set(this: AnyStateMachine, value: unknown) {
         Object.defineProperty(this, 'config', { value, enumerable: true, writable: true, configurable: true });
         created(this);
       },
     });
   } catch {
-    // Without XState 5 beside the file, only its exports can be seen.
+    // Without XState beside the file, only its exports can be seen.
   }
 }
 
-/** Call it once in a process, which must end afterwards: the module may start anything.
- *  @throws (rejects) what the module throws */
+/** Call it once in a process, which must end afterwards: the module may start anything. */
 export async function runModule(file: string, project: Project): Promise<Run> {
-  const places = new Map<unknown, Place | undefined>();
-  const machines: AnyStateMachine[] = [];
+  const stacks = new Map<AnyStateMachine, string | undefined>();
   watchMachines(file, (machine) => {
-    if (places.has(machine.config)) return;
-    places.set(machine.config, placeIn(new Error().stack));
-    machines.push(machine);
+    stacks.set(machine, new Error().stack);
   });
   registerHooks({
     load(url, context, next) {
@@ -60,5 +59,12 @@ export async function runModule(file: string, project: Project): Promise<Run> {
       return isAsset.test(url) ? stub : next(url, context);
     },
   });
-  return { exports: await project.run(file), places, machines };
+  const outcome = await project.run(file).then(
+    (exports) => ({ exports }),
+    (error: unknown) => ({ failure: { error } }),
+  );
+  const machines = [...stacks.keys()].filter((machine) => Reflect.get(machine, 'parent') === undefined);
+  // Of the machines that share a configuration, the first is the one that was written.
+  const places = new Map(machines.toReversed().map((machine) => [machine.config, placeIn(stacks.get(machine))]));
+  return { ...outcome, places, machines };
 }

@@ -1,15 +1,16 @@
 /** The modules of a project, read and not run: their imports, their exports, and the machines that they define.
  *  @module */
 import type * as t from '@babel/types';
-import { declare, evaluate, isFunction, placeOfCall, scopeOf } from './evaluate.ts';
+import { declare, evaluate, placeOfCall, scopeOf } from './evaluate.ts';
 import { SourceMachine, xstateExports } from './libraries.ts';
 import type { Project } from './project.ts';
-import { childrenOf, Scope, unwrapped } from './scope.ts';
-import { newFunction } from './values.ts';
+import { Scope } from './scope.ts';
+import { childrenOf, dottedName, isFunction, unwrapped } from './syntax-tree.ts';
+import { newFunction, withAssumptions } from './values.ts';
 
-/** A call of `createMachine`. */
+/** A call of `createMachine`, or of `Machine` in XState 4. */
 export interface Site {
-  /** The variable or function that it stands in. */
+  /** The variable, function or class that it stands in. */
   readonly name: string | undefined;
   readonly lines: readonly [first: number, last: number];
   readonly machine: SourceMachine;
@@ -55,7 +56,7 @@ export class SourceModules {
 
   /** Undefined for a package other than XState, and for a file that can't be read. */
   #imported(specifier: string, importer: string): object | undefined {
-    if (/^(npm:)?xstate($|[/@])/.test(specifier)) return xstateExports;
+    if (/^(npm:)?xstate(-?v?[45])?($|[/@])/.test(specifier)) return xstateExports;
     const file = this.#project.resolve(specifier, importer);
     try {
       return file === undefined ? undefined : this.exportsOf(file);
@@ -75,7 +76,7 @@ export class SourceModules {
     for (const each of specifiers) {
       const whole = each.type === 'ImportDefaultSpecifier' ? 'default' : undefined;
       const name = each.type === 'ImportSpecifier' ? nameOf(each.imported) : whole;
-      scope.bind(each.local.name, each, () => this.#fetch(source, name, each.local, scope));
+      scope.bind(each.local.name, each.local, () => this.#fetch(source, name, each.local, scope));
     }
   }
 
@@ -113,7 +114,11 @@ function sitesIn(node: t.Node, outer: Scope, around: string | undefined): Site[]
   const isBlock = node.type === 'BlockStatement';
   const scope = isFunction(node) ? scopeOf(node, undefined, outer) : isBlock ? new Scope(outer) : outer;
   if (isBlock) declare(node.body, scope);
-  const key = 'key' in node && node.key.type === 'Identifier' && node.key.name !== 'src' ? node.key : undefined;
+  // The methods of many classes have one name, such as `build`.
+  const key =
+    node.type !== 'ClassMethod' && 'key' in node && node.key.type === 'Identifier' && node.key.name !== 'src'
+      ? node.key
+      : undefined;
   const name = (node.type === 'VariableDeclaration' ? undefined : (namesIn(node)[0] ?? key))?.name ?? around;
   const machine = node.type === 'CallExpression' ? machineAt(node, scope) : undefined;
   // A machine that is written inside another does not have the name of that one.
@@ -124,15 +129,16 @@ function sitesIn(node: t.Node, outer: Scope, around: string | undefined): Site[]
 function machineAt(node: t.CallExpression, scope: Scope): SourceMachine | undefined {
   const callee = unwrapped(node.callee);
   const isMethod = callee.type === 'MemberExpression' && scope.textOf(callee.property) === 'createMachine';
-  const isImported =
-    callee.type === 'Identifier' && evaluate(callee, scope) === Reflect.get(xstateExports, 'createMachine');
+  const called =
+    callee.type === 'Identifier' || dottedName(callee).endsWith('.Machine') ? evaluate(callee, scope) : null;
+  const isImported = ['createMachine', 'Machine'].some((name) => called === Reflect.get(xstateExports, name));
   if (!isMethod && !isImported) return undefined;
   const made = evaluate(node, scope);
   const [config] = node.arguments;
   if (made instanceof SourceMachine) return made;
   // The result of `setup` may come from where the source can't be followed.
-  const given = config === undefined ? undefined : evaluate(config, scope);
+  const [given, assumptions] = withAssumptions(() => config && evaluate(config, scope));
   return Object.hasOwn(Object(given) as object, 'states')
-    ? new SourceMachine(given, [], placeOfCall(node, scope))
+    ? new SourceMachine(given, [], { place: placeOfCall(node, scope), version: undefined, assumptions })
     : undefined;
 }

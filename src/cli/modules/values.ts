@@ -24,11 +24,42 @@ export class Unknown {
   }
 }
 
+/** `test ? a : b` with a test that only running would tell. */
+export class Conditional extends Unknown {
+  readonly test: Unknown;
+  readonly branches: () => readonly unknown[];
+
+  constructor({ text, place }: Unknown, test: Unknown, branches: () => readonly unknown[]) {
+    super(text, place);
+    this.test = test;
+    this.branches = branches;
+  }
+}
+
+/** The assumptions on which the value rests that is being worked out. */
+let assumed = new Set<string>();
+
+/** Notes that a default stands for a value that may be another, such as `isReviewed = false`. */
+export const assume = (text: string): void => void assumed.add(text);
+
+/** Works out a value, and gives its assumptions instead of passing them on. */
+export function withAssumptions<T>(compute: () => T): readonly [T, readonly string[]] {
+  const outer = assumed;
+  assumed = new Set();
+  try {
+    return [compute(), [...assumed]];
+  } finally {
+    assumed = outer;
+  }
+}
+
 /** Where an object and each of its keys are written, and which parts of it are missing. */
 export interface Origin {
   readonly place: Place;
   readonly keys: Map<string, Place>;
   readonly gaps: Unknown[];
+  /** The keys whose values a missing part may replace. */
+  readonly replaceable: Set<string>;
 }
 
 const origins = new WeakMap<object, Origin>();
@@ -37,13 +68,18 @@ export const originOf = (value: unknown): Origin | undefined => origins.get(Obje
 
 /** An object without a prototype, so that a key such as `__proto__` is only a key. */
 export function newObject(place: Place): [Record<string, unknown>, Origin] {
-  const made: [Record<string, unknown>, Origin] = [Object.create(null), { place, keys: new Map(), gaps: [] }];
+  const origin: Origin = { place, keys: new Map(), gaps: [], replaceable: new Set() };
+  const made: [Record<string, unknown>, Origin] = [Object.create(null), origin];
   origins.set(...made);
   return made;
 }
 
 /** Copies the keys of an object into another, as a spread does. */
-export function spread(source: unknown, [target, { keys, gaps }]: [Record<string, unknown>, Origin]): void {
+export function spread(source: unknown, [target, origin]: [Record<string, unknown>, Origin]): void {
+  const { keys, gaps, replaceable } = origin;
+  const isOpen = source instanceof Unknown || (originOf(source)?.gaps.length ?? 0) > 0;
+  for (const key of [...(isOpen ? Object.keys(target) : []), ...(originOf(source)?.replaceable ?? [])])
+    replaceable.add(key);
   if (source instanceof Unknown) return void gaps.push(source);
   if (typeof source !== 'object' || source === null) return;
   Object.assign(target, source);
@@ -51,7 +87,7 @@ export function spread(source: unknown, [target, { keys, gaps }]: [Record<string
   gaps.push(...(originOf(source)?.gaps ?? []));
 }
 
-type Call = (args: readonly unknown[], place: Place) => unknown;
+type Call = (args: readonly unknown[], place: Place, assumptions?: readonly string[]) => unknown;
 
 /** The only functions that a source can call. No code of the user, and nothing of Node, is among them. */
 const calls = new WeakMap<object, Call>();

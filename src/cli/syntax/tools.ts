@@ -105,6 +105,7 @@ export function addToolCommands(program: Command): void {
     .command('export')
     .summary('write the machines for other languages and tools')
     .description('Writes the machines into files for other languages and tools: docs/reference/export.md.')
+    .argument('[file]', "a source file or a folder whose machines to write, as mermaid or svg, in place of Waystate's")
     .requiredOption(
       '--format <name>',
       'json, table, scxml, mermaid, dot, svg, golden or promela; can be repeated.',
@@ -112,8 +113,9 @@ export function addToolCommands(program: Command): void {
     )
     .option('--machine <name>', 'Only this machine; can be repeated.', oneMore)
     .requiredOption('--out <directory>', 'The directory for the files (required). Existing files are overwritten.')
+    .option('--no-run', 'Never run a file: read its machines from the source.')
     .addHelpText('after', exportText)
-    .action((options: ExportOptions) => report(exportFiles(options)));
+    .action((file: string | undefined, options: ExportOptions) => report(exportFiles(file, options)));
 }
 
 function portOf(text: string): number {
@@ -169,8 +171,8 @@ async function checkServer(server: string, options: VerifyOptions): Promise<Outc
   });
 }
 
-async function exportFiles(options: ExportOptions): Promise<Outcome> {
+async function exportFiles(file: string | undefined, options: ExportOptions): Promise<Outcome> {
   // Loaded only here: the other commands need no machine as data.
-  const { exportMachines } = await import('../commands/export.ts');
-  return exportMachines(options);
+  const { exportMachines, exportOwn } = await import('../commands/export.ts');
+  return file === undefined ? exportMachines(options) : exportOwn(file, options, warn);
 }

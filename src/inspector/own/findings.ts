@@ -3,7 +3,7 @@
  *  that only a guard's code makes unreachable is not found. @module */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { nodesOf } from '../../../machines/interpreter.ts';
-import { definedIn, pathOf } from '../../machine-formats/model.ts';
+import { definedIn, NO_STATE, pathOf } from '../../machine-formats/model.ts';
 
 /** A probable mistake in a machine. */
 export interface Finding {
@@ -20,7 +20,7 @@ export function findingsOf(machine: AnyStateMachine): readonly Finding[] {
   const possible = [...reached].flatMap((node) => possibleIn(node, reached));
   return nodesOf(root).flatMap((node): Finding[] => {
     const { parent, type } = node;
-    if (parent === undefined) return [];
+    if (parent === undefined || node.key === NO_STATE) return [];
     if (!reached.has(node)) return reached.has(parent) ? [{ kind: 'unreachable', state: pathOf(node) }] : [];
     // The only state of its level, and a region without states, have nowhere to go by design.
     const hasAlternatives = parent.type === 'compound' && childrenOf(parent).length > 1;

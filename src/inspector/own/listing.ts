@@ -27,6 +27,14 @@ export interface Provenance {
   readonly place: string | undefined;
   /** The expressions that the source leaves open, each with its place. */
   readonly unknown: readonly string[];
+  /** The defaults that stand for values which the source leaves open, such as `isReviewed = false`. */
+  readonly assumptions?: readonly string[];
+  /** Sentences about what XState would refuse, such as a target that does not exist, each with its place. */
+  readonly mistakes?: readonly string[];
+  /** Why it is read as a machine of XState 4, if it is. */
+  readonly whyVersion4?: string;
+  /** The name under which its file exports it. */
+  readonly exportName?: string;
 }
 
 /** Has machines of the user, which may change while the inspector runs. */

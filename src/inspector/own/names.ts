@@ -33,7 +33,7 @@ interface Marked {
 }
 
 /** The names that JavaScript gives to a function after the key that it stands at. */
-const anonymous = /^(|guard|actions|entry|exit|params)$/;
+const anonymous = /^(|guard|cond|actions|entry|exit|onEntry|onExit|params)$/;
 /** The same, and what is left of a combined guard in a report of `@statelyai/inspect`. */
 const anonymousGuard = /^(|guard|and|or|not|stateIn)$/;
 const longestSource = 80;
@@ -120,7 +120,7 @@ function textOf(expression: GuardExpression): string {
     return `in ${typeof expression.state === 'string' ? expression.state : JSON.stringify(expression.state)}`;
   }
   const operands = expression.operands.map((operand) => {
-    const isPlain = typeof operand === 'string' ? !operand.includes(' ') : operand.operator === 'not';
+    const isPlain = typeof operand === 'string' ? /^\S*( \(\?\))?$/.test(operand) : operand.operator === 'not';
     return isPlain ? textOf(operand) : `(${textOf(operand)})`;
   });
   if (expression.operator === 'not') return `not ${operands.join('')}`;

@@ -34,9 +34,9 @@ export function ownMachine(name: string, outline: Outline, { isChild = false } =
   }
 }
 
-/** What the source has left unknown may be the very transition that a state seems to lack. */
+/** What the source has left unknown, or has wrong, may be the very transition that a state seems to lack. */
 const isWhole = ({ states, transitions }: MachineModel): boolean =>
-  !states.some(({ marks }) => marks?.includes('unknown'))
+  !states.some(({ marks }) => marks?.includes('unknown') || marks?.includes('mistaken'))
   && !transitions.some(({ effects }) => /^→ /.test(effects[0] ?? ''));
 
 function marked(model: MachineModel, findings: readonly Finding[]): MachineModel {

@@ -31,8 +31,12 @@ export function ownMachinePage(name, chooser) {
     const { sheet, findings, provenance } = details;
     page = diagramPage(sheet);
     const warnings = [
+      ...(provenance?.mistakes ?? []).map((text) => h('li', {}, `Mistake ${text}`)),
+      ...(provenance?.assumptions ?? []).map((text) => h('li', {}, 'The diagram assumes ', h('code', {}, text))),
       ...findings.map((finding) => findingItem(sheet.name, finding)),
-      ...(provenance?.unknown ?? []).map((text) => h('li', {}, 'Not known from the source: ', h('code', {}, text))),
+      ...(provenance?.unknown ?? []).map((text) =>
+        h('li', {}, 'Incomplete. Not known from the source: ', h('code', {}, text)),
+      ),
     ];
     head.append(
       h('a', { href: `#/play/${encodeURI(sheet.name)}` }, 'Play it'),
@@ -51,8 +55,10 @@ export function ownMachinePage(name, chooser) {
 }
 
 /** @param {Provenance} provenance */
-const provenanceText = ({ how, why, place }) =>
-  (place ? `${place} · ` : '') + (how === 'run' ? 'Got by running the file.' : `Read from the source, because ${why}.`);
+const provenanceText = ({ how, why, place, whyVersion4 }) =>
+  (place ? `${place} · ` : '')
+  + (how === 'run' ? 'Got by running the file.' : `Read from the source, because ${why}.`)
+  + (whyVersion4 ? ` Read as XState 4, because ${whyVersion4}.` : '');
 
 /** @param {string} machine
  *  @param {Finding} finding */
