@@ -66,8 +66,6 @@ export interface MachineModel {
   readonly transitions: readonly MachineTransition[];
   /** Whether siblings are instead in the order in which transitions reach them. */
   readonly isInOrderOfEntry?: boolean;
-  /** How a drawing fills its frame (diagram/arrangement.ts); without it, all runs downwards. */
-  readonly arrangement?: string;
 }
 
 /** Reads a machine of the catalogue.

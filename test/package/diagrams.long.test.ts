@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { nodesOf } from '../../machines/interpreter.ts';
 import { application } from '../cli/commands/application.ts';
-import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
+import { browsing, isInstalled, showDetails } from '../inspector/browser/browsing.ts';
 import * as shapes from '../inspector/own/shapes.ts';
 import { Project } from './installed.ts';
 
@@ -57,13 +57,16 @@ describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: n
     const { address, said } = await inspecting('shapes.ts');
     const page = await open(address, { viewport: { width: 1440, height: 1000 } });
     expect(Object.keys(shapes)).toHaveLength(10);
-    for (const [name, machine] of Object.entries(shapes)) {
+    for (const [key, machine] of Object.entries(shapes)) {
+      const name = machine.config.id ?? key;
       await page.getByText('All machines').click();
       await page.getByRole('link', { name: new RegExp(`^${name}`) }).click();
       await page.locator(`.diagram svg[data-machine="${name}"]`).waitFor();
       if ((await page.locator('.collapsed').count()) > 0) await page.getByText('Expand all').click();
       await page.locator('.collapsed').first().waitFor({ state: 'detached' });
       await picture(page, `shape-${name}`);
+      expect(await page.evaluate(illegible), name).toEqual([]);
+      await showDetails(page);
       expect(await page.evaluate(illegible), name).toEqual([]);
       const drawn = await page.locator('.diagram [data-state]:not([data-state="(root)"])').count();
       expect(drawn, name).toBe(nodesOf(machine.root as never).length - 1);
@@ -76,16 +79,20 @@ describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: n
     mkdirSync(join(project.folder, 'app/src'), { recursive: true });
     for (const [name, text] of Object.entries(application)) project.write(`app/${name}`, text);
     const { address, said } = await inspecting('app');
-    expect(said()).toContain('Read timed, child, Lamp, makeWizard, pager, page, parent, order, hidden, lamp.');
+    expect(said()).toContain(
+      'Read timed, child, lamp, makeWizard, pager, page, parent, order, lamp(hidden), lamp(Lamp).',
+    );
     expect(said()).toContain('By running the code: pager.');
     const page = await open(`${address}/own/order`, { viewport: { width: 1440, height: 900 } });
     await page.locator('.diagram [data-state="paid"] .name').click();
     await page.locator('.details').getByText('app/src/types.ts:15').waitFor();
+    await showDetails(page);
     await page.locator('.diagram .transition', { hasText: 'reenters' }).click();
     await page.locator('.details').getByText('app/src/types.ts:11').waitFor();
     await picture(page, 'application-order');
     await page.goto(`${address}/own/makeWizard`);
     await page.getByText('Read from the source, because running the file does not create it.').waitFor();
+    await showDetails(page);
     await page.locator('.diagram .unknown').getByText('not known: extraSteps()').waitFor();
     await picture(page, 'application-wizard');
     expect(complaints).toEqual([]);
@@ -100,7 +107,7 @@ describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: n
     expect(await page.evaluate(illegible)).toEqual([]);
   });
 
-  test('the page follows an imported file, and keeps the last version while that has an error', async () => {
+  test('the page follows an imported file, and keeps the last version while a file has a syntax error', async () => {
     project.write(
       'door.ts',
       `import { createMachine } from 'xstate';\nimport { states } from './states';\n`
@@ -111,11 +118,19 @@ describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: n
     await page.locator('.diagram [data-state="shut"]').waitFor();
     project.write('states.ts', "export const states = { shut: { on: { PUSH: 'ajar' } } };");
     await page
+      .locator('.findings')
+      .getByText(/PUSH leads nowhere.*ajar.*states\.ts:1/)
+      .waitFor();
+    await page.locator('.diagram .mistaken').waitFor();
+    const door = readFileSync(join(project.folder, 'door.ts'), 'utf8');
+    project.write('door.ts', `${door} const = ;`);
+    await page
       .locator('.notices')
-      .getByText(/door\.ts: .*Invalid transition.*ajar/s)
+      .getByText(/door\.ts: .*SyntaxError/s)
       .waitFor();
     expect(await page.locator('.diagram [data-state]').count()).toBe(1);
     project.write('states.ts', "export const states = { shut: { on: { PUSH: 'ajar' } }, ajar: { type: 'final' } };");
+    project.write('door.ts', door);
     await page.locator('.diagram [data-state="ajar"]').waitFor();
     await page.locator('.notices li').waitFor({ state: 'detached' });
   });
@@ -153,9 +168,9 @@ test('only the thread that draws refers to the layout library, and only the read
     files.filter((name) => pattern.test(readFileSync(join(dist, name), 'utf8')));
   expect(naming(/from ['"]jiti/)).toEqual(['src/cli/modules/project.js']);
   expect(naming(/elkjs|org\.eclipse\.elk/)).toEqual(['src/machine-formats/diagram/layout.js']);
-  expect(naming(/from "[^"]*\/(layout|draw)\.js"|from '[^']*\/(layout|draw)\.js'/).sort()).toEqual([
+  const importers = naming(/from "[^"]*\/(layout|draw)\.js"|from '[^']*\/(layout|draw)\.js'/);
+  expect(importers.filter((name) => !name.startsWith('src/inspector/page/')).sort()).toEqual([
     'src/machine-formats/diagram/draw.js',
-    'src/machine-formats/diagram/fit.js',
     'src/machine-formats/diagram/thread.js',
   ]);
 });

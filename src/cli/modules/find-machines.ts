@@ -32,7 +32,7 @@ interface Machine {
   readonly options?: object;
 }
 
-const isOfVersion4 = (value: unknown): boolean => fieldsOf(value)['__xstatenode'] === true;
+const isOfVersion4 = (value: unknown): boolean => fieldsOf(value)['__xstatenode'] === true && !isMachine(value);
 const isAnyMachine = (value: unknown): value is Machine =>
   value instanceof SourceMachine || isMachine(value) || isOfVersion4(value);
 
@@ -160,19 +160,20 @@ function describe(machine: Machine, why: string, file: string, place?: Place, so
   };
   const outline = outlineOf(() => {
     const { config, unknown, mistakes, whyVersion4 } = new SourceConfig(machine.config, circumstances);
+    const written = isRead ? undefined : source && new SourceConfig(source.config, circumstances);
     provenance = {
       ...provenance,
       unknown: [...new Set(unknown.map((each) => `${each.text} (${placeText(each.place)})`))],
       assumptions: circumstances.assumptions,
-      mistakes,
+      // Only the source knows the line of each.
+      mistakes: written?.mistakes.length === mistakes.length ? written.mistakes : mistakes,
       ...(whyVersion4 !== undefined && { whyVersion4 }),
     };
     const actions = fieldsOf(fieldsOf(machine.implementations ?? machine.options)['actions']);
     const upgraded = () => Object.fromEntries(Object.entries(actions).map(([key, each]) => [key, upgradeAction(each)]));
     const definition = definitionOf(config, { actions: whyVersion4 === undefined ? actions : upgraded() });
     copyMeta(definition.config, config, ['unknown', 'assumptions', 'mistakes']);
-    const written = isRead ? config : source && new SourceConfig(source.config, circumstances).config;
-    if (written) copyMeta(definition.config, written, ['place']);
+    if (place !== undefined) copyMeta(definition.config, written?.config ?? config, ['place']);
     return definition;
   });
   return { outline, provenance };

@@ -62,25 +62,25 @@ export class Scope {
     // A value may share one part many times over, which must not be copied as often.
     const copies = new Map<unknown, unknown>();
     let mayHappen: boolean | undefined;
-    const visit = (value: unknown, path: readonly string[]): unknown => {
-      if (path[0] !== ANY_DEPTH) return copy(value, path);
-      return copies.get(value) ?? copies.set(value, copy(value, path)).get(value);
+    const visit = (value: unknown, path: readonly string[], isInMarked = false): unknown => {
+      if (path[0] !== ANY_DEPTH) return copy(value, path, false);
+      return copies.get(value) ?? copies.set(value, copy(value, path, isInMarked)).get(value);
     };
-    const copy = (value: unknown, path: readonly string[]): unknown => {
+    const copy = (value: unknown, path: readonly string[], isInMarked: boolean): unknown => {
       const origin = originOf(value);
       if (path.length === 0) return origin ? visit(value, [ANY_DEPTH]) : typeof value === 'function' ? value : gap;
       const isData = Array.isArray(value) || Object.getPrototypeOf(value ?? 0) === null;
       if (!isData || !(mayHappen ??= withAssumptions(() => this.#mayHappen(mutation))[0])) return value;
       const partAt = (key: string): unknown => {
         const isReached = path[0] === key || (leadsThrough(path, key) && below(path).length > 0);
-        return isReached ? visit(fieldsOf(value)[key], below(path)) : fieldsOf(value)[key];
+        return isReached ? visit(fieldsOf(value)[key], below(path), path.length === 1) : fieldsOf(value)[key];
       };
       if (Array.isArray(value)) {
         const elements = value.map((_, index) => partAt(String(index)));
         if (path.length > 1) return elements;
         if (path[0] !== ANY_DEPTH) return gap;
         // Within an object, the gap of that object already says that the list may differ.
-        return value === whole || path !== mutation.path ? [...elements, gap] : elements;
+        return isInMarked ? elements : [...elements, gap];
       }
       const keys = Object.keys(fieldsOf(value));
       // The exports of a module are worked out only when they are read.

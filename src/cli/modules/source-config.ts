@@ -197,7 +197,7 @@ const targetText = (target: unknown): unknown =>
  *  has made gets those of the state around it. */
 export function copyMeta(target: unknown, source: unknown, keys: readonly string[], outer: unknown = {}): void {
   const [to, from] = [target as Fields, fieldsOf(source)];
-  const meta = from['meta'] ?? { place: fieldsOf(outer)['place'] };
+  const meta = { place: fieldsOf(outer)['place'], ...fieldsOf(from['meta']) };
   const copied = keys.map((key) => [key, fieldsOf(meta)[key]] as const).filter(([, each]) => listOf(each).length > 0);
   to['meta'] = { ...fieldsOf(to['meta']), ...Object.fromEntries(copied) };
   const copyAll = (targets: unknown, sources: unknown): void =>

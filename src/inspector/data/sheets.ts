@@ -15,6 +15,8 @@ export interface StateSheet {
   readonly spec: readonly string[];
   readonly isFinal: boolean;
   readonly isInitial: boolean;
+  /** Classes that a drawing gives a state of a user's machine, such as `region` or `unreachable`. */
+  readonly marks?: readonly string[];
   /** `FILE:LINE`, of a user's machine. */
   readonly place?: string;
 }
@@ -27,6 +29,8 @@ export interface TransitionSheet {
   readonly event: string;
   /** Absent when the machine stays where it is. */
   readonly target?: string;
+  /** The targets after the first, in other parallel regions. */
+  readonly moreTargets?: readonly string[];
   readonly guard?: string;
   readonly effects: readonly string[];
   readonly spec: readonly string[];

@@ -1,7 +1,6 @@
 /** What the page asks about the user's machines, and for drawings that are made while the inspector runs. @module */
 import type { AnyStateMachine } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
-import { isArrangement } from '../../machine-formats/diagram/arrangement.ts';
 import { collapse } from '../../machine-formats/diagram/collapse.ts';
 import { DiagramError, Renderer } from '../../machine-formats/diagram/renderer.ts';
 import { modelOf, rootId } from '../../machine-formats/model.ts';
@@ -58,18 +57,15 @@ export class OwnMachines {
 
   /** Draws a machine.
    *  @param address the name of a machine of Waystate, or `own/` and that of the user's
-   *  @param params `collapse`: ids of states; `arrangement`; or `fit=WIDTHxHEIGHT` in pixels, to have both chosen
+   *  @param params `collapse`: ids of states
    *  @throws (rejects) DiagramError if there is no such machine, or it can't be drawn */
   async drawing(address: string, params: URLSearchParams): Promise<string> {
     const [model, version] = this.#modelAt(address);
     const collapsed = params.getAll('collapse').sort();
-    const arrangement = params.get('arrangement') ?? '';
-    const arranged = isArrangement(arrangement) && { arrangement };
-    const [, width, height] = /^([1-9]\d{1,4})x([1-9]\d{1,4})$/.exec(params.get('fit') ?? '') ?? [];
-    const frame = width === undefined ? undefined : { width: Number(width), height: Number(height) };
-    const key = JSON.stringify([address, version, collapsed, arranged, frame]);
-    const draw = () => this.#renderer.svgOf({ ...collapse(model, new Set(collapsed)), ...arranged }, frame);
-    const drawing = this.#drawings.get(key) ?? draw();
+    const key = JSON.stringify([address, version, collapsed]);
+    const drawing = this.#drawings.get(key) ?? this.#renderer.svgOf(collapse(model, new Set(collapsed)));
+    // A layout that has timed out on a busy computer may succeed the next time.
+    drawing.catch(() => this.#drawings.delete(key));
     this.#drawings.delete(key);
     this.#drawings.set(key, drawing);
     if (this.#drawings.size > keptDrawings) this.#drawings.delete(this.#drawings.keys().next().value ?? '');

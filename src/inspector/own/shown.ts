@@ -66,14 +66,16 @@ export function sheetOf(name: string, { about, spec, states, transitions }: Mach
     states: states.map((state) => ({
       ...stateSheetOf(state),
       description: [state.description, (state.notes ?? []).join('; ')].filter((text) => text !== '').join(' · '),
+      marks: [state.kind, ...(state.marks ?? [])],
       ...(state.place !== undefined && { place: state.place }),
     })),
     transitions: transitions.map(
-      ({ id, source, event, target, guard, effects, spec: cited, place, branch, isReentering }) => ({
+      ({ id, source, event, target, moreTargets, guard, effects, spec: cited, place, branch, isReentering }) => ({
         id,
         source,
         event,
         ...(target !== undefined && { target }),
+        ...(moreTargets && { moreTargets }),
         ...(guard !== undefined && { guard }),
         effects,
         spec: sections(cited),

@@ -19,7 +19,6 @@ export function draw({ model, width, height, states, edges, starts }: Layout): s
   return [
     tag('svg', {
       xmlns: 'http://www.w3.org/2000/svg', class: 'machine', 'data-machine': name, width, height, viewBox: `0 0 ${width} ${height}`,
-      ...(model.arrangement && { 'data-arrangement': model.arrangement }),
       role: 'graphics-document document', 'aria-roledescription': 'state diagram',
       'aria-labelledby': `machine-${id}-title`, 'aria-describedby': `machine-${id}-desc`,
     }),

@@ -3,7 +3,6 @@
  *  state as it is stands in a list inside the state. @module */
 import Elk from 'elkjs/lib/elk.bundled.js';
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from 'elkjs/lib/elk-api.js';
-import { Arrangement } from './arrangement.ts';
 import { options, plainOptions, quickOptions } from './elk-options.ts';
 import { blockOf, faces } from './label.ts';
 import type { Block } from './label.ts';
@@ -76,8 +75,7 @@ const LARGE = 120;
 
 /** Computes the places; the same machine always has the same. */
 export async function layoutOf(whole: MachineModel): Promise<Layout> {
-  const arrangement = new Arrangement(withoutLongEdges(whole));
-  const { model } = arrangement;
+  const model = withoutLongEdges(whole);
   const stays = Map.groupBy(model.transitions.filter(isStay), ({ source }) => source);
   const plates = new Map(model.states.map((state) => [state.id, plateOf(state, stays.get(state.id) ?? [])]));
   const most = model.states.length < MANY_STATES ? MOST_ON_EDGE.few : MOST_ON_EDGE.many;
@@ -86,7 +84,7 @@ export async function layoutOf(whole: MachineModel): Promise<Layout> {
   // A state whose text an edge crosses gets a column for the text, beside its inner states.
   const beside = new Set<string>();
   for (;;) {
-    const layout = await placed({ model, arrangement, plates, groups, beside }, choices);
+    const layout = await placed({ model, plates, groups, beside }, choices);
     const ways = [...layout.edges, ...layout.starts].map(({ points }) => points);
     const crossed = layout.states
       .filter(({ state, hasChildren }) => hasChildren && !beside.has(state.id))
@@ -99,7 +97,6 @@ export async function layoutOf(whole: MachineModel): Promise<Layout> {
 /** What is to be placed. */
 interface Parts {
   readonly model: MachineModel;
-  readonly arrangement: Arrangement;
   readonly plates: ReadonlyMap<string, Plate>;
   readonly groups: readonly Group[];
   /** The states whose text stands beside their inner states, not above them. */
@@ -110,25 +107,19 @@ type Options = Readonly<Record<string, string>>;
 
 /** Runs ELK. Some of its optional steps throw on some nested graphs: then the next options are tried. */
 async function laidOut(parts: Parts, [layoutOptions = {}, ...others]: readonly Options[]): Promise<ElkNode> {
-  const { model, arrangement, groups } = parts;
+  const { model, groups } = parts;
   const inline = { 'elk.edgeLabels.inline': 'true', 'elk.edgeLabels.placement': 'CENTER' };
   const edges = [
     ...model.states.filter(({ isInitial }) => isInitial)
-      .map(({ id }) => ({ owner: arrangement.ownerOf(id), id: `start:${id}`, sources: [dotOf(id)], targets: [nodeOf(id)] })),
+      .map(({ id }) => ({ id: `start:${id}`, sources: [dotOf(id)], targets: [nodeOf(id)] })),
     ...groups.map(({ source, target, isReversed, block: { width, height } }, index) => ({
-      owner: arrangement.ownerOf(source),
       id: `edge:${index}`,
       sources: [nodeOf(isReversed ? target : source)], targets: [nodeOf(isReversed ? source : target)],
       labels: [{ text: 'label', width: width + 2 * MARGIN, height: height + 2 * MARGIN, layoutOptions: inline }],
     })),
   ];
-  const owned = Map.groupBy(edges, ({ owner }) => owner);
-  const insideOf = (id: string | undefined) => ({
-    layoutOptions: arrangement.optionsOf(id, layoutOptions),
-    edges: owned.get(id) ?? [],
-  });
   const levels = Map.groupBy(model.states, ({ parent }) => parent);
-  const graph: ElkNode = { id: 'machine', ...insideOf(undefined), children: levelOf(levels, undefined, parts, insideOf) };
+  const graph: ElkNode = { id: 'machine', layoutOptions, edges, children: levelOf(levels, undefined, parts) };
   try {
     return await new Elk.default().layout(graph);
   } catch (error) {
@@ -201,22 +192,18 @@ export function crosses(way: readonly ElkPoint[], box: Box): boolean {
 }
 
 type Levels = ReadonlyMap<string | undefined, readonly MachineState[]>;
-type InsideOf = (id: string) => { readonly layoutOptions: Options; readonly edges: ElkExtendedEdge[] };
 
 /** The nodes of one level, with the dot where it begins. */
-function levelOf(levels: Levels, parent: string | undefined, parts: Parts, insideOf: InsideOf): ElkNode[] {
+function levelOf(levels: Levels, parent: string | undefined, parts: Parts): ElkNode[] {
   return (levels.get(parent) ?? []).flatMap((state) => {
     const { least } = known(parts.plates, state.id);
     const dot = state.isInitial ? [{ id: dotOf(state.id), width: DOT, height: DOT }] : [];
     if (!levels.has(state.id)) return [...dot, { id: nodeOf(state.id), ...least }];
     const left = parts.beside.has(state.id) ? least.width : 20;
-    const { layoutOptions, edges } = insideOf(state.id);
     return [...dot, {
       id: nodeOf(state.id),
-      children: levelOf(levels, state.id, parts, insideOf),
-      edges,
+      children: levelOf(levels, state.id, parts),
       layoutOptions: {
-        ...layoutOptions,
         'elk.padding': `[top=${least.height + 6},left=${left},bottom=20,right=20]`,
         'elk.nodeSize.constraints': 'MINIMUM_SIZE',
         'elk.nodeSize.minimum': `(${least.width},${least.height})`,

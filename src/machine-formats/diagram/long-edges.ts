@@ -2,12 +2,9 @@
  *  crosses, so a transition from each of n states back to the first costs n². The longest such edges become lines in
  *  their source states: `RESET → idle`. @module */
 import type { MachineModel, MachineTransition } from '../model.ts';
-import { listed } from './arrangement.ts';
 
 /** How many layers all edges of a machine may cross together. */
 const budget = 1_000;
-/** Where layers are wrapped into rows, a longer edge would run through every row between its ends. */
-const tooLongWrapped = 3;
 
 /** The model with its longest transitions listed and not drawn, if its edges exceed the budget. */
 export function withoutLongEdges(model: MachineModel): MachineModel {
@@ -15,9 +12,13 @@ export function withoutLongEdges(model: MachineModel): MachineModel {
   const lengths = [...crossings.values()].sort((a, b) => a - b);
   let sum = 0;
   const tooLong = lengths.find((length) => (sum += length) > budget) ?? Infinity;
-  const longest = Math.min(tooLong, model.arrangement?.startsWith('wrap') === true ? tooLongWrapped : Infinity);
-  const transitions = model.transitions.map((each) => ((crossings.get(each) ?? 0) < longest ? each : listed(each)));
+  const transitions = model.transitions.map((each) => ((crossings.get(each) ?? 0) < tooLong ? each : listed(each)));
   return { ...model, transitions };
+}
+
+function listed(transition: MachineTransition): MachineTransition {
+  const { target, moreTargets = [], effects } = transition;
+  return { ...transition, isListed: true, effects: [`→ ${[target, ...moreTargets].join(', ')}`, ...effects] };
 }
 
 /** Estimates how many layers each transition crosses. Each level of the machine has layers of its own, in which a state

@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { MachineModel } from '../model.ts';
-import type { Frame } from './fit.ts';
 
 /** A machine can't be drawn; the message is for the user. */
 export class DiagramError extends Error {}
@@ -20,16 +19,15 @@ export class Renderer {
   #last: Promise<unknown> = Promise.resolve();
   #idle: NodeJS.Timeout | undefined;
 
-  /** @param frame the drawing is to fit this, if need be with states collapsed
-   *  @returns a whole SVG file
+  /** @returns a whole SVG file
    *  @throws (rejects) DiagramError if the layout fails or exceeds its limits */
-  svgOf(model: MachineModel, frame?: Frame): Promise<string> {
-    const drawn = this.#last.then(() => this.#draw(model, frame));
+  svgOf(model: MachineModel): Promise<string> {
+    const drawn = this.#last.then(() => this.#draw(model));
     this.#last = drawn.catch(() => {});
     return drawn;
   }
 
-  async #draw(model: MachineModel, frame: Frame | undefined): Promise<string> {
+  async #draw(model: MachineModel): Promise<string> {
     clearTimeout(this.#idle);
     const file = new URL(`./thread${extname(import.meta.url)}`, import.meta.url);
     // Without execArgv the thread would repeat the options of the process, such as --input-type or --import.
@@ -37,7 +35,7 @@ export class Renderer {
     const signal = AbortSignal.timeout(times.layoutMs);
     thread.ref();
     try {
-      thread.postMessage([model, frame]);
+      thread.postMessage(model);
       const [svg] = (await once(thread, 'message', { signal })) as [string];
       this.#idle = setTimeout(() => this.#stop(), times.idleMs).unref();
       return svg;

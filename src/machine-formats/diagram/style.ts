@@ -79,7 +79,18 @@ const furtherRules = `.machine .parallel>.box{fill:var(--hue);fill-opacity:.05;s
 .machine .unreachable,.machine .dead-end{--hue:${hues.orange.light}}
 .machine .reentering>.row{fill-opacity:.07;stroke:var(--hue);stroke-width:1}
 .machine .unknown{--hue:${hues.purple.light}}
+.machine .mistaken{--hue:${hues.vermilion.dark}}
 .machine .unknown>.box,.machine .unreachable>.box{stroke-dasharray:2 3}
+`;
+
+/** For the overview that a page draws, and for the arrows that leave a chosen state. */
+const pageRules = `.machine.overview .name{font-size:12px;text-rendering:geometricPrecision}
+.machine.overview{--line:var(--muted)}
+.machine.overview .way{stroke-width:1.1}
+.machine .hit{fill:none;stroke:transparent;stroke-width:7}
+.machine.overview .transition+.transition{pointer-events:none}
+.machine.overview .edge:is(:hover,:has(.lit))>.way,.machine .edge.outgoing>.way{stroke:var(--hue);stroke-width:2.6}
+.machine.overview .edge:hover>.head,.machine .outgoing>.head{fill:var(--hue)}
 `;
 
 const sheet = (lightHues: string, darkHues: string): string =>
@@ -95,5 +106,5 @@ export function styleOf(name: string, hasMarks: boolean): string {
 export function styleSheet(): string {
   const each = (mode: keyof Hue): string => Object.entries(hueOf).map(([name, hue]) => `\n.machine[data-machine="${name}"]{--hue:${hues[hue][mode]}}`).join('');
   const others = (mode: keyof Hue): string => `\n.machine{--hue:${hues.blue[mode]}}`;
-  return sheet(others('light') + each('light'), others('dark') + each('dark')) + furtherRules;
+  return sheet(others('light') + each('light'), others('dark') + each('dark')) + furtherRules + pageRules;
 }

@@ -2,12 +2,9 @@
 import { parentPort } from 'node:worker_threads';
 import type { MachineModel } from '../model.ts';
 import { draw } from './draw.ts';
-import { fittedLayoutOf } from './fit.ts';
-import type { Frame } from './fit.ts';
 import { layoutOf } from './layout.ts';
 
 // A failure is an unhandled rejection, which ends the thread with an `error` event.
-parentPort?.on('message', ([model, frame]: [MachineModel, Frame | undefined]) => {
-  const placed = frame === undefined ? layoutOf(model) : fittedLayoutOf(model, frame);
-  void placed.then((layout) => parentPort?.postMessage(draw(layout)));
+parentPort?.on('message', (model: MachineModel) => {
+  void layoutOf(model).then((layout) => parentPort?.postMessage(draw(layout)));
 });

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { exportOwn } from '../../../src/cli/commands/export.ts';
 import { inspect } from '../../../src/cli/commands/inspect.ts';
 import { ModuleFile } from '../../../src/cli/modules/module-file.ts';
 import type { OwnMachine } from '../../../src/inspector/own/listing.ts';
@@ -30,7 +31,7 @@ test.each([
     'a.ts',
     `${head}import { Name } from './name.js';
     export const m = createMachine({ id: Name.Idle });`,
-    ['m'],
+    ['idle'],
   ],
   [
     'a byte order mark and CRLF',
@@ -54,10 +55,9 @@ test.each([
 });
 
 test.each([
-  ['no machine', 'e.ts', 'export const one = 1;', 'has no XState 5 machine'],
+  ['no machine', 'e.ts', 'export const one = 1;', 'has no XState machine'],
   ['a syntax error', 'f.ts', '\nexport const = ;', /SyntaxError.*f\.ts:2/],
   ['an exit', 'i.mjs', 'process.exit(3);', 'exit code 3'],
-  ['a target that is none', 'j.ts', `${head}createMachine({ on: { GO: '.nowhere' } });`, /nowhere.*j\.ts:2/],
 ])('a module with %s ends with 2 and the cause', async (_, name, text, cause) => {
   const outcome = await inspect(written(name, text), { port: 0, print: () => {}, signals: new EventEmitter() });
   expect(outcome).toEqual({ exitCode: 2, complaint: expect.stringMatching(cause) });
@@ -77,9 +77,9 @@ describe('an application', () => {
   for (const [name, text] of Object.entries(application)) written(`app/${name}`, text);
 
   test.each([
-    ['unexported.ts', ['hidden, run: off on']],
+    ['unexported.ts', ['lamp, run: off on']],
     ['factory.ts', ['makeWizard, source: (root) ask cancelled']],
-    ['component.tsx', ['Lamp, source: off on']],
+    ['component.tsx', ['lamp, source: off on']],
     ['types.ts', ['order, run: cart paid']],
     ['assets.ts', ['timed, run: waiting late']],
     ['parent.ts', ['parent, run: busy done', 'child, run: a b']],
@@ -92,7 +92,18 @@ describe('an application', () => {
 
   test('the folder has each machine once, and only the file runs whose source is not enough', async () => {
     const machines = await read('app');
-    const names = ['timed', 'child', 'Lamp', 'makeWizard', 'pager', 'page', 'parent', 'order', 'hidden', 'lamp'];
+    const names = [
+      'timed',
+      'child',
+      'lamp',
+      'makeWizard',
+      'pager',
+      'page',
+      'parent',
+      'order',
+      'lamp(hidden)',
+      'lamp(Lamp)',
+    ];
     expect([...machines.keys()]).toEqual(names);
     expect(summaryOf(machines).filter((line) => line.includes('run:'))).toEqual(['pager, run: page1 page2 page3']);
     expect([...machines.values()].flatMap(({ findings }) => findings)).toEqual([]);
@@ -142,6 +153,29 @@ test('with run: false nothing runs, whatever the source tries, and endless code 
   );
   for (const path of ['wary/a.ts', 'wary']) expect((await read(path, { run: false })).size).toBe(1);
   expect(existsSync(join(directory, 'ran'))).toBe(false);
+});
+
+test('a run that fails at a wrong target still gives what its loop has built, as XState 5', async () => {
+  const loop = "const states = {}; for (const key of 'ab') states[key] = { on: { GO: key === 'a' ? 'b' : 'c' } };";
+  written('wrong.ts', `${head}${loop}\nexport const m = createMachine({ initial: 'a', states });`);
+  const { model, provenance } = (await read('wrong.ts')).get('m') ?? {};
+  expect(model?.transitions.map(({ target, effects }) => target ?? effects)).toEqual(['b', ['→ c (no such state)']]);
+  expect(provenance?.mistakes).toEqual([expect.stringMatching(/^in b, GO leads nowhere.*wrong\.ts:3/)]);
+  expect(provenance?.whyVersion4).toBeUndefined();
+});
+
+test('machines are named by id or class, those of tests come last, and each exports to Mermaid', async () => {
+  const made = (name: string, config: string) => `class ${name} { build() { return createMachine(${config}); } }`;
+  written('named/__tests__/a.ts', head + made('Fake', "{ id: 'washer' }"));
+  written('named/b.ts', `${head}${made('Washer', "{ id: 'washer' }")}\n${made('Dryer', '{}')}`);
+  const bell = "{ id: 'bell', initial: 'a', states: { a: { on: { PULL: 'b' } }, b: {} } }";
+  written('named/c.ts', `import { Machine } from 'xstate';\nexport const bellMachine = Machine(${bell});`);
+  expect([...(await read('named')).keys()]).toEqual(['washer', 'Dryer', 'bell', 'washer(Fake)']);
+  const out = join(directory, 'out');
+  const exported = (format: string) =>
+    exportOwn(join(directory, 'named'), { format: [format], machine: ['bell'], out }, () => {});
+  expect([(await exported('mermaid')).exitCode, (await exported('scxml')).exitCode]).toEqual([0, 2]);
+  expect(readFileSync(join(out, 'bellMachine.mmd'), 'utf8')).toBe('stateDiagram-v2\n  [*] --> a\n  a --> b : PULL\n');
 });
 
 test('a file that ends its process is read from its source', async () => {

@@ -5,7 +5,7 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { matrixOf } from '../../../src/inspector/data/matrix.ts';
 import { isWhole } from '../../effort.ts';
-import { browsing, isInstalled } from './browsing.ts';
+import { browsing, isInstalled, showDetails } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';
 
 describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the machines in a browser (skipped: Debian\'s chromium is not installed)', () => {
@@ -27,6 +27,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
 
   test('a transition that is clicked shows its guard, its effects, and the text of its section beside the diagram', async () => {
     const page = await opened('#/machines/route');
+    await showDetails(page);
     await page.locator('[data-transition="draining/answer.settled/0"] .event').click();
     await details(page).getByText('isLast').waitFor();
     await details(page).getByText('closeRoute').waitFor();
@@ -76,6 +77,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     for (const { name } of catalogue) {
       await go(page, `#/machines/${name}`);
       await page.locator(`.diagram svg[data-machine="${name}"]`).waitFor();
+      await showDetails(page);
       expect(await page.evaluate(`[...document.querySelectorAll('.diagram text')].filter((text) => {
         const around = text.closest('.edge')?.querySelector('.plate') ?? text.closest('.state').querySelector('.box');
         const [inner, outer] = [text, around].map((each) => each.getBBox());
@@ -101,7 +103,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
 
   test('a diagram is walked through by the keyboard', async () => {
     const page = await opened('#/machines/route');
-    await page.locator('.diagram [data-state="open"]').waitFor();
+    await showDetails(page);
     expect(await page.locator('.diagram [tabindex="0"]').count()).toBe(1);
     await page.locator('.diagram [tabindex="0"]').focus();
     await page.keyboard.press('Enter');

@@ -4,15 +4,25 @@ import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createMachine } from 'xstate';
+import { catalogue } from '../../../machines/catalogue.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
 import type { Inspector } from '../../../src/inspector/server.ts';
 import { call } from '../own/applications.ts';
 import * as shapes from '../own/shapes.ts';
-import { browsing, isInstalled } from './browsing.ts';
+import { browsing, isInstalled, showDetails } from './browsing.ts';
 
 const states = Object.fromEntries(Array.from({ length: 1_200 }, (_, n) => [`s${n}`, {}]));
 const huge = createMachine({ initial: 's0', states });
 const slow = createMachine({ initial: 'a', states: { a: { after: { slow: 'b' } }, b: {} } }, { delays: { slow: 9 } });
+
+/** The names that are too small, or outside their box, the frame or the window. */
+const unreadable = `[...document.querySelectorAll('.diagram .name')].filter((name) => {
+  const { left, right, top, bottom } = name.getBoundingClientRect();
+  const isCut = [name.closest('.diagram'), name.parentNode.querySelector('.box')]
+    .map((each) => each.getBoundingClientRect())
+    .some((outer) => left < outer.left || right > outer.right || top < outer.top || bottom > outer.bottom);
+  return isCut || bottom > innerHeight || parseFloat(getComputedStyle(name).fontSize) * name.getScreenCTM().a < 11;
+}).map((name) => name.textContent)`;
 
 describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : ' (skipped: no Chromium)'}`, () => {
   let inspector: Inspector;
@@ -40,6 +50,8 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
   test('a diagram is zoomed and panned by buttons, mouse and keyboard', async () => {
     const page = await opened('#/machines/own/player');
     await state(page, 'off').waitFor();
+    await click(page, 'Zoom in');
+    await page.locator('.diagram .event').first().waitFor();
     const first = await width(page);
     await click(page, 'Zoom in');
     expect(await width(page)).toBeGreaterThan(first * 1.2);
@@ -60,6 +72,7 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
     await page.keyboard.up('Control');
     await expect.poll(() => width(page)).toBeLessThan(zoomed);
     await click(page, 'Fit the whole diagram');
+    await page.locator('.overview').waitFor();
     expect(await page.evaluate("((f) => f.scrollHeight - f.clientHeight)(document.querySelector('.diagram'))")).toBe(0);
     expect(complaints).toEqual([]);
   });
@@ -74,7 +87,7 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
       await click(page, `Collapse ${outer}`);
       await state(page, inner).waitFor({ state: 'detached' });
       const [download] = await Promise.all([page.waitForEvent('download'), click(page, 'Save SVG')]);
-      expect(readFileSync(await download.path(), 'utf8')).toMatch(/^<svg [^]*<style>[^]*states inside[^]*<\/svg>\n$/);
+      expect(readFileSync(await download.path(), 'utf8')).toMatch(/^<svg [^]*<style>[^]*\d inside[^]*<\/svg>\n$/);
       await state(page, outer).focus();
       await page.keyboard.press('c');
       await state(page, inner).waitFor();
@@ -93,10 +106,38 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
     expect(complaints).toEqual([]);
   });
 
+  test.each([1440, 390])('each overview has all its names in view, at 11 pixels or more: %i', async (wide) => {
+    const page = await opened('#/machines', { viewport: { width: wide, height: 900 } });
+    for (const name of ['own/large', 'own/call', 'own/names', ...catalogue.map((entry) => entry.name)]) {
+      await page.evaluate(`location.hash = '#/machines/${name}'`);
+      await page.locator(`.overview[data-machine="${name.replace('own/', '')}"][data-omitted="0"]`).waitFor();
+      expect(await page.evaluate(unreadable), name).toEqual([]);
+    }
+    expect(complaints).toEqual([]);
+  });
+
+  test('an arrow names all its transitions, zooming out returns to the overview, and that follows the window', async () => {
+    const page = await opened('#/machines/route');
+    await page.locator('.overview [data-from="draining"][data-to="closed"] > .head').click({ force: true });
+    await page.locator('.details').getByText('Also on this arrow').waitFor();
+    await page.keyboard.press('+');
+    await page.locator('.diagram .lit .event').waitFor();
+    for (const key of '--------') await page.keyboard.press(key);
+    await page.locator('.overview .transition.lit').waitFor();
+    await page.setViewportSize({ width: 390, height: 900 });
+    await expect.poll(() => width(page), { timeout: 20_000 }).toBeLessThan(390);
+  });
+
+  test('the address of a hidden state opens the states around it', async () => {
+    const page = await opened('#/machines/own/large/stage19.step8');
+    await page.locator('.overview [data-state="stage19.step8"].lit').waitFor();
+  });
+
   test('names are text, never markup', async () => {
     const page = await opened('#/machines/own/names');
     await page.locator('.diagram .name', { hasText: '<script>alert("&")</script>' }).click();
     await page.locator('.details h2', { hasText: '<script>alert("&")</script>' }).waitFor();
+    await showDetails(page);
     await page.locator('.diagram .event', { hasText: '<img src=x onerror=alert(1)>' }).waitFor();
     expect(await page.locator('main :is(img, script, i)').count()).toBe(0);
     expect(complaints).toEqual([]);

@@ -21,6 +21,13 @@ export interface Browsing {
   picture(page: Page, name: string): Promise<void>;
 }
 
+/** Turns the overview of a machine into its detailed drawing. */
+export async function showDetails(page: Page): Promise<void> {
+  await page.locator('.diagram .overview').waitFor();
+  await page.getByRole('button', { name: 'Details', exact: true }).click();
+  await page.locator('.diagram svg:not(.overview)').waitFor();
+}
+
 /** Starts a browser before the tests that surround the call, and closes each page after its test. */
 export function browsing(): Browsing {
   let browser: Browser;

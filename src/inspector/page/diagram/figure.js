@@ -1,53 +1,63 @@
-/** The diagram of a machine, wherever the page shows one: with pan and zoom, states that collapse, the active states
- *  and the last transition, and a button that saves it. Not here: the drawing, which the server makes. @module */
+/** The diagram of a machine, wherever the page shows one. It opens as an overview, which the page draws; zooming in
+ *  leads to the details, which the server draws. Both have states that collapse, and show the active states and the
+ *  last transition. @module */
 import { h, setText } from '../shared/dom.js';
+import { ownDetails } from '../shared/own.js';
 import { canShare, fileName, save } from '../shared/share.js';
-import { drawingText, light, svgOf } from '../shared/sheets.js';
+import { drawingStyle, drawingText, light, machines, svgOf } from '../shared/sheets.js';
+import { addCollapseButtons } from './collapse-buttons.js';
+import { drawOverview, svgPart, transitionText } from './overview/drawing.js';
 import { viewportOf } from './viewport.js';
 import { walkable } from './walkable.js';
 
+/** @import { MachineSheet } from '../../data/sheets.ts' */
+
 /** Shift and an arrow key pan by these pixels. @type {Readonly<Record<string, readonly [number, number]>>} */
 const pans = { ArrowLeft: [-80, 0], ArrowRight: [80, 0], ArrowUp: [0, -80], ArrowDown: [0, 80] };
-const help = 'Drag or Shift+arrows: pan. Ctrl+wheel, + or −: zoom. 0: fit. Arrows: move. C: collapse a state.';
+const help = 'Select a state or an arrow, or zoom in, for events, guards and actions.';
 
 /** Makes the figure.
  *  @param {string} machine the name of one of Waystate's, or `own/` and that of the user's
- *  @param {(id: string) => void} [choose] told of the state or transition that was clicked
- *  @param {{ readonly isFitted?: boolean }} [options] `isFitted`: it opens with all of the machine in view, and with
- *  the focus */
-export function diagramFigure(machine, choose = () => {}, { isFitted = false } = {}) {
-  /** @type {Set<string>} */
-  const collapsed = new Set();
-  /** What the server has chosen for the first drawing stays for the next. */
-  let arrangement = '';
-  /** The drawing as a file, and in the page. @type {{ text: string, svg: SVGElement, walk: Walk } | undefined} */
+ *  @param {(id: string, merged: readonly string[]) => void} [choose] told of the state or transition that was clicked,
+ *  and of all transitions that share its arrow
+ *  @param {{ readonly isMain?: boolean }} [options] `isMain`: the page is about this diagram, and explains what is
+ *  chosen. The diagram then ends within the window, and takes the focus. */
+export function diagramFigure(machine, choose = () => {}, { isMain = false } = {}) {
+  /** Whether a state is open, for those that the user has decided. @type {Map<string, boolean>} */
+  const choices = new Map();
+  let isDetailed = false;
+  /** @type {MachineSheet | undefined} */
+  let sheet;
+  /** @type {{ file: () => string, svg: SVGElement, walk: ReturnType<typeof walkable> } | undefined} */
   let drawn;
-  /** @typedef {ReturnType<typeof walkable>} Walk */
   /** Marks what is active or chosen. @type {(isRevealed: boolean) => void} */
   let mark = () => {};
   /** Counts the requests, so that a late answer is not shown. */
   let turn = 0;
 
   const frame = h('figure.diagram', {});
-  const viewport = viewportOf(frame);
+  const viewport = viewportOf(frame, { isMain, setDetailed, onResize: () => isDetailed || load() });
   const status = h('p.hint', { role: 'status' }, 'Drawing…');
+  const caption = h('ul.diagram-caption', { 'aria-label': 'Transitions', hidden: isMain });
   const tool = (/** @type {string} */ text, /** @type {string} */ label, /** @type {() => void} */ click) =>
     h('button', { type: 'button', 'aria-label': label, title: label, click }, text);
+  const details = tool('Details', 'Details', () => setDetailed(!isDetailed, viewport.stateInFocus()));
   const expand = tool('Expand all', 'Expand all states', () => {
-    collapsed.clear();
-    load().then(viewport.fit);
+    for (const { path } of sheet?.states ?? []) choices.set(path, true);
+    load();
   });
   const tools = h(
     'div.diagram-tools',
-    { hidden: true },
+    {},
     tool('−', 'Zoom out', viewport.zoomOut),
     tool('+', 'Zoom in', viewport.zoomIn),
-    tool('Fit', 'Fit the whole diagram', viewport.fit),
+    tool('Fit', 'Fit the whole diagram', () => setDetailed(false)),
+    details,
     expand,
     tool('Save SVG', 'Save SVG', saveFile),
     h('small', {}, help),
   );
-  const element = h('div.diagram-view', { keydown: onKey }, tools, status, frame);
+  const element = h('div.diagram-view', { keydown: onKey }, tools, frame, status, caption);
   load();
 
   return {
@@ -62,6 +72,7 @@ export function diagramFigure(machine, choose = () => {}, { isFitted = false } =
         for (const each of drawn.svg.querySelectorAll('[data-transition]')) {
           each.classList.toggle('lit', transitions.includes(each.getAttribute('data-transition') ?? ''));
         }
+        explain(transitions);
         // The frame stays where it is while somebody explores it.
         const isExplored = frame.matches(':hover') && frame.hasAttribute('data-is-live');
         if (isRevealed && !isExplored) viewport.reveal(drawn.svg.querySelector('.state.lit, .collapsed.around'));
@@ -72,72 +83,102 @@ export function diagramFigure(machine, choose = () => {}, { isFitted = false } =
     setLive: () => frame.toggleAttribute('data-is-live', true),
     /** Lights one state or transition.
      *  @param {string} id
-     *  @param {boolean} isShown whether to scroll to it */
+     *  @param {boolean} isShown whether to scroll to it, and to expand the states that hide it */
     showChosen(id, isShown) {
-      mark = (isRevealed) => drawn?.walk.light(id, isRevealed && id !== '');
+      mark = (isRevealed) => {
+        const isDrawn = drawn?.walk.light(id, isRevealed && id !== '');
+        if (isDrawn === false && isRevealed && openAround(id)) load();
+      };
       mark(isShown);
     },
   };
 
-  /** @param {string} [toggled] the state that was collapsed or expanded */
-  async function load(toggled) {
-    const mine = (turn += 1);
-    const isFitting = isFitted && drawn === undefined;
-    if (isFitting) await isLaidOut(element);
-    const options = isFitting ? { fit: viewport.room() } : { arrangement };
-    const text = await drawingText(machine, [...collapsed], options).catch((/** @type {Error} */ error) => error);
-    if (mine !== turn) return;
-    status.hidden = typeof text === 'string';
-    if (typeof text !== 'string') {
-      status.className = 'fault';
-      return setText(status, text.message);
+  /** @param {boolean} wanted
+   *  @param {string} [anchor] as for `load` */
+  function setDetailed(wanted, anchor) {
+    if (isDetailed === wanted) return;
+    isDetailed = wanted;
+    load(anchor);
+  }
+
+  async function draw() {
+    const [style] = await Promise.all([drawingStyle(), isLaidOut(element)]);
+    sheet ??= machine.startsWith('own/')
+      ? await ownSheet(machine.slice('own/'.length))
+      : (await machines()).get(machine);
+    if (sheet === undefined) throw new Error('The inspector has no such machine.');
+    if (!isDetailed) {
+      const svg = drawOverview(sheet, viewport.room(), choices);
+      const plain = svg.cloneNode(true);
+      return { svg, file: () => fileOf(plain, style) };
     }
-    const svg = svgOf(text);
-    drawn = { text, svg, walk: walkable(svg, choose) };
-    arrangement = svg.getAttribute('data-arrangement') ?? '';
-    for (const state of svg.querySelectorAll('.collapsed')) collapsed.add(state.getAttribute('data-state') ?? '');
-    expand.hidden = collapsed.size === 0;
-    if (canShare()) for (const state of svg.querySelectorAll('.compound, .parallel')) addToggle(state);
-    frame.replaceChildren(svg);
-    tools.hidden = false;
-    await isLaidOut(frame);
-    if (isFitting) viewport.fit();
-    else viewport.adopt();
-    if (isFitting && document.activeElement === document.body) drawn.walk.focus();
-    if (toggled === undefined) viewport.reveal(svg.querySelector('.initial'));
-    mark(toggled === undefined);
-    const state = toggled === undefined ? null : svg.querySelector(`[data-state="${CSS.escape(toggled)}"]`);
-    if (state instanceof SVGElement) state.focus({ preventScroll: true });
-    viewport.reveal(state);
+    say('Drawing the details…');
+    const collapsed = [...choices].flatMap(([id, isOpen]) => (isOpen ? [] : id));
+    // Without a server there is only the drawing in which nothing is collapsed.
+    const text = await drawingText(machine, collapsed).catch((error) => {
+      return machine.startsWith('own/') ? Promise.reject(error) : drawingText(machine);
+    });
+    return { svg: svgOf(text), file: () => text };
   }
 
-  /** Puts a button on the upper right corner of a state that has others inside.
-   *  @param {Element} state */
-  function addToggle(state) {
+  /** @param {string} [anchor] the state that is to stay in view */
+  async function load(anchor) {
+    const mine = (turn += 1);
+    const next = await draw().catch((/** @type {Error} */ error) => error);
+    if (mine !== turn) return;
+    if (next instanceof Error) {
+      isDetailed = drawn?.svg.classList.contains('overview') === false;
+      return say(next.message, 'fault');
+    }
+    const { svg } = next;
+    const { activeElement, body } = document;
+    const takesFocus = frame.contains(activeElement) || (isMain && drawn === undefined && activeElement === body);
+    const omitted = Number(svg.getAttribute('data-omitted'));
+    say(omitted === 0 ? '' : `There is no room for ${omitted} of the arrows. Select a state for all its transitions.`);
+    drawn = { ...next, walk: walkable(svg, onChoice) };
+    details.setAttribute('aria-pressed', String(isDetailed));
+    expand.hidden = svg.querySelector('.collapsed') === null;
+    if (!isDetailed || canShare()) addCollapseButtons(svg, toggle);
+    viewport.show(svg);
+    const state = svg.querySelector(anchor === undefined ? '.initial' : `[data-state="${CSS.escape(anchor)}"]`);
+    viewport.reveal(state, isDetailed);
+    mark(anchor === undefined);
+    if (takesFocus) drawn.walk.focus(anchor);
+  }
+
+  /** @param {string} text */
+  function say(text, className = 'hint') {
+    Object.assign(status, { className, hidden: text === '' });
+    setText(status, text);
+  }
+
+  /** @type {typeof choose} */
+  function onChoice(id, merged) {
+    explain(merged);
+    choose(id, merged);
+  }
+
+  /** Lists transitions below the diagram. @param {readonly string[]} ids theirs, or those of their states */
+  function explain(ids) {
+    const listed = isMain
+      ? []
+      : sheet?.transitions.filter(({ id, source }) => ids.includes(id) || ids.includes(source));
+    caption.replaceChildren(...(listed ?? []).map((each) => h('li', {}, transitionText(each))));
+  }
+
+  /** Opens the states around a state or a transition, and tells whether any was not open. @param {string} id */
+  function openAround(id) {
+    const inner = sheet?.transitions.find((each) => each.id === id)?.source ?? id;
+    const around = sheet?.states.filter(({ path }) => inner.startsWith(`${path}.`) && !choices.get(path)) ?? [];
+    for (const { path } of around) choices.set(path, true);
+    return around.length > 0;
+  }
+
+  /** @param {Element} state */
+  function toggle(state) {
     const id = state.getAttribute('data-state') ?? '';
-    const box = /** @type {SVGRectElement} */ (state.querySelector('.box'));
-    const [x, y] = [box.x.baseVal.value + box.width.baseVal.value - 4, box.y.baseVal.value + 4];
-    const isCollapsed = state.classList.contains('collapsed');
-    const button = svgPart('g', {
-      class: 'toggle',
-      role: 'button',
-      'aria-label': `${isCollapsed ? 'Expand' : 'Collapse'} ${id}`,
-    });
-    button.append(
-      svgPart('circle', { cx: x, cy: y, r: 10 }),
-      svgPart('path', { d: `M${x - 5} ${y}h10${isCollapsed ? `M${x} ${y - 5}v10` : ''}` }),
-    );
-    button.addEventListener('click', (event) => {
-      event.stopPropagation();
-      toggle(id);
-    });
-    state.setAttribute('aria-expanded', String(!isCollapsed));
-    state.append(button);
-  }
-
-  /** @param {string} id */
-  function toggle(id) {
-    if (!collapsed.delete(id)) collapsed.add(id);
+    openAround(id);
+    choices.set(id, state.classList.contains('collapsed'));
     load(id);
   }
 
@@ -150,23 +191,30 @@ export function diagramFigure(machine, choose = () => {}, { isFitted = false } =
     if (pan !== undefined) viewport.pan(...pan);
     else if (key === '+' || key === '=') viewport.zoomIn();
     else if (key === '-') viewport.zoomOut();
-    else if (key === '0') viewport.fit();
-    else if (key.toLowerCase() === 'c' && state !== null) toggle(state.getAttribute('data-state') ?? '');
+    else if (key === '0') setDetailed(false);
+    else if (key.toLowerCase() === 'c' && state !== null) toggle(state);
     else return;
     event.preventDefault();
   }
 
   function saveFile() {
-    if (drawn !== undefined) save(`${fileName(machine.replace(/^own\//, ''))}.svg`, drawn.text, 'image/svg+xml');
+    if (drawn !== undefined) save(`${fileName(machine.replace(/^own\//, ''))}.svg`, drawn.file(), 'image/svg+xml');
   }
 }
 
-/** @param {string} name
- *  @param {Readonly<Record<string, string | number>>} attributes */
-function svgPart(name, attributes) {
-  const part = document.createElementNS('http://www.w3.org/2000/svg', name);
-  for (const [key, value] of Object.entries(attributes)) part.setAttribute(key, String(value));
-  return part;
+/** @param {string} name of a user's machine
+ *  @throws (rejects) Error that says why it can't be shown */
+async function ownSheet(name) {
+  const { sheet, outline } = (await ownDetails(name)) ?? {};
+  if (outline !== undefined && 'problem' in outline) throw new Error(outline.problem);
+  return sheet;
+}
+
+/** An overview as a file that carries its style. @type {(svg: Node, style: CSSStyleSheet | null) => string} */
+function fileOf(svg, style) {
+  const copy = /** @type {Element} */ (svg.cloneNode(true));
+  copy.prepend(svgPart('style', {}, [...(style?.cssRules ?? [])].map(({ cssText }) => cssText).join('\n')));
+  return `${new XMLSerializer().serializeToString(copy)}\n`;
 }
 
 /** Resolves when an element is in the page and has a width.

@@ -6,9 +6,12 @@ const parts = '[data-state], [data-transition]';
 /** @param {Element} part */
 const idOf = (part) => part.getAttribute('data-transition') ?? part.getAttribute('data-state') ?? '';
 
+/** An arrow of an overview stands for all its transitions. @param {Element} part */
+const mergedWith = (part) => [...(part.closest('.overview .edge')?.querySelectorAll(parts) ?? [part])].map(idOf);
+
 /** Makes a diagram so.
  *  @param {SVGElement} diagram
- *  @param {(id: string) => void} choose told what was chosen */
+ *  @param {(id: string, merged: readonly string[]) => void} choose told what was chosen, and all that it stands for */
 export function walkable(diagram, choose) {
   const all = /** @type {SVGElement[]} */ ([...diagram.querySelectorAll(parts)]);
   for (const part of all) {
@@ -25,29 +28,36 @@ export function walkable(diagram, choose) {
   };
   diagram.addEventListener('click', ({ target }) => {
     const part = target instanceof Element ? target.closest(parts) : null;
-    if (part !== null) choose(idOf(part));
+    if (part !== null) choose(idOf(part), mergedWith(part));
   });
   diagram.addEventListener('focusin', ({ target }) => stopAt(all.find((part) => part === target)));
   diagram.addEventListener('keydown', (event) => {
     const from = all.find((part) => part === document.activeElement);
     if (from === undefined || event.ctrlKey || event.metaKey || event.altKey || event.shiftKey) return;
-    if (event.key === 'Enter' || event.key === ' ') choose(idOf(from));
+    if (event.key === 'Enter' || event.key === ' ') choose(idOf(from), mergedWith(from));
     else if (event.key.startsWith('Arrow')) nearest(from, all, event.key)?.focus();
     else return;
     event.preventDefault();
   });
 
   return {
-    focus: () => all.find((part) => part.getAttribute('tabindex') === '0')?.focus({ preventScroll: true }),
-    /** Lights what is chosen.
+    /** @param {string} [id] of the part that gets the focus; by default the stop for Tab */
+    focus(id) {
+      stopAt(all.find((part) => idOf(part) === id));
+      all.find((part) => part.getAttribute('tabindex') === '0')?.focus({ preventScroll: true });
+    },
+    /** Lights what is chosen, with the arrows that leave it, and tells whether it is in the diagram.
      *  @param {string} id
      *  @param {boolean} isShown whether the diagram is to be scrolled to it */
     light(id, isShown) {
       for (const part of all) part.classList.toggle('lit', idOf(part) === id);
+      for (const edge of diagram.querySelectorAll('.edge'))
+        edge.classList.toggle('outgoing', edge.getAttribute('data-from') === id);
       const part = all.find((each) => idOf(each) === id);
       stopAt(part);
       if (isShown)
         (part?.querySelector(':scope > .name') ?? part)?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+      return part !== undefined;
     },
   };
 }

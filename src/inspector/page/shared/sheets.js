@@ -24,16 +24,15 @@ const drawings = new Map();
 /** The drawing of a machine, as the text of an SVG file.
  *  @param {string} machine the name of one of Waystate's, or `own/` and that of the user's
  *  @param {readonly string[]} [collapsed] the states that are drawn without their inner states
- *  @returns {Promise<string>} rejects with the server's reason if there is none
- *  @param {Readonly<Record<string, string>>} [options] `arrangement` or `fit` */
-export function drawingText(machine, collapsed = [], options = {}) {
+ *  @returns {Promise<string>} rejects with the server's reason if there is none */
+export function drawingText(machine, collapsed = []) {
   if (machine.startsWith('own/') || collapsed.length > 0) {
     const params = new URLSearchParams([['machine', machine], ...collapsed.map((id) => ['collapse', id])]);
-    for (const [name, value] of Object.entries(options)) params.set(name, value);
     return textAt(`/diagram.svg?${params}`);
   }
   const known = drawings.get(machine) ?? textAt(`/machines/${encodeURIComponent(machine)}.svg`);
   drawings.set(machine, known);
+  known.catch(() => drawings.delete(machine));
   return known;
 }
 
@@ -49,15 +48,27 @@ async function textAt(path) {
  *  @param {string} name */
 export const isDrawn = (name) => drawingText(name).then(() => true, () => false);
 
+/** @type {Promise<CSSStyleSheet | null> | undefined} */
+let style;
+
+/** Adds the style sheet of drawings to the page, and gives it when it has loaded. */
+export function drawingStyle() {
+  return (style ??= new Promise((resolve) => {
+    const present = document.querySelector('[href="machines/machines.css"], [data-of="/machines/machines.css"]');
+    if (present !== null) return resolve(/** @type {HTMLStyleElement} */ (present).sheet);
+    const link = Object.assign(document.createElement('link'), { rel: 'stylesheet', href: 'machines/machines.css' });
+    for (const end of ['load', 'error']) link.addEventListener(end, () => resolve(link.sheet));
+    document.head.append(link);
+  }));
+}
+
 /** A drawing as an element of the page.
  *  @param {string} text */
 export function svgOf(text) {
   // What is inline is forbidden here, even unread; the same rules are in a file beside the diagrams.
   const plain = text.replace(/<style>[^<]*<\/style>/g, '');
   const root = new DOMParser().parseFromString(plain, 'image/svg+xml').documentElement;
-  if (document.querySelector('[href="machines/machines.css"], [data-of="/machines/machines.css"]') === null) {
-    document.head.append(Object.assign(document.createElement('link'), { rel: 'stylesheet', href: 'machines/machines.css' }));
-  }
+  drawingStyle();
   return /** @type {SVGElement} */ (/** @type {Element} */ (document.importNode(root, true)));
 }
 

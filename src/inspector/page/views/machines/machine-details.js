@@ -20,11 +20,15 @@ export function detailsView(sheet) {
   const element = h('aside.details', { 'aria-label': 'Selected', 'aria-live': 'polite' });
   return {
     element,
-    /** @param {string} id of a state or a transition; of neither is the machine itself */
-    show(id) {
+    /** @param {string} id of a state or a transition; of neither is the machine itself
+     *  @param {readonly string[]} merged the transitions that share an arrow with it */
+    show(id, merged) {
       const state = sheet.states.find(({ path }) => path === id);
       const transition = sheet.transitions.find((each) => each.id === id);
       element.replaceChildren(...(state !== undefined ? stateDetails(sheet, state) : transition !== undefined ? transitionDetails(sheet, transition) : machineDetails(sheet)));
+      const others = sheet.transitions.filter((each) => each.id !== id && merged.includes(each.id));
+      const list = others.length === 0 ? [] : [h('p.hint', {}, 'Also on this arrow:'), answersOf(sheet.name, others)];
+      element.querySelector('.particulars')?.after(...list);
       element.classList.toggle('has-chosen', state !== undefined || transition !== undefined);
       element.scrollTop = 0;
     },
@@ -47,10 +51,22 @@ function stateDetails({ name, transitions }, { path, description, spec, isInitia
   return [
     h('h2', {}, h('code.state', {}, path), isInitial && h('small', {}, ' initial'), isFinal && h('small', {}, ' final'), placeOf(place)),
     h('p', {}, description),
-    answers.length > 0 && h('ul.answers', { 'aria-label': 'Transitions' }, ...answers.map(({ id, event, guard, target }) => h('li', {},
-      h('a', { href: addressOf(name, id) }, h('code', {}, eventName(event))), guard && h('small', {}, guardText(guard)), ' ', target === undefined ? h('small', {}, 'stays') : h('span', {}, '→ ', h('code.state', {}, target))))),
+    answers.length > 0 && answersOf(name, answers),
     ...sectionsOf(spec, true),
   ].filter((part) => part !== false);
+}
+
+/** @param {string} machine
+ *  @param {readonly TransitionSheet[]} transitions */
+function answersOf(machine, transitions) {
+  const items = transitions.map(({ id, event, guard, target, effects }) => h('li', {},
+    h('a', { href: addressOf(machine, id) }, h('code', {}, eventName(event))),
+    guard && h('small', {}, guardText(guard)), ' ',
+    target === undefined
+      ? !effects[0]?.startsWith('→') && h('small', {}, 'stays')
+      : h('span', {}, '→ ', h('code.state', {}, target)),
+    effects.length > 0 && h('small', {}, ` / ${effects.join(', ')}`)));
+  return h('ul.answers', { 'aria-label': 'Transitions' }, ...items);
 }
 
 /** @param {MachineSheet} sheet
@@ -59,6 +75,7 @@ function transitionDetails(sheet, transition) {
   const { name, states, wires } = sheet;
   const { source, event, guard, target, effects, spec, isForEmbedding, place, branch, isReentering } = transition;
   const link = (/** @type {string} */ path) => h('a', { href: addressOf(name, path) }, h('code.state', {}, path));
+  const without = effects[0]?.startsWith('→') ? 'no known state' : 'the same state';
   const after = states.find(({ path }) => path === (target ?? source));
   return [
     h('h2', {}, h('code', {}, eventName(event)), branch && h('small', {}, ` branch ${branch}`), placeOf(place)),
@@ -67,7 +84,7 @@ function transitionDetails(sheet, transition) {
     h('dl.particulars', {},
       h('dt', {}, 'in'), h('dd', {}, link(source)),
       ...(guard === undefined ? [] : [h('dt', {}, 'if'), h('dd', {}, guard === 'else' ? 'no earlier branch is taken' : h('code', {}, guard))]),
-      h('dt', {}, 'leads to'), h('dd', {}, target === undefined ? 'the same state' : link(target), target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`)),
+      h('dt', {}, 'leads to'), h('dd', {}, target === undefined ? without : link(target), target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`)),
       h('dt', {}, 'effects'), h('dd', {}, effects.length === 0 ? 'none' : h('ul', {}, ...effects.map((effect) => effectItem(effect, wires))))),
     ...(name.startsWith('own/') ? [] : [whatIf(sheet, transition)]),
     ...sectionsOf(spec, true),

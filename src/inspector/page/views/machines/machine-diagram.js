@@ -19,17 +19,20 @@ export function diagramPage(sheet) {
   let chosen = '';
   /** What is chosen by a click in the diagram is in sight already. */
   let isInSight = false;
-  const diagram = diagramFigure(sheet.name, (id) => {
+  /** The transitions of the arrow that was clicked last. @type {readonly string[]} */
+  let merged = [];
+  const diagram = diagramFigure(sheet.name, (id, ids) => {
+    merged = ids;
     isInSight = true;
     if (id === chosen) choose(id);
     else location.hash = addressOf(sheet.name, id);
-  }, { isFitted: sheet.name.startsWith('own/') });
+  }, { isMain: true });
   const element = h('div', {}, h('div.split', {}, diagram.element, details.element), tables);
 
   /** @param {string} id */
   function choose(id) {
     chosen = id;
-    details.show(id);
+    details.show(id, merged.includes(id) ? merged : []);
     diagram.showChosen(id, !isInSight);
     // On a narrow screen the details are below the diagram, and both fit once they are scrolled to.
     const isNarrow = matchMedia('(max-width: 69.99rem)').matches;

@@ -76,8 +76,8 @@ function boardOf(play, address, machine, test) {
   const { name } = machine;
   const state = stateView(play, name);
   const events = eventList(play, name, send);
-  const diagram = diagramFigure(address, (id) => {
-    const event = events.events().find((each) => play.wouldTake(name, each).includes(id));
+  const diagram = diagramFigure(address, (_, ids) => {
+    const event = events.events().find((each) => play.wouldTake(name, each).some((id) => ids.includes(id)));
     if (event !== undefined) send(event);
   });
   const history = historyView(play, update, test, name);

@@ -1,0 +1,130 @@
+/** Draws the overview of a machine, with the classes and ids of the detailed drawing, so that a page styles, lights and
+ *  walks both alike. @module */
+import { eventName } from '../../shared/sheets.js';
+import { wayOf } from './way.js';
+import { allIn, FONT_SIZE, LINE_HEIGHT } from './graph.js';
+import { layOut } from './layout.js';
+import { headOf } from './packing.js';
+
+/** @import { MachineSheet, TransitionSheet } from '../../../data/sheets.ts' */
+/** @import { Arrow, Box, Rectangle } from './graph.js' */
+
+/** That of `.overview .name` in machines.css. */
+const font = `700 ${FONT_SIZE}px "Helvetica Neue",Helvetica,Arial,"Liberation Sans",Arimo,"Nimbus Sans",sans-serif`;
+
+/** Makes an element of a drawing.
+ *  @param {string} name
+ *  @param {Readonly<Record<string, string | number>>} attributes
+ *  @param {(Node | string | false | undefined)[]} children */
+export function svgPart(name, attributes, ...children) {
+  const part = document.createElementNS('http://www.w3.org/2000/svg', name);
+  for (const [key, value] of Object.entries(attributes)) part.setAttribute(key, String(value));
+  for (const child of children) if (child) part.append(child);
+  return part;
+}
+
+/** A transition on one line: `EVENT [guard] / action → target`. @param {TransitionSheet} transition */
+export const transitionText = ({ event, branch, guard, effects, target }) =>
+  [
+    eventName(event),
+    branch,
+    guard && `[${guard}]`,
+    effects.length > 0 && `/ ${effects.join(', ')}`,
+    target && `→ ${target}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+
+/** @param {MachineSheet} sheet
+ *  @param {{ width: number, height: number }} frame
+ *  @param {ReadonlyMap<string, boolean>} choices as for `layOut` */
+export function drawOverview(sheet, frame, choices) {
+  const context = /** @type {CanvasRenderingContext2D} */ (document.createElement('canvas').getContext('2d'));
+  context.font = font;
+  const { width, height, places, ways, stays, omitted } = layOut(
+    sheet,
+    frame,
+    (text) => context.measureText(text).width,
+    choices,
+  );
+  const name = sheet.name.replace(/^own\//, '');
+  const attributes = {
+    class: 'machine overview',
+    'data-machine': name,
+    'data-omitted': omitted.length,
+    width,
+    height,
+    viewBox: `0 0 ${width} ${height}`,
+    role: 'graphics-document document',
+    'aria-roledescription': 'state diagram',
+    'aria-label': `Overview of ${name}`,
+  };
+  const states = [...places].map(([box, place]) =>
+    stateOf(
+      box,
+      place,
+      stays.find(({ source }) => source === box),
+    ),
+  );
+  const edges = [...ways].map(([arrow, points]) => edgeOf(arrow, wayOf(points, 6)));
+  return svgPart('svg', attributes, svgPart('rect', { class: 'paper', width, height }), ...states, ...edges);
+}
+
+/** @type {(box: Box, place: Rectangle, stay: Arrow | undefined) => Element | undefined} */
+function stateOf(box, place, stay) {
+  const { id, state, isOpen, children } = box;
+  if (state === undefined) return undefined;
+  const { x, y, width, height } = place;
+  const isCollapsed = !isOpen && children.length > 0;
+  const kind = children.length > 0 ? 'compound' : state.isFinal ? 'final' : 'atomic';
+  const classes = ['state', kind, state.isInitial && 'initial', isCollapsed && 'collapsed', ...(state.marks ?? [])];
+  const text = isOpen ? box.title : box.name;
+  const [left, top] = isOpen ? [x + 8, y + 3] : [x + width / 2, y + (height - text.height) / 2];
+  const lines = text.lines.map((line, index) =>
+    svgPart('tspan', { x: left, y: top + 10.5 + index * LINE_HEIGHT }, line),
+  );
+  const about = [id, state.description, isCollapsed && `${allIn(box).length - 1} inside`].filter(Boolean).join(': ');
+  return svgPart(
+    'g',
+    { class: classes.filter(Boolean).join(' '), 'data-state': id },
+    svgPart('title', {}, about),
+    svgPart('rect', { class: 'box', ...place, rx: 6 }),
+    svgPart('rect', { class: 'tint', ...place, height: isOpen ? headOf(box) + 1 : height, rx: 6 }),
+    state.isFinal
+      && svgPart('rect', { class: 'inner', x: x + 2.5, y: y + 2.5, width: width - 5, height: height - 5, rx: 4 }),
+    svgPart('text', { class: 'name', 'text-anchor': isOpen ? 'start' : 'middle' }, ...lines),
+    state.isInitial
+      && svgPart(
+        'g',
+        { class: 'start', 'data-start': id },
+        svgPart('circle', { class: 'dot', cx: x - 8, cy: y - 3, r: 3.2 }),
+        svgPart('path', { class: 'way', d: `M${x - 8} ${y}q0 7 4 7` }),
+        svgPart('path', { class: 'dot', d: `M${x} ${y + 7}l-5 -3v6Z` }),
+      ),
+    stay
+      && edgeOf(stay, {
+        way: `M${x + width} ${y + height - 5}a4.5 4.5 0 1 1 -4 7`,
+        head: `M${x + width - 5} ${y + height - 1}l-1.6 5.2l5.2 -1.6Z`,
+      }),
+  );
+}
+
+/** The transitions of an arrow lie on each other. The first takes the pointer, and its tooltip names them all.
+ *  @type {(arrow: Arrow, paths: { way: string, head: string }) => Element} */
+function edgeOf({ source, target, transitions }, { way, head }) {
+  const texts = transitions.map((each) => `${each.source}: ${transitionText(each)}`);
+  return svgPart(
+    'g',
+    { class: 'edge', 'data-from': source.id, 'data-to': target.id },
+    svgPart('path', { class: 'way', d: way }),
+    svgPart('path', { class: 'head', d: head }),
+    ...transitions.map(({ id }, index) =>
+      svgPart(
+        'g',
+        { class: 'transition', 'data-transition': id },
+        svgPart('title', {}, index === 0 ? texts.join('\n') : texts[index]),
+        svgPart('path', { class: 'hit', d: way + head }),
+      ),
+    ),
+  );
+}
