@@ -11,7 +11,7 @@ const isPlain = (name: string): boolean =>
 /** Writes whatever Mermaid would read as syntax, HTML or Markdown as an entity. */
 const escape = (text: string): string =>
   text
-    .replaceAll(/\s+/g, ' ')
+    .replaceAll(/[\s\p{Cc}]+/gu, ' ')
     .replaceAll(/[#;:"<>&%{}*`\\$~[\]]|\b_|_\b|(?<=directio)n/gi, (letter) => `#${letter.charCodeAt(0)};`);
 
 /** Writes the diagram, without actions and without the transitions that stay. */
@@ -51,8 +51,7 @@ export function mermaid({ states, transitions }: MachineModel): string {
   }
 
   function stateOf(state: MachineState, isMentioned: boolean): string[] {
-    const isOpen = transitions.some(({ source, effects }) => source === state.id && /^→ .*\?\)$/.test(effects[0] ?? ''));
-    const [node, title] = [nodes.get(state.id), titleOf(state, isOpen)];
+    const [node, title] = [nodes.get(state.id), titleOf(state)];
     const declaration = `state "${escape(title)}" as ${node}`;
     if (!levels.has(state.id)) return isMentioned && node === title ? [] : [declaration];
     return [`${node === title ? `state ${node}` : declaration} {`, ...indented(levelOf(state)), '}'];
@@ -63,12 +62,11 @@ export function mermaid({ states, transitions }: MachineModel): string {
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
-/** A state's name, with what Mermaid has no symbol for.
- *  @param isOpen whether one of its targets is not known */
-function titleOf({ name, kind, marks = [], notes = [] }: MachineState, isOpen: boolean): string {
+/** A state's name, with what Mermaid has no symbol for. */
+function titleOf({ name, kind, marks = [], notes = [] }: MachineState): string {
   const remarks = [
     ...(kind === 'history' ? notes.slice(0, 1) : []),
-    ...(isOpen || marks.includes('unknown') ? ['incomplete'] : []),
+    ...(marks.includes('unknown') ? ['incomplete'] : []),
     ...notes.filter((note) => note.startsWith('assumes ')),
     ...(marks.includes('mistaken') ? ['has a mistake'] : []),
   ];

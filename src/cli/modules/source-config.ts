@@ -155,8 +155,10 @@ export class SourceConfig {
       const missing = targets.filter((target) => resolveTarget(target, state, this.#states) === undefined);
       const texts = missing.map((target) => (target instanceof Unknown ? target.text : String(target)));
       config['target'] = targets.filter((target) => !missing.includes(target));
-      for (const text of this.#isWhole ? texts : [])
-        this.#noteMistake(state, `${event} leads nowhere: there is no state "${text}"`, place);
+      for (const text of texts) {
+        if (this.#isWhole) this.#noteMistake(state, `${event} leads nowhere: there is no state "${text}"`, place);
+        else state.unknown.push(`the target ${text}`);
+      }
       return texts.map((text) => `→ ${text} (${this.#isWhole ? 'no such state' : '?'})`);
     };
     if (typeof state.config['target'] === 'string') dropMissing(state.config, 'the default', state.place);

@@ -35,9 +35,8 @@ export function ownMachine(name: string, outline: Outline, { isChild = false } =
 }
 
 /** What the source has left unknown, or has wrong, may be the very transition that a state seems to lack. */
-const isWhole = ({ states, transitions }: MachineModel): boolean =>
-  !states.some(({ marks }) => marks?.includes('unknown') || marks?.includes('mistaken'))
-  && !transitions.some(({ effects }) => /^→ /.test(effects[0] ?? ''));
+const isWhole = ({ states }: MachineModel): boolean =>
+  !states.some(({ marks }) => marks?.includes('unknown') || marks?.includes('mistaken'));
 
 function marked(model: MachineModel, findings: readonly Finding[]): MachineModel {
   const kinds = new Map(findings.map(({ state, kind }) => [state, kind]));

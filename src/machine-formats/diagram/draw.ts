@@ -88,7 +88,8 @@ function transitionOf({ transition, y, height, spans }: Label, left: number, top
 function titleOf({ source, event, guard, target, effects, spec, isReentering }: MachineTransition): string {
   const to = isReentering ? 'reenters' : 'to';
   const on = `${source} on ${event}${guard === undefined ? '' : ` when ${guard}`}`;
-  return `${on}: ${target === undefined ? 'stays' : `${to} ${target}`}${effects.length === 0 ? '' : `; ${effects.join(', ')}`}. `
+  const where = target !== undefined ? `${to} ${target}` : effects[0]?.startsWith('→ ') ? 'to no known state' : 'stays';
+  return `${on}: ${where}${effects.length === 0 ? '' : `; ${effects.join(', ')}`}. `
     + standardsIn(spec);
 }
 

@@ -125,7 +125,7 @@ describe('an application', () => {
       why: 'running the file does not create it',
       unknown: [expect.stringMatching(/^extraSteps\(\) .*factory.ts:6/), expect.stringMatching(/^last /)],
     });
-    expect(model?.states[0]?.notes).toEqual(['not known: extraSteps()']);
+    expect(model?.states[0]?.notes).toEqual(['not known: extraSteps()', "assumes first = 'ask'"]);
     expect(model?.transitions.map(({ target, effects }) => target ?? effects)).toEqual(['cancelled', ['→ last (?)']]);
     expect((await read('app/src/page.ts')).get('page')?.provenance?.why).toMatch(/fails: .*document.*page.ts:2/);
   });

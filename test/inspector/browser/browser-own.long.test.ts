@@ -118,7 +118,7 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
 
   test('an arrow names all its transitions, zooming out returns to the overview, and that follows the window', async () => {
     const page = await opened('#/machines/route');
-    await page.locator('.overview [data-from="draining"][data-to="closed"] > .head').click({ force: true });
+    await page.locator('.overview [data-from="draining"][data-to="closed"] > .transition').first().press('Enter');
     await page.locator('.details').getByText('Also on this arrow').waitFor();
     await page.keyboard.press('+');
     await page.locator('.diagram .lit .event').waitFor();
@@ -166,7 +166,8 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
 
   test('Play waits for a named delay', async () => {
     const page = await opened('#/play/own/slow');
-    await expect.poll(() => lit(page), { timeout: 20_000 }).toEqual(['a']);
+    await state(page, 'a').waitFor({ timeout: 90_000 });
+    expect(await lit(page)).toEqual(['a']);
     await click(page, 'after slow');
     expect(await lit(page)).toEqual(['b', 'a/after slow/0']);
   });

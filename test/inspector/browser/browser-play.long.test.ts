@@ -104,7 +104,7 @@ describe.runIf(isInstalled)(
 
     test('a transition that is clicked in the diagram is taken', async () => {
       const page = await opened('#/play/route');
-      await page.locator('.edge:has([data-transition="open/drain.begun/1"]) > .head').click({ force: true });
+      await page.locator('.edge:has([data-transition="open/drain.begun/1"]) > .transition').first().press('Enter');
       await taken(page).getByText('closeRoute').waitFor();
       expect(complaints).toEqual([]);
     });

@@ -84,6 +84,10 @@ export const shownIn = (box) => [box, ...(box.isOpen ? box.children.flatMap(show
 /** A box and those around it, from the inside outwards. @type {(box: Box | undefined) => Box[]} */
 export const lineageOf = (box) => (box === undefined ? [] : [box, ...lineageOf(box.parent)]);
 
+/** Whether a transition's target is wrong or not known, so that it is only named among the effects.
+ *  @param {{ target?: string | undefined, effects: readonly string[] }} transition */
+export const leadsNowhere = ({ target, effects }) => target === undefined && effects[0]?.startsWith('→ ') === true;
+
 /** The arrows between the boxes that are shown. Those of a hidden state begin or end at the box that hides it, and
  *  transitions that stay in a state make an arrow from its box to itself.
  *  @param {Box} root
@@ -92,7 +96,7 @@ export function arrowsOf(root, transitions) {
   const shown = new Map(allIn(root).map((box) => [box.id, lineageOf(box).findLast(({ isOpen }) => !isOpen) ?? box]));
   /** @type {Map<string, Arrow>} */
   const arrows = new Map();
-  for (const transition of transitions) {
+  for (const transition of transitions.filter((each) => !leadsNowhere(each))) {
     const source = shown.get(transition.source);
     const ids = [transition.target ?? transition.source, ...(transition.moreTargets ?? [])];
     for (const target of new Set(ids.map((id) => shown.get(id)))) {

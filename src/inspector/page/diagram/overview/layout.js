@@ -22,8 +22,10 @@ export const LEAST_SCALE = 11.1 / FONT_SIZE;
 const gaps = [24, 36, 60];
 /** The widths at which names are broken, tried until all states fit. */
 const nameWidths = [110, 86, 62, 146];
-/** An overview of fewer states says nothing, so it is rather scrolled. Of more, no frame has room. */
-const shown = { least: 6, most: 250 };
+/** An overview of fewer states says nothing, so it is rather scrolled. One of more is no overview. */
+const shown = { least: 6, most: 150 };
+/** Once so many states have found no room to open, the frame is full. */
+const MOST_REFUSALS = 8;
 
 /** @param {Pick<MachineSheet, 'name' | 'states' | 'transitions'>} sheet
  *  @param {Size} frame in pixels
@@ -79,12 +81,15 @@ function openWhatFits(root, packing, choices) {
   const undecided = parents.filter(({ id }) => !choices.has(id));
   for (const box of undecided) packing.setOpen(box, false);
   undecided.sort((a, b) => lineageOf(a).length - lineageOf(b).length || a.children.length - b.children.length);
+  let refusals = 0;
   for (const box of undecided) {
     const before = shownIn(root);
     if (!before.includes(box)) continue;
     packing.setOpen(box, true);
     const isNeeded = before.length < shown.least && packing.best(root).width <= packing.frame.width;
-    if (!isNeeded && !fits()) packing.setOpen(box, false);
+    if (isNeeded || fits()) continue;
+    packing.setOpen(box, false);
+    if ((refusals += 1) === MOST_REFUSALS) return;
   }
 }
 

@@ -3,6 +3,7 @@
 import { h, hueOf } from '../../shared/dom.js';
 import { citationsOf } from '../../shared/citation.js';
 import { foldedSection } from '../../shared/sections.js';
+import { leadsNowhere } from '../../diagram/overview/graph.js';
 import { addressOf, eventName } from '../../shared/sheets.js';
 import { whatIf } from './what-if.js';
 
@@ -63,7 +64,7 @@ function answersOf(machine, transitions) {
     h('a', { href: addressOf(machine, id) }, h('code', {}, eventName(event))),
     guard && h('small', {}, guardText(guard)), ' ',
     target === undefined
-      ? !effects[0]?.startsWith('→') && h('small', {}, 'stays')
+      ? !leadsNowhere({ effects }) && h('small', {}, 'stays')
       : h('span', {}, '→ ', h('code.state', {}, target)),
     effects.length > 0 && h('small', {}, ` / ${effects.join(', ')}`)));
   return h('ul.answers', { 'aria-label': 'Transitions' }, ...items);
@@ -75,7 +76,7 @@ function transitionDetails(sheet, transition) {
   const { name, states, wires } = sheet;
   const { source, event, guard, target, effects, spec, isForEmbedding, place, branch, isReentering } = transition;
   const link = (/** @type {string} */ path) => h('a', { href: addressOf(name, path) }, h('code.state', {}, path));
-  const without = effects[0]?.startsWith('→') ? 'no known state' : 'the same state';
+  const without = leadsNowhere(transition) ? 'no known state' : 'the same state';
   const after = states.find(({ path }) => path === (target ?? source));
   return [
     h('h2', {}, h('code', {}, eventName(event)), branch && h('small', {}, ` branch ${branch}`), placeOf(place)),
@@ -84,7 +85,8 @@ function transitionDetails(sheet, transition) {
     h('dl.particulars', {},
       h('dt', {}, 'in'), h('dd', {}, link(source)),
       ...(guard === undefined ? [] : [h('dt', {}, 'if'), h('dd', {}, guard === 'else' ? 'no earlier branch is taken' : h('code', {}, guard))]),
-      h('dt', {}, 'leads to'), h('dd', {}, target === undefined ? without : link(target), target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`)),
+      h('dt', {}, 'leads to'), h('dd', {}, target === undefined ? without : link(target),
+        target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`)),
       h('dt', {}, 'effects'), h('dd', {}, effects.length === 0 ? 'none' : h('ul', {}, ...effects.map((effect) => effectItem(effect, wires))))),
     ...(name.startsWith('own/') ? [] : [whatIf(sheet, transition)]),
     ...sectionsOf(spec, true),

@@ -3,6 +3,7 @@
 import { cites, h } from '../../shared/dom.js';
 import { detailsView, guardText } from './machine-details.js';
 import { diagramFigure } from '../../diagram/figure.js';
+import { leadsNowhere } from '../../diagram/overview/graph.js';
 import { addressOf, eventName } from '../../shared/sheets.js';
 
 /** @import { MachineSheet, StateSheet } from '../../../data/sheets.ts' */
@@ -73,7 +74,9 @@ function eventsOf({ name, transitions }, state) {
       h('thead', {}, h('tr', {}, ...['Event', 'Leads to', 'Effects', 'Section'].map((text) => h('th', { scope: 'col' }, text)))),
       h('tbody', {}, ...own.map(({ id, event, guard, target, effects, spec }) => h('tr', { 'data-id': id },
         h('td', {}, h('a', { href: addressOf(name, id) }, h('code', {}, eventName(event))), guard && h('small', {}, guardText(guard))),
-        h('td', {}, target === undefined ? h('small', {}, 'stays') : h('code.state', {}, target)),
+        h('td', {}, target === undefined
+          ? h('small', {}, leadsNowhere({ effects }) ? 'no known state' : 'stays')
+          : h('code.state', {}, target)),
         h('td', {}, ...effects.map((effect) => h('code.effect', {}, effect))),
         h('td', {}, cites(spec))))))));
 }
