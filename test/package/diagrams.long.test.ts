@@ -58,7 +58,7 @@ describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: n
     const page = await open(address, { viewport: { width: 1440, height: 1000 } });
     expect(Object.keys(shapes)).toHaveLength(10);
     for (const [key, machine] of Object.entries(shapes)) {
-      const name = machine.config.id ?? key;
+      const name = machine.config.id?.replaceAll('/', '_') ?? key;
       await page.getByText('All machines').click();
       await page.getByRole('link', { name: new RegExp(`^${name}`) }).click();
       await page.locator(`.diagram svg[data-machine="${name}"]`).waitFor();
@@ -168,8 +168,9 @@ test('only the thread that draws refers to the layout library, and only the read
     files.filter((name) => pattern.test(readFileSync(join(dist, name), 'utf8')));
   expect(naming(/from ['"]jiti/)).toEqual(['src/cli/modules/project.js']);
   expect(naming(/elkjs|org\.eclipse\.elk/)).toEqual(['src/machine-formats/diagram/layout.js']);
+  // The pages have a layout.js of their own.
   const importers = naming(/from "[^"]*\/(layout|draw)\.js"|from '[^']*\/(layout|draw)\.js'/);
-  expect(importers.filter((name) => !name.startsWith('src/inspector/page/')).sort()).toEqual([
+  expect(importers.filter((name) => !name.includes('/page/')).sort()).toEqual([
     'src/machine-formats/diagram/draw.js',
     'src/machine-formats/diagram/thread.js',
   ]);

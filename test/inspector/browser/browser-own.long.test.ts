@@ -116,7 +116,7 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
     expect(complaints).toEqual([]);
   });
 
-  test('an arrow names all its transitions, zooming out returns to the overview, and that follows the window', async () => {
+  test('an arrow names all its transitions, and the overview returns on zooming out and on resizing', async () => {
     const page = await opened('#/machines/route');
     await page.locator('.overview [data-from="draining"][data-to="closed"] > .transition').first().press('Enter');
     await page.locator('.details').getByText('Also on this arrow').waitFor();
