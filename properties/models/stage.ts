@@ -244,7 +244,7 @@ export class Stage {
 
   /** The fates that observers were told for a message. */
   fatesOf(id: string): Fate[] {
-    return (this.world.reports.byId.get(id) ?? []).filter((report) => 'fate' in report);
+    return this.world.reports.fatesOf(id);
   }
 
   /** What the component has read since this was last asked. */

@@ -82,7 +82,7 @@ class Run {
     const ledgers = new Map(options.theorems.map((theorem) => [theorem, ledgerOf(theorem)]));
     const specification = specify(world, ledgers);
     const others = [...ledgers].flatMap(([{ judge: judgeOf }, ledger]): Judge[] => {
-      const judge = judgeOf?.(world, ledger, specification.custodyOf);
+      const judge = judgeOf?.(world, ledger, specification.context);
       return judge
         ? [{ ...judge, rested: (phase) => (judge.rested?.(phase), ledger.rested(phase, world.loop.now)) }]
         : [];

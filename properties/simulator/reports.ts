@@ -26,6 +26,10 @@ export class Reports {
     return core;
   }
 
+  fatesOf(id: string): Fate[] {
+    return (this.byId.get(id) ?? []).filter((report) => 'fate' in report);
+  }
+
   get waiting(): WaitingMessage[] {
     return [...this.#cores.values()].flatMap((core) => [...(core.waitingMessages?.() ?? [])]);
   }

@@ -1,5 +1,5 @@
 /** A theorem of the simulation: a statement, and a judge that sees what clients send and read. @module */
-import type { Custody } from '../specification/custody.ts';
+import type { Context } from '../specification/context.ts';
 import type { ExcuseName } from './excuses.ts';
 import type { Judge } from './judge.ts';
 import type { Obligations } from './obligations.ts';
@@ -18,10 +18,8 @@ export interface Statement {
   readonly spec: readonly string[];
 }
 
-/** Where the log says that the message with an `id` has been. */
-export type CustodyOf = (id: string) => Custody;
-
 export interface Theorem extends Statement {
-  /** Makes the judge of one history; absent where the specification judges. */
-  readonly judge?: (world: World, ledger: Obligations, custodyOf: CustodyOf) => Judge;
+  /** Makes the judge of one history; absent where the specification judges.
+   *  @param specified what the specification has made of the log so far */
+  readonly judge?: (world: World, ledger: Obligations, specified: Context) => Judge;
 }

@@ -83,11 +83,9 @@ export class World implements DeviceHost {
   /** By `id`: each message, each time that somebody has read it, and each error for it that a client has read. */
   readonly messages = new Map<string, Message>();
   readonly readings = new Map<string, Reading[]>();
-  readonly bounces = new Map<string, (Pick<Reading, 'session' | 'at'> & { readonly error: Element })[]>();
+  readonly bounces = new Map<string, Element[]>();
   /** By `id`, what the embedding program has sent. */
   readonly submissions = new Map<string, Submission>();
-  /** By `id`, the server that says it has bounced a message: the error may have found no sender to read it. */
-  readonly reportedBounces = new Map<string, { readonly domain: string; readonly at: number }>();
   readonly reports = new Reports();
   /** The stored rosters at the last rest, by owner and contact. */
   readonly rosters = new Map<string, ReadonlyMap<string, RosterRecord>>();
@@ -148,10 +146,6 @@ export class World implements DeviceHost {
         observer: { ...(onTransition && { onTransition }) },
         wrapCore: (core, ...rest) => {
           if (onTransition !== undefined) core.observe({ onTransition });
-          core.observe({
-            onFate: ({ fate, id = '' }) =>
-              void (fate === 'bounced' && this.reportedBounces.set(id, { domain, at: loop.now })),
-          });
           return this.recorder.watch(
             domain,
             this.reports.watch(domain, wrapCore(core, ...rest), () => loop.now),
@@ -261,13 +255,8 @@ export class World implements DeviceHost {
     return this.loop.now > stream.releasedAt + this.longestAbsenceMs(session.account) + 10_000;
   }
 
-  /** Whether a session has gone on through the end of its server's process (`resumption.acrossRestarts`). */
-  isSaved(session: Session): boolean {
-    const { jid, stream } = session;
-    return this.mayBeSaved(session) && this.failures.find(['crash'], [jid], stream.openedAt) === undefined;
-  }
-
-  /** Whether it may have: a crash during a stop, or during the start after it, can leave what the stop has saved. */
+  /** Whether a session may have gone on through the end of its server's process (`resumption.acrossRestarts`). A crash
+   *  during a stop, or during the start after it, can leave what the stop has saved. */
   mayBeSaved({ stream, counts, jid }: Session): boolean {
     if (this.config.resumption?.acrossRestarts !== true || counts === undefined) return false;
     // A client that has not read `<enabled/>` may have a resumable session all the same.
@@ -387,7 +376,7 @@ export class World implements DeviceHost {
     const at = this.loop.now;
     if (heard.message.attrs.type !== 'error' || sent.type === 'error')
       append(this.readings, sent.id, { ...heard, session, at });
-    else if (heard.how === 'live') append(this.bounces, sent.id, { error: heard.message, session, at });
+    else if (heard.how === 'live') append(this.bounces, sent.id, heard.message);
   }
 }
 

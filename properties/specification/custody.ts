@@ -4,7 +4,7 @@
 import type { Excuse } from '../simulator/excuses.ts';
 import type { Failure } from '../simulator/failures.ts';
 import { bareOf } from './log.ts';
-import type { Connection, Entry, Message, MessageItem, Moment, Pace, Premises, Stanza } from './log.ts';
+import type { Connection, Entry, Message, MessageItem, Moment, Premises, Stanza } from './log.ts';
 import { isAvailable } from './sessions.ts';
 import type { Session, Sessions } from './sessions.ts';
 
@@ -54,6 +54,10 @@ export class Custody {
     return this.arrived !== undefined && !this.isCutOff;
   }
 
+  get isResent(): boolean {
+    return [...this.consumptions.values()].some((count) => count > 1);
+  }
+
   get isStored(): boolean {
     return this.stored === 'offline' || this.stored === 'aside';
   }
@@ -77,7 +81,7 @@ export interface Tracked {
 }
 
 /** What can end a connection between the servers for good. */
-const OUTAGES = ['link', 'limits', 'crash', 'stop'] as const;
+export const OUTAGES = ['link', 'limits', 'crash', 'stop'] as const;
 
 /** A failure between the two servers of a message, since it was sent. */
 export const outageOf = ({ failures }: Premises, { from, to, origin, home, sentAt }: Message): Failure | undefined =>
@@ -88,8 +92,7 @@ export function resendingOf(
   { failures, accounts }: Premises,
   { message, itself, error }: Tracked,
 ): Failure | undefined {
-  const isResent = [...itself.consumptions.values(), ...error.consumptions.values()].some((count) => count > 1);
-  return isResent ? failures.find(OUTAGES, accounts, message.sentAt) : undefined;
+  return itself.isResent || error.isResent ? failures.find(OUTAGES, accounts, message.sentAt) : undefined;
 }
 
 export class Custodies {
@@ -151,7 +154,7 @@ export class Custodies {
       case 'rest':
         return this.#confirm(({ session }) => this.#sessions.isResponsive(session), entry);
       case 'disconnected':
-        return this.#disconnect(entry.connection, entry.pace, entry);
+        return this.#disconnect(entry.connection, entry);
       case 'committed':
         return this.#committed(entry);
       case 'returned':
@@ -221,10 +224,11 @@ export class Custodies {
 
   /** A stop waits for the acknowledgement of a client that could resume, unless it saves the session. So a server that
    *  hangs up on a prompt one in haste has no reason for doubt. */
-  #disconnect(connection: Connection, pace: Pace, now: Moment): void {
+  #disconnect(connection: Connection, now: Moment): void {
     this.#disconnected.add(connection);
     const { counting, stopped } = this.#sessions.on(connection) ?? {};
-    const isAwaited = counting?.token !== undefined && pace === 'prompt' && !this.#premises.savesSessions;
+    const isPrompt = this.#sessions.paceOf(connection) === 'prompt';
+    const isAwaited = counting?.token !== undefined && isPrompt && !this.#premises.savesSessions;
     if (isAwaited && stopped?.connection === connection && now.at - stopped.at < MIN_PATIENCE_MS)
       this.#confirm((copy) => copy.connection === connection, now);
   }

@@ -86,7 +86,9 @@ export type Event =
     }
   /** A server has no more use for a connection, or more than `limits.maxQueuedBytes` wait for its client. */
   | { readonly type: 'released' | 'overrun'; readonly connection: Connection }
-  | { readonly type: 'disconnected'; readonly connection: Connection; readonly pace: Pace }
+  /** A client has begun to read slowly, or has stopped. Its connection has ended. */
+  | { readonly type: 'slowed'; readonly connection: Connection; readonly pace: Pace }
+  | { readonly type: 'disconnected'; readonly connection: Connection }
   /** A store keeps a stanza for an absent user or for one with presence, or has said that it has no room for it. */
   | {
       readonly type: 'committed';

@@ -6,20 +6,13 @@ import type { Failure } from '../simulator/failures.ts';
 import type { Context } from './context.ts';
 import { outageOf, resendingOf } from './custody.ts';
 import type { Copy, Custody, Tracked } from './custody.ts';
-import { isAvailable } from './sessions.ts';
+import { endOf, isAvailable } from './sessions.ts';
 import type { Session } from './sessions.ts';
 
 /** At most so many messages of one sender come in reverse: each session that gives some back keeps their order. */
 const MAX_REVERSED = 4;
 
 const liveReadingsOf = ({ readings }: Custody): Copy[] => readings.filter(({ item }) => item.form === 'itself');
-
-const endOf = ({ name, begun, released }: Session): Failure => ({
-  kind: 'connection',
-  at: name,
-  from: begun.at,
-  until: released?.at ?? Infinity,
-});
 
 /** Why a server can't have known that a client has a copy. */
 function doubtOf(context: Context, tracked: Tracked, copy: Copy): Failure | undefined {
@@ -62,7 +55,7 @@ export function judgeOnce(context: Context, tracked: Tracked, copy: Copy): void 
 }
 
 /** The outage in which the sender's server has returned a message that it had handed to the other all the same. */
-function abandonmentOf({ premises }: Context, { message, error }: Tracked): Failure | undefined {
+export function abandonmentOf({ premises }: Context, { message, error }: Tracked): Failure | undefined {
   const consumed = [...error.consumptions.values()].reduce((sum, count) => sum + count, 0);
   const made = Math.max(liveReadingsOf(error).length, Number(error.copies.length > 0 || error.stored !== undefined));
   return made > consumed ? outageOf(premises, message) : undefined;

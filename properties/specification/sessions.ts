@@ -1,8 +1,9 @@
 /** The states that each session can be in. A server may put off what it has consumed until its store has answered. So a
  *  state is possible from the input that asks for it, and the one before stays possible until the server is idle. Spec:
  *  RFC 6120 §4.4, §7, RFC 6121 §4.2, §4.5, XEP-0186 §3, XEP-0198 §5. @module */
+import type { Failure } from '../simulator/failures.ts';
 import { bareOf } from './log.ts';
-import type { Connection, Entry, Item, Moment, Premises } from './log.ts';
+import type { Connection, Entry, Item, Moment, Pace, Premises } from './log.ts';
 
 export interface State {
   /** A `detached` session has no connection. It may be resumed, and may end at any time without a word. */
@@ -79,12 +80,21 @@ export class Session {
   }
 }
 
+/** The end of a session's connection, as a failure that an excuse can cite. */
+export const endOf = ({ name, begun, released }: Session): Failure => ({
+  kind: 'connection',
+  at: name,
+  from: begun.at,
+  until: released?.at ?? Infinity,
+});
+
 export class Sessions {
   readonly all: Session[] = [];
   /** The last rest, and the connections whose clients did not read at it. */
   rest: Moment & { readonly stalled: ReadonlySet<Connection> } = { step: 0, at: 0, stalled: new Set() };
   readonly #premises: Premises;
   readonly #byConnection = new Map<Connection, Session>();
+  readonly #paces = new Map<Connection, Pace>();
   /** The sessions whose presence has yet to take effect. */
   readonly #announcing = new Set<Session>();
 
@@ -99,6 +109,10 @@ export class Sessions {
 
   of(account: string): Session[] {
     return this.all.filter((session) => session.account === account);
+  }
+
+  paceOf(connection: Connection): Pace {
+    return this.#paces.get(connection) ?? 'prompt';
   }
 
   /** At a rest: whether the server has the connection of a session whose client doesn't read. */
@@ -117,6 +131,8 @@ export class Sessions {
         return this.#consumed(this.#currentOn(entry.connection), entry.item, entry);
       case 'written':
         return this.#written(entry.connection, entry.item, entry);
+      case 'slowed':
+        return void this.#paces.set(entry.connection, entry.pace);
       case 'released':
         return this.#release(this.#currentOn(entry.connection), entry);
       case 'destroyed':

@@ -4,7 +4,7 @@
  *  @module */
 import type { Context } from './context.ts';
 import { Custodies } from './custody.ts';
-import type { Custody, Tracked } from './custody.ts';
+import type { Tracked } from './custody.ts';
 import { judgeOutcome, judgePromptness } from './delivery.ts';
 import type { Entry, Premises } from './log.ts';
 import { Order, judgeOnce } from './order.ts';
@@ -13,7 +13,7 @@ import { Sessions } from './sessions.ts';
 import { Visits } from './visits.ts';
 
 export class Specification {
-  readonly #context: Context;
+  readonly context: Context;
   readonly #visits: Visits;
   readonly #order = new Order();
   /** The messages that await a verdict. */
@@ -22,16 +22,12 @@ export class Specification {
 
   constructor(premises: Premises, ledgers: Context['ledgers']) {
     const sessions = new Sessions(premises);
-    this.#context = { premises, ledgers, sessions, custodies: new Custodies(premises, sessions) };
-    this.#visits = new Visits(this.#context);
-  }
-
-  custodyOf(id: string): Custody {
-    return this.#context.custodies.get(id).itself;
+    this.context = { premises, ledgers, sessions, custodies: new Custodies(premises, sessions) };
+    this.#visits = new Visits(this.context);
   }
 
   take(entry: Entry): void {
-    const { sessions, custodies } = this.#context;
+    const { sessions, custodies } = this.context;
     sessions.take(entry);
     custodies.take(entry);
     if (entry.type === 'sent' && entry.message.target === 'account') {
@@ -44,7 +40,7 @@ export class Specification {
   }
 
   #rest(isLast: boolean): void {
-    const context = this.#context;
+    const context = this.context;
     for (const tracked of this.#unreached) if (judgeReach(context, tracked, isLast)) this.#unreached.delete(tracked);
     for (const tracked of this.#waiting) if (judgePromptness(context, tracked, isLast)) this.#waiting.delete(tracked);
     for (const tracked of isLast ? context.custodies.all.values() : [])

@@ -3,7 +3,7 @@
 import { citing } from '../simulator/excuses.ts';
 import type { Excuse } from '../simulator/excuses.ts';
 import type { Context } from './context.ts';
-import type { Connection, Entry, Item, Moment, Pace } from './log.ts';
+import type { Connection, Entry, Item, Moment } from './log.ts';
 import type { Session } from './sessions.ts';
 
 /** What a session has asked for, and what its client believes. */
@@ -42,7 +42,7 @@ export class Visits {
     else if (entry.type === 'read') this.#read(session, visitor, entry.item);
     else if (entry.type === 'overrun') this.#overrun.add(entry.connection);
     else if (entry.type === 'disconnected' && entry.connection === session.connection)
-      this.#disconnected(session, visitor, entry.pace, entry);
+      this.#disconnected(session, visitor, entry);
     else if (entry.type === 'released' || (entry.type === 'written' && entry.item.is === 'closing tag'))
       this.#judgeDrain(session, visitor, entry, entry.connection === session.connection);
   }
@@ -88,7 +88,7 @@ export class Visits {
   }
 
   /** The connection has ended without the closing tag. */
-  #disconnected(session: Session, visitor: Visitor, pace: Pace, now: Moment): void {
+  #disconnected(session: Session, visitor: Visitor, now: Moment): void {
     const { premises, sessions, ledgers } = this.#context;
     const { connection, counting, name, jid } = session;
     const { at: releasedAt } = session.released ?? now;
@@ -96,6 +96,7 @@ export class Visits {
     const isSuspended = isResumable && session.stopped?.connection === connection;
     const goesOn = isSuspended ? premises.savesSessions : isResumable && visitor.closed === undefined;
     if (visitor.hasClosingTag || goesOn) return;
+    const pace = sessions.paceOf(connection);
     if (pace === 'stopped') return ledgers.goodbye.skip('not-reading');
     // A rest waits for a slow reader, so the server began to end this stream after the last one.
     const isTooSlow =

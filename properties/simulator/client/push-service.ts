@@ -19,9 +19,6 @@ export interface Notification {
   /** The fields of its summary and of its publish options, by name. */
   readonly summary: Readonly<Record<string, string>>;
   readonly options: Readonly<Record<string, string>> | undefined;
-  /** The names of the fields of its summary, and the secret of its publish options. */
-  readonly fields: readonly string[];
-  readonly secret: string;
   readonly at: number;
 }
 
@@ -86,17 +83,7 @@ function notificationIn(request: Element, at: number): Notification | undefined 
   const [summary, options] = [fieldsIn(notification), form && fieldsIn(form)];
   const { 'last-message-sender': sender = '', 'last-message-body': text = '' } = summary;
   const [service, node] = [request.attrs.to ?? '', publish?.attrs.node ?? ''];
-  return {
-    service,
-    node,
-    sender,
-    text,
-    summary,
-    options,
-    fields: Object.keys(summary),
-    secret: options?.['secret'] ?? '',
-    at,
-  };
+  return { service, node, sender, text, summary, options, at };
 }
 
 function fieldsIn(parent: Element): Record<string, string> {

@@ -67,9 +67,6 @@ export class Session {
   presenceAt: number | undefined;
   /** When it sent the presence that has its priority. A change of visibility does not send that again. */
   priorityAt: number | undefined;
-  /** When it last became available; undefined while it is not. */
-  availableSince: number | undefined;
-  hasOptedOutEver = false;
   isInvisible = false;
   wasInvisible = false;
   isActive = true;
@@ -186,8 +183,6 @@ export class Session {
     const children = presences[content](content === 'plain' ? 0 : this.#listener.nextNumber());
     this.priority = priority;
     this.presenceAt = this.priorityAt = this.stream.line.loop.now;
-    this.availableSince = priority === undefined ? undefined : (this.availableSince ?? this.presenceAt);
-    this.hasOptedOutEver ||= this.hasOptedOut;
     if (priority === undefined) this.endDirected();
     const available = `<presence>${children}<priority>${priority}</priority></presence>`;
     this.status = content === 'plain' ? '' : statusOf(parse(available));

@@ -17,9 +17,10 @@ const framings = { starttls: tcpFraming, tls: tcpFraming, websocket: webSocketFr
 /** The stream has ended before the element that was awaited. */
 export class StreamEnded extends Error {}
 
-/** Told when the server has accepted a connection, and of all that its client reads. */
+/** Told when the server has accepted a connection, of all that its client reads, and when it reads less. */
 export interface StreamWatcher {
   accepted(stream: ClientStream): void;
+  slowed(stream: ClientStream): void;
   heard(stream: ClientStream, heard: Heard): void;
 }
 
@@ -135,6 +136,7 @@ export class ClientStream {
     if (this.deafSince !== undefined) this.#pauses.push({ from: this.deafSince, until: this.line.loop.now });
     this.deafSince = undefined;
     this.wasSlow ||= bytesPerSecond < Infinity;
+    if (bytesPerSecond < Infinity) this.#watcher?.slowed(this);
     input.bytesPerSecond = bytesPerSecond;
     input.resume();
   }
@@ -181,6 +183,7 @@ export class ClientStream {
   #becomeDeaf(): void {
     this.deafSince ??= this.line.loop.now;
     this.wasDeaf = true;
+    this.#watcher?.slowed(this);
   }
 
   #read(bytes: Buffer): void {

@@ -90,6 +90,10 @@ export class Recorder {
       if (this.#accepted !== undefined) this.#clients.set(stream, this.#accepted);
       this.#accepted = undefined;
     },
+    slowed: (stream) => {
+      const connection = this.#clients.get(stream);
+      if (connection) this.record({ type: 'slowed', connection, pace: stream.wasDeaf ? 'stopped' : 'slow' });
+    },
     heard: (stream, heard) => this.#heard(stream, heard),
   };
 
@@ -119,10 +123,7 @@ export class Recorder {
   #heard(stream: ClientStream, heard: Heard): void {
     const connection = this.#clients.get(stream);
     if (connection === undefined) return;
-    if (heard === 'disconnected') {
-      const pace = stream.wasDeaf ? 'stopped' : stream.wasSlow ? 'slow' : 'prompt';
-      return this.record({ type: 'disconnected', connection, pace });
-    }
+    if (heard === 'disconnected') return this.record({ type: 'disconnected', connection });
     const items = heard === 'closing tag' ? [{ is: heard } as const] : itemsIn(heard, this.#messages, connection.jid);
     for (const item of items) this.record({ type: 'read', connection, item });
   }

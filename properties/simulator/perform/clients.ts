@@ -115,7 +115,7 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
   invisible: (world, { by, is, probe }) =>
     change(world, by, (session) => {
       if (is && !session.isInvisible) session.endDirected();
-      if (!is && session.isInvisible) session.priority = session.availableSince = undefined;
+      if (!is && session.isInvisible) session.priority = undefined;
       const { isInvisible: before } = session;
       session.isInvisible = is;
       session.presenceAt = world.loop.now;

@@ -1,6 +1,9 @@
 /** T13 for every message: what the last clients find in their archives. Not here: carbons (choice.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Context } from '../../specification/context.ts';
+import { resendingOf } from '../../specification/custody.ts';
+import { abandonmentOf } from '../../specification/order.ts';
 import type { Message } from '../client/session.ts';
 import { EPOCH } from '../environment/server.ts';
 import { citing } from '../excuses.ts';
@@ -9,11 +12,11 @@ import { DISTURBING, siteOf } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
-import { describe, isArchived, partiesOf, readingsOf, resendingOf } from './messages.ts';
+import { describe, isArchived, isRemote, partiesOf, readingsOf } from './messages.ts';
 
 const DAY_MS = 86_400_000;
 
-function judgeEntries(world: World, ledger: Obligations, message: Message): void {
+function judgeEntries(world: World, ledger: Obligations, specified: Context, message: Message): void {
   const { conditions, failures } = world;
   const { id, from, to, sentAt, acceptedAt = sentAt } = message;
   const entriesOf = (account: string): Reading[] => {
@@ -26,8 +29,9 @@ function judgeEntries(world: World, ledger: Obligations, message: Message): void
   const until = (): number => failures.settledAfter(partiesOf(message), acceptedAt);
   const refused = (): Excuse | undefined =>
     citing('store-refused', failures.find(['store'], partiesOf(message), sentAt, until()));
-  const repeated = (): Excuse | undefined =>
-    citing('repeated', resendingOf(world, partiesOf(message), sentAt, read[0]?.at ?? world.loop.now));
+  const tracked = specified.custodies.get(id);
+  const resending = isRemote(message) ? resendingOf(specified.premises, tracked) : undefined;
+  const repeated = (): Excuse | undefined => citing('repeated', resending ?? abandonmentOf(specified, tracked));
   const isBounced = world.bounces.has(id) && from.account !== bareOf(to) && read.length === 0;
   if (!isArchived(world, message) || isBounced) {
     const fault = entries.length > 0 && `${describe(message)} is in the archive of its recipient`;
@@ -58,11 +62,11 @@ export const archives: Theorem = {
   unless: 'the archive is off; its owner is removed',
   excuses: ['store-refused', 'repeated', 'expired'],
   spec: ['XEP-0313 §3.5', 'XEP-0313 §6.1', 'XEP-0359 §3', 'DESIGN D15'],
-  judge: (world, ledger) => ({
+  judge: (world, ledger, specified) => ({
     rested(phase) {
       if (phase !== 'archives' || world.config.archive?.accounts !== true) return;
       for (const message of world.messages.values())
-        if (message.target === 'account') judgeEntries(world, ledger, message);
+        if (message.target === 'account') judgeEntries(world, ledger, specified, message);
     },
   }),
 };

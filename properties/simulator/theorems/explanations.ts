@@ -4,15 +4,19 @@ import type { FateReason } from '../../../src/core/kernel/reason.ts';
 import { conditionOf } from '../../../src/core/stanzas/error.ts';
 import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Context } from '../../specification/context.ts';
 import type { Custody } from '../../specification/custody.ts';
+import { OUTAGES } from '../../specification/custody.ts';
+import { endOf } from '../../specification/sessions.ts';
 import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { citing, lostIn } from '../excuses.ts';
 import { RESTARTS, siteOf } from '../failures.ts';
 import type { Failure } from '../failures.ts';
+import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
-import { asRouted, describe, partiesOf, readingsOf, resendingOf } from './messages.ts';
+import { asRouted, describe, isRemote, partiesOf, readingsOf } from './messages.ts';
 
 const AT_LINK = new Set(['link', 'server-acknowledgement']);
 
@@ -37,15 +41,16 @@ function endsOf(world: World, message: Message): Fate[] {
 /** The failure for which a message may have been processed twice, or have vanished with the memory of a server. */
 function doubtOf(world: World, message: Message): Failure | undefined {
   const { failures } = world;
-  const { from, to, sentAt, acceptedAt = sentAt } = message;
+  const { sentAt, acceptedAt = sentAt } = message;
   const parties = partiesOf(message);
   const until = failures.settledAfter(parties, acceptedAt);
   const refusal = failures.find(['store'], parties, sentAt, until);
+  const handedOverBy = failures.settledAfter(parties.map(siteOf), acceptedAt);
   return (
-    failures.find(['crash'], parties, sentAt, until)
-    ?? resendingOf(world, parties, sentAt, acceptedAt)
+    failures.find(isRemote(message) ? RESTARTS : ['crash'], parties, sentAt, until)
+    ?? (isRemote(message) ? failures.find(OUTAGES, parties, sentAt, handedOverBy) : undefined)
+    // A server that restarts does again what its store has not been able to forget.
     ?? (refusal && failures.find(RESTARTS, [refusal.at], refusal.from) && refusal)
-    ?? (siteOf(to) === siteOf(from.jid) ? undefined : failures.find(RESTARTS, parties, sentAt, until))
   );
 }
 
@@ -131,9 +136,30 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
   }
 }
 
+const UNREAD = 'no session that it names has read it';
+
+/** Judges a message that is reported as written, and that nobody has read, by what has become of its copies.
+ *  @returns false if nothing in the log accounts for that */
+function judgeUnread({ custodies, sessions, premises }: Context, ledger: Obligations, fate: Fate): boolean {
+  const { message, account, itself } = custodies.get(fate.id ?? '');
+  const lost = itself.copies.find(({ isCounted, isDestroyed }) => isDestroyed && !isCounted);
+  if (lost !== undefined) {
+    ledger.check(UNREAD, () => citing('dead-socket', endOf(lost.session)));
+    return true;
+  }
+  const named = itself.copies.filter(({ session }) => fate.routes?.includes(session.jid));
+  const paces = named.map(({ connection }) => sessions.paceOf(connection));
+  return ledger.skipIf({
+    // The socket of a removed account gives nothing back, or its successor would inherit that.
+    removal: premises.wasRemoved(account, message.sentAt) && paces.some((pace) => pace !== 'prompt'),
+    // A chat state that was deferred until its session ended is written without a count.
+    inactive: message.isChatState && paces.includes('stopped'),
+  });
+}
+
 /** What clients have read that contradicts a fate. */
 function contradictionOf(world: World, message: Message, fate: Fate, custody: Custody): string | undefined {
-  const conditions = (world.bounces.get(message.id) ?? []).map(({ error }) => conditionOf(error.getChild('error')));
+  const conditions = (world.bounces.get(message.id) ?? []).map((error) => conditionOf(error.getChild('error')));
   const live = readingsOf(world, message).filter(({ how }) => how === 'live');
   // An occupant's client may refuse what a room has accepted.
   if (fate.fate === 'routed') return undefined;
@@ -154,20 +180,7 @@ function contradictionOf(world: World, message: Message, fate: Fate, custody: Cu
     const isReturned = [...sessionsOf('returned'), ...copied].some((jid) => fate.routes?.includes(jid));
     // A session that has read a message in the archive is not sent it again (XEP-0313 §6.3).
     const isRead = readingsOf(world, message).some(({ session }) => isReturned || fate.routes?.includes(session.jid));
-    // The socket of a removed account gives nothing back, or its successor would inherit that.
-    const isGivenUp = (): boolean =>
-      world.conditions.happened(['removal'], message.to, message.sentAt) !== undefined
-      && world.sessions.some(({ jid, stream }) => fate.routes?.includes(jid) && (stream.wasDeaf || stream.wasSlow));
-    // A chat state that was deferred until its session ended is written without a count.
-    const isUncounted = (): boolean =>
-      message.content.endsWith('chat state')
-      && world.sessions.some(({ jid, stream }) => fate.routes?.includes(jid) && stream.wasDeaf);
-    const mayBeUnread = (): boolean =>
-      fate.reason?.code === 'written'
-      && (custody.copies.some(({ isCounted, isDestroyed }) => isDestroyed && !isCounted)
-        || isGivenUp()
-        || isUncounted());
-    return isRead || mayBeUnread() ? undefined : `${fate.routes?.join(', ')} has not read it`;
+    return isRead ? undefined : UNREAD;
   }
   // A client that acknowledges may read a message and go before it has said so.
   const certain = custody.readings
@@ -187,10 +200,10 @@ export const explanations: Theorem = {
   statement:
     'At rest each accepted message has one fate with a reason, or else is listed as waiting. The history has given '
     + 'cause for the reason, and the fate agrees with what clients have read, also in the condition of an error.',
-  unless: 'it was written to a client that has not read it, and whose socket died or whose account was removed',
-  excuses: ['in-memory', 'link-down', 'store-refused', 'repeated'],
+  unless: 'it was written to a client that does not read, and it is a chat state or the account is removed',
+  excuses: ['dead-socket', 'in-memory', 'link-down', 'store-refused', 'repeated'],
   spec: ['DESIGN D7', 'RFC 6121 §8.5'],
-  judge: (world, ledger, custodyOf) => {
+  judge: (world, ledger, specified) => {
     const open = new Set<Message>();
     /** The last rest at which each message was listed as waiting, and so was in the memory of a server. */
     const waitedAt = new Map<Message, number>();
@@ -229,7 +242,9 @@ export const explanations: Theorem = {
           ledger.check(
             ends.some(({ reason }) => !reason || !hasCause(world, message, reason)) && `${said} without cause`,
           );
-          const contradiction = contradictionOf(world, message, fate, custodyOf(message.id));
+          const contradiction = contradictionOf(world, message, fate, specified.custodies.get(message.id).itself);
+          const isWritten = ends.length === 1 && fate.reason?.code === 'written';
+          if (isWritten && contradiction === UNREAD && judgeUnread(specified, ledger, fate)) continue;
           const fault = ends.length > 1 ? said : contradiction && `${said}, but ${contradiction}`;
           const isUnread = ends.length === 1 && readingsOf(world, message).length === 0;
           const crash = isUnread ? crashAtWriting(world, message, fate) : undefined;

@@ -4,11 +4,13 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Custody } from '../../specification/custody.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { EPOCH } from '../environment/server.ts';
 import { DISTURBING, siteOf } from '../failures.ts';
 import type { Fault } from '../obligations.ts';
+import type { SkipReasons } from '../skips.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
 import { describe, partiesOf } from './messages.ts';
@@ -37,6 +39,8 @@ function alterationOf({ id, from, to, type, content, target }: Message, reading:
   return !isAddressed && `from ${sender} to ${recipient}`;
 }
 
+const UNDATED = 'from the store without its time';
+
 /** What is wrong with the time that the recipient's server has put on a message (XEP-0203 §3, XEP-0160 §2). */
 function misdatingOf(world: World, message: Message, { message: read, session, how, at }: Reading): Fault {
   const { failures, sites } = world;
@@ -47,12 +51,21 @@ function misdatingOf(world: World, message: Message, { message: read, session, h
   const stamp = delays[0]?.attrs.stamp;
   const since = Date.parse(stamp ?? '') - EPOCH;
   if (stamp !== undefined) return !(since >= Math.floor(sentAt / 1_000) * 1_000 && since <= at) && `dated ${stamp}`;
-  // What is held behind a client that doesn't read, or on a link, has not been decided about yet.
-  const isLate = failures.rests.some((rest) => rest > acceptedAt && rest < session.begunAt);
-  const isHeldUp = (): boolean =>
-    !world.conditions.isWithinLimits
-    || failures.during([...DISTURBING, 'connection'], partiesOf(message), sentAt) !== undefined;
-  return isLate && !isHeldUp() && 'from the store without its time';
+  return failures.rests.some((rest) => rest > acceptedAt && rest < session.begunAt) && UNDATED;
+}
+
+/** Why a message that is older than its reader's session may not have been decided about before: it was held behind a
+ *  client that doesn't read, or on a link. Nothing has held one whose only copy was in the store. */
+function delaysOf({ conditions, failures }: World, message: Message, custody: Custody): SkipReasons {
+  const written = custody.copies.filter(({ item }) => item.form === 'itself');
+  const isSingle = written.length === 1 && !custody.isResent && custody.failures.length === 0;
+  const wasStored = custody.isStored && (custody.diverted?.step ?? Infinity) < (written[0]?.session.begun.step ?? 0);
+  if (isSingle && wasStored) return {};
+  return {
+    limit: !conditions.isWithinLimits,
+    failure: failures.during(DISTURBING, partiesOf(message), message.sentAt),
+    'not-reading': failures.during(['connection'], partiesOf(message), message.sentAt),
+  };
 }
 
 /** A carbon or a result of the archive is for one session, and is never kept or handed to another. */
@@ -75,7 +88,7 @@ export const integrity: Theorem = {
     + 'only to the session for which it was made.',
   excuses: [],
   spec: ['RFC 6120 §8.1.2.1', 'RFC 6121 §8.5', 'XEP-0203 §3', 'XEP-0280 §7', 'XEP-0313 §4.2'],
-  judge: (world, ledger) => ({
+  judge: (world, ledger, { custodies }) => ({
     heard(session, heard) {
       if (typeof heard === 'string' || heard.name !== 'message') return;
       const straying = strayingOf(session, heard);
@@ -86,6 +99,7 @@ export const integrity: Theorem = {
         for (const reading of message.type === 'error' ? [] : (world.readings.get(message.id) ?? [])) {
           const fault =
             alterationOf(message, reading) || (message.target === 'account' && misdatingOf(world, message, reading));
+          if (fault === UNDATED && ledger.skipIf(delaysOf(world, message, custodies.get(message.id).itself))) continue;
           ledger.check(fault && `${reading.session.name} reads ${describe(message)} ${fault}`);
         }
       }

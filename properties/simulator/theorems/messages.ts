@@ -2,8 +2,7 @@
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
-import { DISTURBING, RESTARTS, siteOf } from '../failures.ts';
-import type { Failure } from '../failures.ts';
+import { DISTURBING, siteOf } from '../failures.ts';
 import { firstOf } from '../skips.ts';
 import type { Skip } from '../skips.ts';
 import type { Reading, World } from '../world.ts';
@@ -31,6 +30,8 @@ export const asRouted = ({
 export const describe = ({ id, type, content, from, to }: Message): string =>
   `message ${id} (${type}, ${content}) from ${from.name} to ${to}`;
 
+export const isRemote = ({ from, to }: Message): boolean => siteOf(from.jid) !== siteOf(to);
+
 export const partiesOf = ({ from, to }: Message): string[] => [from.jid, to];
 
 /** Each time that a client of the recipient has read a message, itself or a copy of it. */
@@ -57,18 +58,4 @@ export function unsteadinessOf(world: World, message: Message): Skip | undefined
       ?? world.connected.some((session) => session.account === account && world.refusalOf(session)),
     block: blocks.mayPart(account, from.account, restedAt),
   });
-}
-
-/** The failure for which one server may have sent a stanza to the other once more. A server that stops or crashes sends
- *  again what its store has not been able to forget.
- *  @param at when the stanza was known to have arrived */
-export function resendingOf(world: World, parties: readonly string[], since: number, at: number): Failure | undefined {
-  const { failures } = world;
-  if (new Set(parties.map(siteOf)).size === 1) return undefined;
-  const until = failures.settledAfter(parties.map(siteOf), at);
-  const refusal = failures.find(['store'], parties, since, until);
-  return (
-    failures.find(['link', 'limits', ...RESTARTS], parties, since, until)
-    ?? (refusal && failures.find(RESTARTS, [refusal.at], refusal.from) && refusal)
-  );
 }

@@ -1,11 +1,16 @@
 /** T16: the notifications that a push service must not get, and what it must not learn from the others. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Context } from '../../specification/context.ts';
+import { endOf } from '../../specification/sessions.ts';
+import type { Session } from '../../specification/sessions.ts';
 import { bounds } from '../bounds.ts';
 import type { Device } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';
 import type { Message } from '../client/session.ts';
 import { citing } from '../excuses.ts';
 import type { Failure } from '../failures.ts';
+import { firstOf } from '../skips.ts';
+import type { Skip } from '../skips.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
@@ -13,31 +18,38 @@ import { disturbanceOf, isAbout, isUnrestricted, isWorthwhile, loginsOf } from '
 
 const SLACK_MS = bounds.timerSlackMs.value;
 
-/** Whether a device has been connected, and has read and answered promptly, since before a message was sent. */
-function isAwake(world: World, device: Device, message: Message): boolean {
-  const { session } = device;
-  const login = loginsOf(world, device).at(-1);
-  if (session === undefined || login?.stream !== session.stream || !world.connected.includes(session)) return false;
+/** The session of a device, while both ends have its connection. */
+function connectedSessionOf({ sessions }: Context, { session, registration }: Device): Session | undefined {
   // The server knows a device by its resource, and gives out other resources for a while after a removal.
-  if (device.registration.requestedBy !== session.jid) return false;
-  const { wasDeaf, wasSlow } = session.stream;
-  // A device that opts in while a message is being stored is woken, like one that logs in meanwhile.
-  const cameAt = Math.max(login.begunAt, session.hasOptedOutEver ? (session.presenceAt ?? 0) : 0);
-  const isSettled = world.failures.rests.some((at) => at > cameAt && at <= message.sentAt);
-  const isPrompt = !wasDeaf && !wasSlow && world.conditions.diskStalledUntil < message.sentAt;
-  return isSettled && isPrompt;
+  const jid = registration.requestedBy === session?.jid ? session?.jid : undefined;
+  return sessions.all.find((each) => each.jid === jid && each.latest.route === 'connected');
+}
+
+/** Whether a device has logged in or opted in since the last rest before a message. It may be woken then, since the
+ *  message may have been on its way to the store. */
+function hasJustCome(world: World, device: Device, { spans, presence }: Session, { sentAt }: Message): boolean {
+  const hasOptedOut = spans.some(({ state: { priority = 0 } }) => priority < 0);
+  const cameAt = Math.max(loginsOf(world, device).at(-1)?.begunAt ?? 0, hasOptedOut ? (presence?.at ?? 0) : 0);
+  return !world.failures.rests.some((at) => at > cameAt && at <= sentAt);
 }
 
 /** The connection without acknowledgements that a device has just lost before it has read a message. Its socket gives
  *  the message back, and the device must come once more. */
-function lostSocketOf(world: World, { sessions }: Device, { id, sentAt }: Message): Failure | undefined {
-  const lost = sessions.find((session) => {
-    const { releasedAt = -Infinity, wasDeaf, wasSlow } = session.stream;
-    const isJustLost = (wasDeaf || wasSlow) && releasedAt >= Math.max(sentAt, world.loop.now - SLACK_MS);
-    const hasRead = world.readings.get(id)?.some((each) => each.session === session) === true;
-    return isJustLost && session.counts?.isEnabled !== true && !hasRead;
+function lostSocketOf(
+  { sessions, custodies }: Context,
+  device: Device,
+  { id, sentAt }: Message,
+  now: number,
+): Failure | undefined {
+  const own = sessions.all.filter(({ jid }) => device.sessions.some((each) => each.jid === jid));
+  const lost = own.find((session) => {
+    const { released, connection, counting } = session;
+    const copies = custodies.get(id).itself.copies.filter((copy) => copy.session === session);
+    const isJustLost = (released?.at ?? -Infinity) >= Math.max(sentAt, now - SLACK_MS);
+    const isUncounted = counting === undefined || copies.some(({ isCounted }) => !isCounted);
+    return isJustLost && isUncounted && sessions.paceOf(connection) !== 'prompt' && !copies.some(({ read }) => read);
   });
-  return lost && { kind: 'connection', at: lost.name, from: sentAt, until: world.loop.now };
+  return lost && endOf(lost);
 }
 
 export const notWoken: Theorem = {
@@ -52,10 +64,10 @@ export const notWoken: Theorem = {
     + 'the message is under way',
   excuses: ['repeated'],
   spec: ['XEP-0357 §6', 'XEP-0357 §7', 'XEP-0357 §9'],
-  judge: (world, ledger) => {
+  judge: (world, ledger, specified) => {
     const causes = new Map(world.devices.map((device) => [device, new Set<Message>()]));
-    /** @returns what is wrong, and the messages whose repetition would explain it */
-    const faultOf = (device: Device, notification: Notification): [fault: string | false, ...Message[]] => {
+    /** @returns what is wrong, and the messages whose repetition would explain it; or why there is no verdict */
+    const faultOf = (device: Device, notification: Notification): [fault: string | false, ...Message[]] | Skip => {
       const { state, changedAt } = device.registration;
       if (state === 'off' && changedAt <= world.conditions.restedAt) return ['though it has no registration'];
       const named = world.messages.get(notification.text.split(' ')[0] ?? '');
@@ -71,19 +83,25 @@ export const notWoken: Theorem = {
       const cause = candidates.find((message) => !used.has(message));
       if (cause === undefined) return [`twice for ${describe(candidates[0] as Message)}`, ...candidates];
       used.add(cause);
-      return [
-        named !== undefined && isAwake(world, device, named) && `for ${describe(named)}, though it is awake`,
-        cause,
-      ];
+      const session = named && connectedSessionOf(specified, device);
+      if (session === undefined) return [false];
+      const skip = firstOf({
+        'not-reading': specified.sessions.paceOf(session.connection) !== 'prompt',
+        race: hasJustCome(world, device, session, cause),
+        failure: world.conditions.diskStalledUntil >= cause.sentAt,
+      });
+      return skip ?? [`for ${describe(cause)}, though it is awake`, cause];
     };
     return {
       notified(notification) {
         const device = world.devices.find(({ registration }) => registration.node === notification.node);
         if (device === undefined) return ledger.check(`${notification.node} is woken, though there is no such device`);
-        const [fault, ...messages] = faultOf(device, notification);
+        const verdict = faultOf(device, notification);
+        if (typeof verdict === 'string') return ledger.skip(verdict);
+        const [fault, ...messages] = verdict;
         if (fault && messages.some((message) => !isUnrestricted(world, device, message))) return ledger.skip('limit');
         const failureOf = (message: Message): Failure | undefined =>
-          disturbanceOf(world, device, message) ?? lostSocketOf(world, device, message);
+          disturbanceOf(world, device, message) ?? lostSocketOf(specified, device, message, notification.at);
         ledger.check(fault && `${notification.node} is woken ${fault}`, () =>
           citing('repeated', messages.flatMap((message) => failureOf(message) ?? [])[0]),
         );
@@ -101,10 +119,10 @@ export const discreet: Theorem = {
   excuses: [],
   spec: ['XEP-0357 §5', 'XEP-0357 §7', 'XEP-0357 §9'],
   judge: (world, ledger) => ({
-    notified({ node, text, fields, secret }) {
+    notified({ node, text, summary, options: { secret = '' } = {} }) {
       const own = world.devices.find(({ registration }) => registration.node === node)?.registration;
       ledger.check(secret !== own?.secret && `the notification for ${node} lacks its publish options`);
-      const isTelling = fields.includes('last-message-sender') || !['', 'New message', 'Incoming call'].includes(text);
+      const isTelling = 'last-message-sender' in summary || !['', 'New message', 'Incoming call'].includes(text);
       const isLeaked = world.settings.isPushDiscreet === true ? isTelling : text === 'sealed';
       ledger.check(isLeaked && `the notification for ${node} tells who has written, or what`);
     },

@@ -124,8 +124,9 @@ export const woken: Theorem = {
       const hasRead = world.readings
         .get(id)
         ?.some(({ session, at }) => device.sessions.includes(session) && at <= until);
-      if ((hasRead === true && message.content !== 'call') || world.bounces.has(id) || world.reportedBounces.has(id))
-        return;
+      // The error may have found no sender to read it.
+      const isBounced = world.bounces.has(id) || world.reports.fatesOf(id).some(({ fate }) => fate === 'bounced');
+      if ((hasRead === true && message.content !== 'call') || isBounced) return;
       const isSkipped = ledger.skipIf({
         race:
           registration.changedAt >= sentAt

@@ -24,7 +24,7 @@ export const hasCause = ({ conditions }: World, jid: string, since: number): boo
 export function excuseOfEnd(world: World, session: Session): Excuse | undefined {
   const { failures } = world;
   const { jid, stream } = session;
-  const restart = failures.find(world.isSaved(session) ? ['crash'] : RESTARTS, [jid], stream.openedAt);
+  const restart = failures.find(world.mayBeSaved(session) ? ['crash'] : RESTARTS, [jid], stream.openedAt);
   const stops = failures.all.filter(({ kind, until }) => kind === 'stop' && until > stream.openedAt);
   const [refusal] = stops.flatMap(({ at, from, until }) => failures.find(['store'], [at, jid], from, until + 1) ?? []);
   return lostIn(restart ?? refusal);

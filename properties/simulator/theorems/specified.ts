@@ -9,7 +9,7 @@ import type { Submission } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { siteOf } from '../failures.ts';
 import type { Judge } from '../judge.ts';
-import type { CustodyOf, Theorem } from '../theorem.ts';
+import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { asRouted, describe } from './messages.ts';
 import { hasCause } from './sessions.ts';
@@ -56,13 +56,13 @@ function messageOf(
 
 /** Starts the log of a world, and has the specification read it.
  *  @param judged the ledgers of the statements that are judged */
-export function specify(world: World, judged: ReadonlyMap<Theorem, Ledger>): Judge & { readonly custodyOf: CustodyOf } {
+export function specify(world: World, judged: ReadonlyMap<Theorem, Ledger>): Judge & { readonly context: Context } {
   const { recorder } = world;
   const ledgers = Object.entries(statements).map(([key, statement]) => [key, judged.get(statement) ?? unjudged]);
   const specification = new Specification(premisesOf(world), Object.fromEntries(ledgers) as Context['ledgers']);
   recorder.onEntry = (entry) => specification.take(entry);
   return {
-    custodyOf: (id) => specification.custodyOf(id),
+    context: specification.context,
     sent(sent) {
       const about = { name: describe(sent), target: sent.target, isFromProgram: false };
       recorder.record({ type: 'sent', message: messageOf({ ...sent, from: sent.from.account }, about) });
