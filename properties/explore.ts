@@ -14,7 +14,7 @@ import { statements } from './checker/monitors.ts';
 import { checkSchedules } from './checker/schedules/check.ts';
 import type { ScheduleCheck } from './checker/schedules/check.ts';
 import { countsOf, formatCounts } from './checker/schedules/counts.ts';
-import { hasNetwork, lineOf } from './checker/schedules/programme.ts';
+import { boundsOf, hasNetwork, lineOf } from './checker/schedules/programme.ts';
 import type { Programme } from './checker/schedules/programme.ts';
 import {
   federatedProgrammes, localProgrammes, programmeNamed, programmes,
@@ -96,7 +96,7 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
 
 /** @returns how often the premise of each theorem occurred */
 function checkProgramme(programme: Programme): ScheduleCheck['premises'] {
-  const { name, bounds } = programme;
+  const [{ name }, bounds] = [programme, boundsOf(programme)];
   const { schedules, steps, premises, broken } = checkSchedules(programme);
   const check = hasNetwork(programme) ? 'schedules of two cores' : 'core schedules';
   const seen = Object.entries(premises).filter(([, times]) => times > 0);

@@ -6,6 +6,7 @@ import type { Check } from '../../properties/checker/check.ts';
 import { endsCheck } from '../../properties/checker/ends/check.ts';
 import { countsOf } from '../../properties/checker/schedules/counts.ts';
 import type { Programme } from '../../properties/checker/schedules/programme.ts';
+import { boundsOf } from '../../properties/checker/schedules/programme.ts';
 import { federatedProgrammes, localProgrammes } from '../../properties/checker/schedules/programmes/all.ts';
 import { federatedTheorems, localTheorems } from '../../properties/checker/schedules/theorems/all.ts';
 import { wrongSites } from '../../properties/checker/schedules/wrong-sites.ts';
@@ -87,8 +88,8 @@ function seenIn(each: readonly Readonly<Record<string, number>>[]): Pick<GroupSh
 const premisesOf = (explored: readonly (Explored | Scheduled)[], check: Scheduled['check']): Pick<GroupSheet, 'seen'> =>
   seenIn(explored.flatMap((each) => ('premises' in each && each.check === check ? [each.premises] : [])));
 
-const programmeOf = ({ name, about, bounds }: Programme): ScopeSheet =>
-  ({ name: `${name}: ${about}`, bounds, counts: { ...countsOf({ name }) } });
+const programmeOf = (programme: Programme): ScopeSheet =>
+  ({ name: `${programme.name}: ${programme.about}`, bounds: boundsOf(programme), counts: { ...countsOf(programme) } });
 
 function coreGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
   return {

@@ -22,7 +22,7 @@ const isPlayed = (programme: Programme): boolean => isWhole || isSmall(programme
 
 describe('every schedule of two servers', () => {
   // That every premise occurs takes the larger programmes: `npm run explore` sees to it.
-  test.each(federatedProgrammes.filter((programme) => programme.run === 'test' && isSmall(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6, T10)', (programme) => {
+  test.each(federatedProgrammes.filter(isSmall))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6, T10)', (programme) => {
     const { schedules, steps, broken } = checkSchedules(programme);
     expect([...broken]).toEqual([]);
     expect({ schedules, steps }, 'if the change is intended, run npm run counts').toEqual(countsOf(programme));

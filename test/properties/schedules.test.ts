@@ -14,7 +14,7 @@ const names = localTheorems.map(({ name }) => name);
 describe('every schedule', () => {
   const premises = new Map<string, number>();
 
-  test.each(localProgrammes.filter((programme) => programme.run === 'test' && isSmall(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6)', (programme) => {
+  test.each(localProgrammes.filter(isSmall))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6)', (programme) => {
     const { schedules, steps, broken, ...found } = checkSchedules(programme);
     for (const [name, times] of Object.entries(found.premises)) premises.set(name, (premises.get(name) ?? 0) + times);
     expect([...broken]).toEqual([]);

@@ -2,6 +2,7 @@
  *  In what order the clients and the store get their turns is not part of it: every order is tried. Not
  *  here: the orders (schedules.ts), the programmes themselves (programmes/). @module */
 import type { StoreOperation } from '../../../src/core/store/store.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
 import { wordsOf } from '../../arbitrary/history.ts';
 import type { Deed as DeedOfHistory } from '../../arbitrary/history.ts';
 import { stanzaOf } from '../../world/stanza.ts';
@@ -55,10 +56,6 @@ export interface Programme {
   readonly name: string;
   /** What races with what, in a sentence. */
   readonly about: string;
-  /** In words, printed beside every tick. */
-  readonly bounds: string;
-  /** With the tests, or only in full. */
-  readonly run: 'test' | 'full';
   /** Done first and in this order, while the store answers at once. */
   readonly before: readonly Script[];
   /** What is done in every order. */
@@ -75,8 +72,6 @@ export interface Programme {
   readonly erased?: string;
   /** T5: who must not see, whether this account is there at all. */
   readonly stranger?: { readonly jid: string; readonly of: string };
-  /** The domain that has a server of rooms; none has by default. */
-  readonly rooms?: 'rooms.verona.test' | 'rooms.mantua.test';
   /** Whether the rooms are those of this project, or the model of room.ts, which answers when its turn comes. */
   readonly roomsAre?: 'model' | 'real';
   /** At some moment the model of the rooms says nothing any more. */
@@ -100,6 +95,35 @@ export const siteOf = (jid: string): string => jid.slice(jid.indexOf('@') + 1).s
 
 /** Whether a programme has two servers and a network between them. */
 export const hasNetwork = ({ clients }: Programme): boolean => clients.some(({ jid }) => siteOf(jid) !== 'localhost');
+
+const deedsOf = (scripts: readonly Script[]): Deed[] =>
+  scripts.flatMap(({ does }) => does).flatMap((deed) => (deed.do === 'together' ? deed.deeds : deed));
+
+/** The domain of the rooms that the clients of a programme enter, if they enter any. */
+export function roomsOf({ before, clients }: Programme): string | undefined {
+  const first = deedsOf([...before, ...clients]).find((deed) => deed.do === 'join');
+  return first && siteOf(first.occupant);
+}
+
+/** The bounds of a programme in words, which are printed beside its result. */
+export function boundsOf(programme: Programme): string {
+  const { before, clients, mayFail, mayExpire, mayStop } = programme;
+  const jids = new Set([...before, ...clients].map(({ jid }) => jid));
+  const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
+  const users = count(new Set([...jids].map(bareOf)).size, 'user');
+  return [
+    `${users}, ${count(jids.size, 'resource')}, ${count(deedsOf(clients).length, 'act')}`,
+    mayFail && `one ${mayFail} may fail`,
+    mayExpire && `one ${mayExpire} may time out`,
+    mayStop && `${mayStop} may stop`,
+    programme.mayCut && 'one line may break',
+    programme.mayRefuse && 'one connection may be refused',
+    programme.mayRunOut && 'the time to resume may run out',
+    programme.mayFallSilent && programme.roomsAre !== 'real' && 'the rooms may fall silent',
+    programme.isUncertified && 'links are proved by dialback',
+    programme.isStoreQuick && 'the store answers at once',
+  ].filter(Boolean).join('; ');
+}
 
 /** Deeds that are left out of a run. */
 export type Erasure = (client: Script, deed: Deed) => boolean;
@@ -163,7 +187,7 @@ export const conceal = (of: string): Deed => ({ do: 'conceal', of });
 /** Several deeds in one write. */
 export const together = (...deeds: Deed[]): Deed => ({ do: 'together', deeds });
 
-export { bareOf } from '../../../src/judges/presence.ts';
+export { bareOf };
 
 /** The stanzas that a client sends for a deed, in order.
  *  @param id names a message or an iq, and no other of the programme */

@@ -8,7 +8,7 @@ import type { Fate, Transition } from '../../../src/core/kernel/observer.ts';
 import type { Core } from '../../../src/core/server.ts';
 import { Driver } from '../../world/driver.ts';
 import type { StepClock } from '../../world/driver.ts';
-import { bareOf, hasNetwork, siteOf } from './programme.ts';
+import { bareOf, hasNetwork, roomsOf, siteOf } from './programme.ts';
 import type { Programme } from './programme.ts';
 import type { Waiting } from './run.ts';
 import { Sessions } from './sessions.ts';
@@ -78,7 +78,8 @@ export class Site {
 }
 
 function configOf(domain: string, programme: Programme): CoreConfig {
-  const { rooms, roomsAre, hasArchives } = programme;
+  const { roomsAre, hasArchives } = programme;
+  const rooms = roomsOf(programme);
   const isHost = rooms?.endsWith(`.${domain}`) === true;
   return {
     domain,

@@ -10,7 +10,7 @@ import { realCore } from '../../world/world.ts';
 import { RoomComponent } from './component.ts';
 import type { Move } from './moves.ts';
 import { Network } from './network.ts';
-import { hasNetwork, siteOf } from './programme.ts';
+import { hasNetwork, roomsOf, siteOf } from './programme.ts';
 import type { Deed, Erasure, Programme, Script } from './programme.ts';
 import type { Arrived, Mishap, Run, Waiting } from './run.ts';
 import { Site } from './site.ts';
@@ -45,8 +45,9 @@ export class World {
     const surroundings: Surroundings = { clock: this.#clock, perform: (site, effect) => this.#perform(site, effect) };
     this.#sites = domains.map((domain) => new Site(domain, programme, makeCore, surroundings));
     this.#network = new Network(this.#sites, programme.isUncertified !== true);
-    if (programme.rooms !== undefined && programme.roomsAre !== 'real')
-      this.#component = new RoomComponent(this.#site(programme.rooms.slice('rooms.'.length)), programme.rooms);
+    const rooms = roomsOf(programme);
+    if (rooms !== undefined && programme.roomsAre !== 'real')
+      this.#component = new RoomComponent(this.#site(rooms.slice('rooms.'.length)), rooms);
     for (const client of programme.before) {
       for (const deed of client.does) {
         this.#do(client, deed, `before-${(this.#ids += 1)}`);

@@ -9,8 +9,6 @@ export const archiveProgrammes: readonly Programme[] = [
   {
     name: 'a message while its recipient reads his archive',
     about: 'Romeo connects, wants copies, reads his archive and becomes available, while Juliet sends him a message.',
-    bounds: '2 users, 1 resource each, 4 stanzas, a slow archive',
-    run: 'test',
     hasArchives: true,
     before: connected(balcony),
     clients: [
@@ -23,8 +21,6 @@ export const archiveProgrammes: readonly Programme[] = [
     about:
       'Juliet sends Romeo a message, which is archived, says that she types the next one, '
       + 'which is not, and sends it; another client of his has copies.',
-    bounds: '2 users, 2 resources of the recipient, 3 stanzas, a slow archive',
-    run: 'test',
     hasArchives: true,
     before: [...connected(balcony), ...present(orchard), { jid: street, does: [connect, carbons, read] }],
     clients: [

@@ -10,8 +10,6 @@ export const asideProgrammes: readonly Programme[] = [
   {
     name: 'a script comes before its user',
     about: "A script of Romeo's has had what was stored; he becomes available beside it, while Juliet sends one more.",
-    bounds: '2 users, 2 resources of the recipient, 2 stanzas, 2 messages set aside before',
-    run: 'test',
     setsAside: true,
     before: [
       ...connected(balcony),
@@ -28,8 +26,6 @@ export const asideProgrammes: readonly Programme[] = [
   {
     name: 'a script comes again',
     about: "A script of Romeo's has had two messages, and is there again; it closes, while Juliet sends one more.",
-    bounds: '2 users, 1 resource of the recipient, 1 stanza, 2 messages set aside before',
-    run: 'test',
     setsAside: true,
     before: [
       ...connected(balcony),
@@ -49,8 +45,6 @@ export const asideProgrammes: readonly Programme[] = [
     about:
       'Romeo goes unavailable and becomes available again on one resource, '
       + 'another only connects, and Juliet sends two messages.',
-    bounds: '2 users, 2 resources of the recipient, 5 stanzas',
-    run: 'test',
     setsAside: true,
     before: [...present(orchard), ...connected(balcony)],
     clients: [
@@ -64,8 +58,6 @@ export const asideProgrammes: readonly Programme[] = [
     about:
       'A message waits for Romeo, who connects; '
       + 'his transport dies and he comes again, available, while Juliet sends one more.',
-    bounds: '2 users, 1 resource each, 4 stanzas, 1 message stored before',
-    run: 'test',
     setsAside: true,
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [
@@ -78,8 +70,6 @@ export const asideProgrammes: readonly Programme[] = [
     about:
       'A message waits for Romeo, who is connected twice; '
       + 'Juliet sends one to the first of his resources, then a headline and a message to both, and that one closes.',
-    bounds: '2 users, 2 resources of the recipient, 3 stanzas, 1 message stored before',
-    run: 'full',
     setsAside: true,
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard, street)],
     clients: [

@@ -27,8 +27,6 @@ export const returnProgrammes: readonly Programme[] = [
   {
     name: 'a client comes back before the server has missed it',
     about: "Romeo's network is gone, and he comes back over another; Juliet sends three messages.",
-    bounds: '2 users, 1 resource each, 3 stanzas; the old stream lives on',
-    run: 'test',
     before: [...connected(balcony), ...returning(orchard)],
     clients: [
       { jid: orchard, does: [vanish, resume] },
@@ -39,8 +37,6 @@ export const returnProgrammes: readonly Programme[] = [
   {
     name: 'a client comes back three times',
     about: "Romeo's transport dies three times, and he comes back each time, while Juliet sends two messages.",
-    bounds: '2 users, 1 resource each, 2 stanzas, 3 cuts',
-    run: 'test',
     before: [...connected(balcony), ...returning(orchard)],
     clients: [
       { jid: orchard, does: [vanish, cut, resume, vanish, resume, cut, resume] },
@@ -50,8 +46,6 @@ export const returnProgrammes: readonly Programme[] = [
   {
     name: 'a client comes back, or its time runs out',
     about: 'Romeo has two resources; one is away, and may come back or not, while Juliet sends it a message.',
-    bounds: '2 users, 2 resources of the recipient, 1 stanza',
-    run: 'test',
     before: [...connected(balcony), ...returning(orchard), ...present(street)],
     clients: [
       { jid: orchard, does: [vanish, cut, resume] },
@@ -63,8 +57,6 @@ export const returnProgrammes: readonly Programme[] = [
     name: 'another client takes the name of one that is away',
     about:
       'Romeo is away; another client of his binds the same full JID, and he comes back, while Juliet sends a message.',
-    bounds: '2 users, 2 clients of one full JID, 1 stanza',
-    run: 'test',
     before: [...connected(balcony), ...returning(orchard)],
     clients: [
       { jid: orchard, does: [vanish, resume] },
@@ -77,8 +69,6 @@ export const returnProgrammes: readonly Programme[] = [
     about:
       'Romeo writes to his nurse, who is not there, '
       + 'and loses his network before the store has answered; he says one more, and comes back.',
-    bounds: '2 users, 1 resource, 3 stanzas, a slow store',
-    run: 'test',
     before: [...connected(hall), { jid: hall, does: [close] }, ...returning(orchard)],
     clients: [{ jid: orchard, does: [chat(nurse), request, chat(nurse), vanish, chat(nurse), resume] }],
   },
@@ -87,8 +77,6 @@ export const returnProgrammes: readonly Programme[] = [
     about:
       'A message waits for Romeo, who shows himself; '
       + 'his transport dies and he comes back, while Juliet sends one more.',
-    bounds: '2 users, 1 resource each, 2 stanzas, 1 message stored before, a slow store',
-    run: 'test',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, { jid: orchard, does: [connect, enable] }],
     clients: [
       { jid: orchard, does: [available(), vanish, cut, resume] },
@@ -98,8 +86,6 @@ export const returnProgrammes: readonly Programme[] = [
   {
     name: 'stored messages are on their way, and nobody comes back',
     about: 'A message waits for Romeo, who shows himself and is gone; another resource of his shows itself.',
-    bounds: '2 users, 2 resources of the recipient, 2 stanzas, 1 message stored before, a slow store',
-    run: 'test',
     setsAside: true,
     before: [
       ...connected(balcony),
@@ -118,8 +104,6 @@ export const returnProgrammes: readonly Programme[] = [
     about:
       'Juliet and Romeo see each other; '
       + 'he is away while she leaves and another resource of hers comes, and he comes back.',
-    bounds: '2 users, 2 resources of one, 4 stanzas',
-    run: 'test',
     before: [...present(balcony), ...returning(orchard), ...mutual],
     clients: [
       { jid: orchard, does: [vanish, cut, resume] },
@@ -131,8 +115,6 @@ export const returnProgrammes: readonly Programme[] = [
     about:
       'Juliet and Romeo see each other; he is away and comes back or does not, '
       + 'while she asks for his presence and sends a message.',
-    bounds: '2 users, 1 resource each, 2 stanzas',
-    run: 'test',
     before: [...present(balcony), ...returning(orchard), ...mutual],
     clients: [
       { jid: orchard, does: [vanish, cut, resume] },
@@ -145,8 +127,6 @@ export const returnProgrammes: readonly Programme[] = [
     about:
       "All of Romeo's resources have lost their streams, "
       + 'and their times run out in any order, while Juliet sends him a message.',
-    bounds: '2 users, 3 resources of the recipient, 1 stanza',
-    run: 'test',
     before: [
       ...connected(balcony),
       ...returning(orchard, street, tomb),
@@ -158,8 +138,6 @@ export const returnProgrammes: readonly Programme[] = [
   {
     name: 'two streams ask for one session',
     about: 'Romeo writes to his nurse, who is not there, and comes back twice before the store has answered.',
-    bounds: '1 resource, 2 stanzas, a slow store, 2 claims',
-    run: 'test',
     before: [...connected(hall), { jid: hall, does: [close] }, ...returning(orchard)],
     clients: [{ jid: orchard, does: [chat(nurse), chat(nurse), resume, vanish, resume] }],
   },
@@ -168,8 +146,6 @@ export const returnProgrammes: readonly Programme[] = [
     about:
       'Juliet asks Romeo for his presence while one of his resources is away; '
       + 'he grants it on the other, and the first comes back.',
-    bounds: '2 users, 2 resources of one, 2 stanzas, 1 cut',
-    run: 'test',
     before: [...present(balcony), ...returning(orchard), ...present(street)],
     clients: [
       { jid: orchard, does: [vanish, cut, resume] },

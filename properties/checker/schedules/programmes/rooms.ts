@@ -15,9 +15,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'entering a remote room, and the end',
     about: 'Juliet, never available, enters a room of another server and closes; the link is set up meanwhile.',
-    bounds: '2 servers, 1 room, 2 stanzas; a deadline may come at any moment',
-    run: 'test',
-    rooms: 'rooms.mantua.test',
     before: connected(balcony),
     clients: [{ jid: balcony, does: [join(garden), close] }],
     mayExpire: 'drain',
@@ -25,9 +22,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'entering, going unavailable, and the end',
     about: 'Juliet enters a remote room, becomes available and unavailable, leaves by that, and closes.',
-    bounds: '2 servers, 1 room, 4 stanzas; a deadline may come at any moment',
-    run: 'test',
-    rooms: 'rooms.mantua.test',
     before: entered(),
     clients: [{ jid: balcony, does: [available(), join(garden), unavailable, close] }],
     mayExpire: 'drain',
@@ -35,9 +29,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'leaving, and a room that falls silent',
     about: 'Juliet, in a remote room, leaves it, enters it again and closes; from some moment on the room says nothing.',
-    bounds: '2 servers, 1 room, 3 stanzas; a deadline may come at any moment',
-    run: 'test',
-    rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [leave(garden), join(garden), close] }],
     mayFallSilent: true,
@@ -46,9 +37,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'unavailable and the end in one write',
     about: 'Juliet, available in a remote room, goes unavailable and closes in one write; the room may fall silent.',
-    bounds: '2 servers, 1 room, 2 stanzas; a deadline may come at any moment',
-    run: 'test',
-    rooms: 'rooms.mantua.test',
     before: [...connected(balcony), ...before([balcony, roster, available(), join(garden)])],
     clients: [{ jid: balcony, does: [together(unavailable, close)] }],
     mayFallSilent: true,
@@ -57,9 +45,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'entering and the end in one write',
     about: 'Juliet enters a remote room and closes in one write; the room may fall silent.',
-    bounds: '2 servers, 1 room, 2 stanzas; a deadline may come at any moment',
-    run: 'test',
-    rooms: 'rooms.mantua.test',
     before: entered(),
     clients: [{ jid: balcony, does: [together(join(garden), close)] }],
     mayFallSilent: true,
@@ -68,9 +53,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'two remote rooms, and the end',
     about: 'Juliet, in two rooms, leaves one of them and closes: two answers are owed.',
-    bounds: '2 servers, 2 rooms, 2 stanzas; a deadline may come at any moment',
-    run: 'test',
-    rooms: 'rooms.mantua.test',
     before: entered(garden, vault),
     clients: [{ jid: balcony, does: [leave(garden), close] }],
     mayFallSilent: true,
@@ -79,18 +61,12 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'a dead transport in a remote room',
     about: 'Juliet\'s transport dies while she is in a remote room; she comes back with the same full JID, enters again and closes.',
-    bounds: '2 servers, 1 room, 2 stanzas',
-    run: 'full',
-    rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [cut, connect, join(garden), close] }],
   },
   {
     name: 'the same full JID again',
     about: 'Juliet, in a remote room, closes; another device of hers binds the same full JID, enters the same room and closes, while the first may still wait for its goodbye.',
-    bounds: '2 servers, 2 devices, 1 room, 3 stanzas; a deadline may come at any moment; the store answers at once',
-    run: 'test',
-    rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [close] }, { jid: balcony, device: 'telephone', does: [connect, join(garden), close] }],
     mayExpire: 'drain',
@@ -99,9 +75,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'a conflict in a remote room',
     about: 'Another device of Juliet\'s takes the full JID over with which she is in a remote room, leaves at once, and its transport dies.',
-    bounds: '2 servers, 2 devices, 1 room, 3 stanzas; the store answers at once',
-    run: 'full',
-    rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [leave(garden)] }, { jid: balcony, device: 'telephone', does: [connect, join(garden), unavailable, cut] }],
     isStoreQuick: true,
@@ -109,9 +82,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'a remote room, and the link breaks',
     about: 'Juliet, in a remote room, leaves and closes; the line may break at any moment.',
-    bounds: '2 servers, 1 room, 2 stanzas, 1 broken line',
-    run: 'full',
-    rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [leave(garden), close] }],
     mayCut: true,
@@ -119,9 +89,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'two visits of two rooms',
     about: 'Juliet, in two remote rooms, leaves one, enters it again, goes unavailable and closes.',
-    bounds: '2 servers, 2 rooms, 4 stanzas; a deadline may come at any moment',
-    run: 'full',
-    rooms: 'rooms.mantua.test',
     before: entered(garden, vault),
     clients: [{ jid: balcony, does: [leave(garden), join(garden), together(unavailable, close)] }],
     mayExpire: 'drain',
@@ -129,9 +96,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'the server stops while somebody is in a remote room',
     about: 'Juliet enters a second room; her server stops at any moment, and the rooms may fall silent.',
-    bounds: '2 servers, 2 rooms, 1 stanza, 1 stop',
-    run: 'test',
-    rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [join(vault)] }],
     mayStop: 'verona.test',
@@ -140,9 +104,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'the server of the rooms stops',
     about: 'Juliet, in a remote room, closes, while the server of the rooms stops.',
-    bounds: '2 servers, 1 room, 1 stanza, 1 stop',
-    run: 'full',
-    rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [close] }],
     mayStop: 'mantua.test',
@@ -150,9 +111,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'a remote room with two occupants',
     about: 'Juliet and the Nurse, of another server, are in a room; both close, the Nurse after going unavailable.',
-    bounds: '2 servers, 2 users, 1 room, 3 stanzas; a deadline may come at any moment',
-    run: 'full',
-    rooms: 'rooms.mantua.test',
     before: [...entered(garden), ...connected(hall), ...before([balcony, unlock(bareOf(garden))], [hall, join('garden@rooms.mantua.test/nurse')])],
     clients: [{ jid: balcony, does: [close] }, { jid: hall, does: [leave('garden@rooms.mantua.test/nurse'), close] }],
     mayExpire: 'drain',
@@ -160,9 +118,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'two rooms of the own server',
     about: 'Juliet, in two rooms of her own server, goes unavailable and closes; the rooms may fall silent.',
-    bounds: '1 server, 2 rooms, 2 stanzas; a deadline may come at any moment',
-    run: 'test',
-    rooms: 'rooms.verona.test',
     before: [...connected(balcony), ...before([balcony, available(), join(chapel), join(crypt)])],
     clients: [{ jid: balcony, does: [unavailable, close] }],
     mayFallSilent: true,
@@ -171,9 +126,6 @@ export const roomProgrammes: readonly Programme[] = [
   {
     name: 'a room of the own server, and the same full JID again',
     about: 'Juliet, in a room of her own server, closes; another device of hers binds the same full JID, enters and closes.',
-    bounds: '1 server, 2 devices, 1 room, 3 stanzas; a deadline may come at any moment',
-    run: 'test',
-    rooms: 'rooms.verona.test',
     before: [...connected(balcony), ...before([balcony, join(chapel)])],
     clients: [{ jid: balcony, does: [close] }, { jid: balcony, device: 'telephone', does: [connect, join(chapel), close] }],
     mayExpire: 'drain',
@@ -185,9 +137,6 @@ export const roomProgrammesOfOurs: readonly Programme[] = [
   {
     name: 'a visit after another, and the link breaks',
     about: 'Juliet, in a remote room, leaves, enters again and closes; the line may break at any moment.',
-    bounds: '2 servers, 1 room, 3 stanzas, 1 broken line',
-    run: 'full',
-    rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [leave(garden), together(join(garden), close)] }],
     roomsAre: 'real',
