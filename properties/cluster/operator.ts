@@ -1,14 +1,13 @@
 /** The operator's change of an account, and the clients that it concerns: two have a session, and a third one's
  *  password is being checked. Not here: what must hold (theorems/accounts.ts). @module */
 import type { Removal } from '../../src/core/kernel/observer.ts';
-import { NS } from '../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../src/judges/presence.ts';
-import { PASSWORD, logIn, openSecurely } from '../simulator/client/login.ts';
+import { logIn, sendPassword } from '../simulator/client/login.ts';
 import type { ClientStream } from '../simulator/client/stream.ts';
 import { ignoreEnd, loginOf } from './client.ts';
 import type { Client } from './client.ts';
 import type { Machine } from './machine.ts';
-import { DOMAIN, ROOM, accountOf } from './plan.ts';
+import { ROOM, accountOf } from './plan.ts';
 import type { AccountChange } from './plan.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -24,12 +23,6 @@ function mingle(stream: ClientStream, id: number, sessions: readonly string[]): 
   for (const to of sessions.slice(1)) stream.send(`<presence to="${bareOf(to)}" type="unavailable"/>`);
   stream.send(`<presence to="${occupant}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
   stream.send(`<message to="${occupant}" type="chat" id="paris-${id}"><body>hi</body></message>`);
-}
-
-async function isAuthenticated(stream: ClientStream): Promise<boolean> {
-  await openSecurely(stream, `to='${DOMAIN}' version='1.0'`);
-  stream.send(`<auth xmlns="${NS.sasl}" mechanism="PLAIN">${btoa(`\0paris\0${PASSWORD}`)}</auth>`);
-  return (await stream.next()).name === 'success';
 }
 
 interface Surroundings {
@@ -67,7 +60,7 @@ export async function changeAccount(
   early.forEach((stream, index) => mingle(stream, index, sessions));
   edge.hashingMs = 1.5 * STEP_MS;
   const late = edge.connect();
-  isAuthenticated(late).then((is) => (hasLoggedIn = is), ignoreEnd);
+  sendPassword(late, BYSTANDER).then((is) => (hasLoggedIn = is), ignoreEnd);
   await simulation.pass(STEP_MS / 2);
   edge.hashingMs = 0;
   simulation.remark(`the operator ${does} at machine ${at}`);

@@ -3,6 +3,7 @@
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Node } from '../../src/cluster/node/node.ts';
 import { credentials } from '../simulator/world.ts';
+import { writeContact, writeRoom } from '../world/contents.ts';
 import { BYSTANDER } from './operator.ts';
 import type { Consequences } from './operator.ts';
 import { Network } from './network.ts';
@@ -111,20 +112,8 @@ export class World {
 
   #populate(accounts: readonly BareJid[]): void {
     for (const account of this.plan.areStrangers === true ? [] : accounts) {
-      for (const jid of accounts)
-        if (jid !== account)
-          this.database.perform({
-            op: 'roster.write',
-            account,
-            record: { jid, groups: [], subscription: 'both', approved: false, listed: true },
-          });
+      for (const jid of accounts) if (jid !== account) this.database.perform(writeContact(account, jid, 'both'));
     }
-    const [room, creator] = [ROOM as BareJid, accountOf('capulet')];
-    const options = { 'muc#roomconfig_persistentroom': ['1'] };
-    this.database.perform({
-      op: 'room.write',
-      record: { room, creator, options, affiliations: [{ jid: creator, affiliation: 'owner' }] },
-      listing: { room, creator, name: '', isPublic: true },
-    });
+    this.database.perform(writeRoom(ROOM, accountOf('capulet')));
   }
 }

@@ -5,7 +5,6 @@ import type { Element } from 'ltx';
 import { bounds } from '../simulator/bounds.ts';
 import { Device } from '../simulator/client/device.ts';
 import type { Session } from '../simulator/client/session.ts';
-import { firstConfigurations } from '../simulator/client/stanzas.ts';
 import type { Heard } from '../simulator/client/stream.ts';
 import type { CoreWrapper } from '../simulator/environment/server.ts';
 import { plainProfile, plainSettings } from '../simulator/generator/settings.ts';
@@ -129,9 +128,7 @@ export async function startServers(
   // The batched store keeps the order of its requests by itself, so the scheduler may delay any of its answers.
   const settings = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
   const world = new World(settings, { ...(wrapCore && { wrapCore }) });
-  // A client numbers its choice among the configurations of a new room, and the first is the default.
-  let numbers = 0;
-  world.nextNumber = () => (numbers += firstConfigurations.length);
+  world.hasDefaultRooms = true;
   for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
   await world.loop.rest(bounds.restMs.value);
   const clients = jids.map((jid) => new Client(world, jid));

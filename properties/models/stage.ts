@@ -11,7 +11,7 @@ import type { Presence } from '../presence/people.ts';
 import { Device } from '../simulator/client/device.ts';
 import { shakeHands } from '../simulator/client/scripted-peers.ts';
 import type { Session } from '../simulator/client/session.ts';
-import { firstConfigurations, ping } from '../simulator/client/stanzas.ts';
+import { ping } from '../simulator/client/stanzas.ts';
 import type { Iq } from '../simulator/client/stanzas.ts';
 import type { ClientStream, Heard } from '../simulator/client/stream.ts';
 import type { Server } from '../simulator/environment/server.ts';
@@ -20,7 +20,8 @@ import { plainProfile } from '../simulator/generator/settings.ts';
 import type { Profile, Settings } from '../simulator/generator/settings.ts';
 import { close } from '../simulator/perform/clients.ts';
 import type { World, Wrappers } from '../simulator/world.ts';
-import { DOMAIN, GATEWAY, ROOM } from './cast.ts';
+import { writeContact, writeRoom } from '../world/contents.ts';
+import { DOMAIN, GATEWAY, JULIET, ROOM } from './cast.ts';
 import type { SingleNode } from './homes/single-node.ts';
 import type { ModelRun } from './run.ts';
 import { conditionOf, joinXml, labelOf, presencesIn, wordsOf, xmlOf } from './stanzas.ts';
@@ -97,8 +98,12 @@ export class Stage {
 
   /** Writes a roster item into the store. Call it before the account logs in. */
   async addContact(account: BareJid, jid: string, subscription: SubscriptionState): Promise<void> {
-    const record = { jid: jid as BareJid, groups: [], subscription, approved: false, listed: true };
-    await this.store.perform({ op: 'roster.write', account, record });
+    await this.store.perform(writeContact(account, jid, subscription));
+  }
+
+  /** Stores a persistent room of Juliet's. Call it before anybody has addressed a room of its server. */
+  async addRoom(room = ROOM): Promise<void> {
+    await this.world.siteOf(room)?.disk.direct.perform(writeRoom(room, JULIET));
   }
 
   settle(): Promise<void> {
@@ -213,8 +218,7 @@ export class Stage {
 
   /** Enters the room under the localpart of the account. A new room gets the default configuration. */
   enter(session: Session): Promise<void> {
-    // A session chooses the configuration by the world's next number, and the first ones are the default.
-    while (this.world.nextNumber() % firstConfigurations.length !== 0);
+    this.world.hasDefaultRooms = true;
     return this.send(session, joinXml(`${ROOM}/${session.account.split('@')[0]}`));
   }
 

@@ -5,6 +5,7 @@ import type { NoteOperations } from '../../src/core/shards.ts';
 import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import type { OfflinePage } from '../../src/core/store/store.ts';
 import { DiskFailure } from '../simulator/environment/disk.ts';
+import type { Perform } from '../simulator/environment/disk.ts';
 import { accountsOf } from '../world/contents.ts';
 
 type Operation = AnyRequest['op'] | keyof NoteOperations;
@@ -29,8 +30,6 @@ interface Rule {
   skip: number;
   count: number;
 }
-
-type Perform = (request: AnyRequest) => Promise<unknown>;
 
 /** The later requests of an account wait behind one that is held, as the store promises. The world can rest meanwhile.
  *  @example

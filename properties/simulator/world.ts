@@ -8,6 +8,7 @@ import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import type { Credentials, RosterRecord } from '../../src/core/store/store.ts';
 import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
+import { writeContact } from '../world/contents.ts';
 import { messageIn } from '../world/copies.ts';
 import type { Heard as HeardMessage } from '../world/copies.ts';
 import { Blocks } from './blocks.ts';
@@ -102,6 +103,7 @@ export class World implements DeviceHost {
   /** What is done when nothing is under way any more, before the judges are asked. */
   readonly atNextRest: (() => void)[] = [];
   judges: readonly Judge[] = [];
+  hasDefaultRooms = false;
   readonly #pushServices: readonly PushService[];
   readonly #random: Random;
   #numbers = 0;
@@ -171,10 +173,7 @@ export class World implements DeviceHost {
       await site.addAccount(account);
       for (const jid of contacts === 'none' ? [] : this.accounts.filter((other) => other !== account)) {
         const subscription = contacts === 'both' ? contacts : this.#random.pick(subscriptionStates);
-        const request = /In$/.test(subscription) && `<presence from="${jid}" to="${account}" type="subscribe"/>`;
-        const item = { jid: jid as BareJid, groups: [], subscription, approved: false, listed: true };
-        const record = { ...item, ...(request && { request }) };
-        await site.disk.direct.perform({ op: 'roster.write', account: account as BareJid, record });
+        await site.disk.direct.perform(writeContact(account, jid, subscription));
         if (/^(from|both)/.test(subscription)) this.conditions.approvals.add(`${account} ${jid}`);
       }
     }

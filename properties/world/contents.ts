@@ -2,7 +2,13 @@
  *  here: when a request is carried out, and whether (checker/schedules/slow-store.ts, world.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchivingRequest } from '../../src/core/store/archive-operations.ts';
-import type { Credentials, OfflineMessage, RosterRecord, StoreReply } from '../../src/core/store/store.ts';
+import type {
+  Credentials,
+  OfflineMessage,
+  RosterRecord,
+  StoreReply,
+  StoreRequest,
+} from '../../src/core/store/store.ts';
 import { memoryOperations } from '../../src/stores/memory/memory.ts';
 import { carryOut } from '../../src/stores/operations.ts';
 import type { KeptNode } from '../store/node-model.ts';
@@ -68,6 +74,20 @@ export function contentsOf(accounts: readonly BareJid[], setsAside = true): Cont
     nodes: () => [...owners].flatMap(nodesOf),
     privacy: (account) => carryOut(operations, { op: 'privacy.read', account }),
   };
+}
+
+/** The request that stores a roster item, with the contact's request to subscribe where one is pending. */
+export function writeContact(account: string, jid: string, subscription: RosterRecord['subscription']): StoreRequest {
+  const request = subscription.endsWith('In') && `<presence from="${jid}" to="${account}" type="subscribe"/>`;
+  const item = { jid: jid as BareJid, groups: [], subscription, approved: false, listed: true };
+  return { op: 'roster.write', account: account as BareJid, record: { ...item, ...(request && { request }) } };
+}
+
+/** The request that stores a persistent, public room. */
+export function writeRoom(jid: string, creator: BareJid): StoreRequest {
+  const [room, options] = [jid as BareJid, { 'muc#roomconfig_persistentroom': ['1'] }];
+  const record = { room, creator, options, affiliations: [{ jid: creator, affiliation: 'owner' as const }] };
+  return { op: 'room.write', record, listing: { room, creator, name: '', isPublic: true } };
 }
 
 /** Among whose requests one has its turn: a store answers those of one account in their order. */

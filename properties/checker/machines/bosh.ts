@@ -4,20 +4,22 @@
 import { checkAlone, due, timesOut } from './alone.ts';
 import type { Due, Memory, Occurrence } from './alone.ts';
 
-type Field =
+const initially = {
   /** How many requests have no answer. */
-  | 'open'
+  open: 0,
   /** Output has been sent and not released. */
-  | 'isOwed'
+  isOwed: 0,
   /** No HTTP connection waits for the answer to the open request. */
-  | 'isAbandoned'
-  | 'hasTerminated'
-  | 'hasClosed'
+  isAbandoned: 0,
+  hasTerminated: 0,
+  hasClosed: 0,
   /** 1 the connection is gone, 2 the session is forgotten. */
-  | 'over'
-  | 'waitTimeout'
-  | 'inactivityTimeout'
-  | 'lingerTimeout';
+  over: 0,
+  waitTimeout: 0,
+  inactivityTimeout: 0,
+  lingerTimeout: 0,
+};
+type Field = keyof typeof initially;
 
 const statements = {
   request:
@@ -119,17 +121,7 @@ export const boshCheck = checkAlone<Field, Statement>({
   statements,
   bounds: 'one session; requests in the order of their rid, at any time',
   pinned: [27, 91, 6],
-  memory: {
-    open: 0,
-    isOwed: 0,
-    isAbandoned: 0,
-    hasTerminated: 0,
-    hasClosed: 0,
-    over: 0,
-    waitTimeout: 0,
-    inactivityTimeout: 0,
-    lingerTimeout: 0,
-  },
+  memory: initially,
   occurrences,
   remember(memory, { event: { type } }, orders) {
     if (type === 'request.abandoned' && isHolding(memory)) memory.isAbandoned = 1;

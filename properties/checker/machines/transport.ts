@@ -4,23 +4,25 @@
 import { checkAlone, due, IGNORED, nothing, timesOut } from './alone.ts';
 import type { Due, Memory, Occurrence } from './alone.ts';
 
-type Field =
+const initially = {
   /** The peer has sent its closing tag or hung up; it was at fault. */
-  | 'hasPeerEnded'
-  | 'hasFailed'
+  hasPeerEnded: 0,
+  hasFailed: 0,
   /** The core has asked to close, or to disconnect. */
-  | 'hasSaid'
-  | 'isDismissed'
+  hasSaid: 0,
+  isDismissed: 0,
   /** The socket has accepted the last of the output. */
-  | 'isFlushed'
+  isFlushed: 0,
   /** Input was ordered to be discarded. */
-  | 'isDiscarding'
+  isDiscarding: 0,
   /** 1 the socket is destroyed or closed, 2 the core has been told. */
-  | 'over'
-  | 'isFinishing'
-  | 'lingerTimeout'
-  | 'stallTimeout'
-  | 'closeTimeout';
+  over: 0,
+  isFinishing: 0,
+  lingerTimeout: 0,
+  stallTimeout: 0,
+  closeTimeout: 0,
+};
+type Field = keyof typeof initially;
 
 const statements = {
   'the peer is heard':
@@ -119,19 +121,7 @@ export const transportCheck = checkAlone<Field, Statement>({
   statements,
   bounds: 'one connection; whatever the peer, the core and the socket may do, at any time',
   pinned: [55, 491, 6],
-  memory: {
-    hasPeerEnded: 0,
-    hasFailed: 0,
-    hasSaid: 0,
-    isDismissed: 0,
-    isFlushed: 0,
-    isDiscarding: 0,
-    over: 0,
-    isFinishing: 0,
-    lingerTimeout: 0,
-    stallTimeout: 0,
-    closeTimeout: 0,
-  },
+  memory: initially,
   occurrences,
   remember(memory, { event: { type } }, orders) {
     if (type === 'peer.closed' || type === 'peer.hungUp') memory.hasPeerEnded = 1;

@@ -21,12 +21,6 @@ export interface Session extends Transcript {
 export const isEndedByServer = ({ said, endedAt }: Session): boolean =>
   endedAt !== undefined && !said.some(({ at, deed }) => at === endedAt && (deed.do === 'close' || deed.do === 'cut'));
 
-/** A stanza that another server, or a component, has brought to a server. */
-export interface Arrived extends Heard {
-  /** The server that has read it. */
-  readonly site: string;
-}
-
 /** What has gone wrong, and when. */
 export interface Mishap {
   readonly at: number;
@@ -37,7 +31,6 @@ export interface Mishap {
 
 /** Sessions that have ended and are not closed yet, while nothing else happens. */
 export interface Waiting {
-  readonly at: number;
   readonly site: string;
   readonly sessions: number;
   /** Deadlines of drains that run. */
@@ -51,7 +44,8 @@ export interface Run {
   readonly fates: readonly (Fate & { readonly at: number })[];
   /** What was handed over to another server. */
   readonly routed: Run['fates'];
-  readonly arrived: readonly Arrived[];
+  /** The stanzas that another server, or a component, has brought to a server. */
+  readonly arrived: readonly Heard[];
   readonly mishaps: readonly Mishap[];
   readonly waiting: readonly Waiting[];
   /** Steps in which the time for somebody's return was over. */

@@ -63,7 +63,7 @@ export class Site {
     const { length: sessions } = this.sessions.all.filter(
       ({ endedAt, heard, wasCut }) => endedAt !== undefined && !wasCut && heard.at(-1)?.name !== 'closed',
     );
-    return { at: this.driver.clock.now, site: this.domain, sessions, deadlines: this.driver.timersOf('route').length };
+    return { site: this.domain, sessions, deadlines: this.driver.timersOf('route').length };
   }
 
   #carryOut(effects: readonly Effect[]): void {

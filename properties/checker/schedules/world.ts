@@ -6,13 +6,14 @@ import type { Effect } from '../../../src/core/effect.ts';
 import type { Contents } from '../../world/contents.ts';
 import type { Driver, StepClock } from '../../world/driver.ts';
 import { heardIn } from '../../world/transcript.ts';
+import type { Heard } from '../../world/transcript.ts';
 import { realCore } from '../../world/world.ts';
 import { RoomComponent } from './component.ts';
 import type { Move } from './moves.ts';
 import { Network } from './network.ts';
 import { hasNetwork, roomsOf, siteOf } from './programme.ts';
 import type { Deed, Erasure, Programme, Script } from './programme.ts';
-import type { Arrived, Mishap, Run, Waiting } from './run.ts';
+import type { Mishap, Run, Waiting } from './run.ts';
 import { Site } from './site.ts';
 import type { SiteMaker, Surroundings } from './site.ts';
 
@@ -27,7 +28,7 @@ export class World {
   readonly #network: Network;
   /** The model of the rooms, where it is played with. */
   readonly #component: RoomComponent | undefined;
-  readonly #arrived: Arrived[] = [];
+  readonly #arrived: Heard[] = [];
   readonly #mishaps: Mishap[] = [];
   readonly #waiting: Waiting[] = [];
   readonly #restedAt: number[] = [];
@@ -201,18 +202,18 @@ export class World {
   #read(name: string, site: string): void {
     const item = this.#network.read(name, site);
     if (item === undefined) return;
-    if (item.xml !== '') this.#noteArrival(site, item.xml);
+    if (item.xml !== '') this.#noteArrival(item.xml);
     for (const input of item.inputs) this.#site(site).driver.step(input);
     this.#hurry();
   }
 
-  #noteArrival(site: string, xml: string): void {
-    this.#arrived.push({ site, ...heardIn(xml, this.#clock.now + 1) });
+  #noteArrival(xml: string): void {
+    this.#arrived.push(heardIn(xml, this.#clock.now + 1));
   }
 
   #answerAs(component: RoomComponent): void {
     for (const xml of component.rooms.answer()) {
-      if (heardIn(xml, 0).to.includes(`@${component.site.domain}/`)) this.#noteArrival(component.site.domain, xml);
+      if (heardIn(xml, 0).to.includes(`@${component.site.domain}/`)) this.#noteArrival(xml);
       component.say(xml);
     }
     this.#hurry();

@@ -11,11 +11,10 @@ import type { AnyRequest, FullStore } from '../../../src/core/store/operations.t
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';
+import type { Perform } from '../../simulator/environment/disk.ts';
 import { ROMEO } from '../cast.ts';
 import { Facts, nameOf, readingOf, subjectOf } from './facts.ts';
 import type { Message } from './message.ts';
-
-type Perform = (request: AnyRequest) => Promise<unknown>;
 
 /** A filter that reads the store for some messages, so that later ones could overtake them, and refuses others. */
 export const filter: Feature = {

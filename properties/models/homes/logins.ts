@@ -5,20 +5,14 @@ import { parse } from 'ltx';
 import type { ShardRequest } from '../../../src/core/kernel/shard-request.ts';
 import { PRE_AUTH } from '../../../src/core/shards.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { secureChannel } from '../../world/driver.ts';
 import type { Random } from '../../world/random.ts';
 import { NURSE, ROMEO } from '../cast.ts';
 import type { ModelRun } from '../run.ts';
 import { Home } from './home.ts';
 
 const CREDENTIALS = btoa('\0nurse\0wherefore');
-const channel = {
-  secure: true,
-  startTls: false,
-  tlsRequired: true,
-  mechanisms: ['PLAIN'],
-  channelBindings: [],
-  tokenMechanisms: [],
-};
+const channel = { ...secureChannel, tokenMechanisms: [] };
 const SASL = `<auth xmlns="${NS.sasl}" mechanism="PLAIN">${CREDENTIALS}</auth>`;
 const SASL2 =
   `<authenticate xmlns="${NS.sasl2}" mechanism="PLAIN"><initial-response>${CREDENTIALS}</initial-response>`

@@ -11,7 +11,6 @@ import type { Random } from '../../world/random.ts';
 import { ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-import { createRoom, defaultRooms } from './hall.ts';
 import { Restarts } from './restarts.ts';
 import type { Restart } from './restarts.ts';
 
@@ -180,8 +179,8 @@ export const goodbyesAfterRestart: Model = {
     const history = new History(restarts);
     const stored = [ROOM, CRYPT].filter(() => run.random.chance(0.6));
     run.say(`stored rooms: ${stored.join(', ') || 'none'}`);
-    for (const room of stored) await createRoom(world, room);
-    world.judges = [...world.judges, defaultRooms(world)];
+    for (const room of stored) await restarts.addRoom(room);
+    world.hasDefaultRooms = true;
     history.visit(CRYPT);
     await run.rest();
     for (const random of run.steps(6)) {

@@ -16,7 +16,6 @@ import type { ModelRun } from '../run.ts';
 import { Stage } from '../stage.ts';
 import { Acceptance, REPEATING_MS, nameOf } from './acceptance.ts';
 import type { Message } from './acceptance.ts';
-import { createRoom } from './hall.ts';
 import { SingleNode } from './single-node.ts';
 
 /** Long enough for anything here to be over. All pauses of a history together are far below the times above. */
@@ -214,7 +213,7 @@ export const repeatedOnce: Model = {
     const pageSize = run.random.pick([20, 20, Infinity]);
     const stage = await new Stage(run, PAUSE_MS).start({ profiles, contacts }, { node, pageSize });
     const history = new History(stage, node, hasRoom);
-    if (hasRoom) await createRoom(stage.world);
+    if (hasRoom) await stage.addRoom();
     await history.gather();
     for (const random of run.steps(10)) {
       const kind = random.weighted([

@@ -11,7 +11,6 @@ import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
 import type { ModelRun } from '../run.ts';
 import { Stage } from '../stage.ts';
-import { createRoom, defaultRooms } from './hall.ts';
 import { CAST, LATECOMER, NURSE, ROMEO, actsAround, actsOf, perform, profilesOf, wordsOf } from './script.ts';
 import type { Act } from './script.ts';
 import { interests } from './extra-acts.ts';
@@ -66,10 +65,10 @@ export async function compareTwins(run: ModelRun, twin: Twin): Promise<void> {
   const pageSize = random.pick([1, 1, 1, 2, Infinity]);
   const isRoomStored = random.chance(0.6);
   const start = async (node?: SingleNode): Promise<World> => {
-    const { world } = await new Stage(run).start(settings, { node, pageSize });
+    const stage = await new Stage(run).start(settings, { node, pageSize });
     run.say(isRoomStored ? 'the room is stored' : 'there is no room yet');
-    if (isRoomStored) await createRoom(world);
-    return world;
+    if (isRoomStored) await stage.addRoom();
+    return stage.world;
   };
   const expected: Readings[] = [];
   await play(run, await start(), steps, false, (readings) => expected.push(readings));
@@ -119,11 +118,11 @@ async function play(
   const summaries = new Summaries(world, STEP_MS);
   const woken: string[] = [];
   let interruptedAt = 0;
+  world.hasDefaultRooms = true;
   world.judges = [
     ...world.judges,
     promptAcknowledgements(world),
     interests,
-    defaultRooms(world),
     { notified: ({ sender, text }) => void woken.push(`${sender} ${text}`) },
   ];
   world.connectPushServices();

@@ -51,6 +51,15 @@ export async function openSecurely(stream: ClientStream, attributes: string, xml
   return stream.next();
 }
 
+/** Opens a stream, and sends the password of an account by PLAIN.
+ *  @returns whether the server accepts it */
+export async function sendPassword(stream: ClientStream, account: string): Promise<boolean> {
+  const [localpart, domain] = account.split('@');
+  await openSecurely(stream, `to='${domain}' version='1.0'`);
+  stream.send(`<auth xmlns="${NS.sasl}" mechanism="PLAIN">${btoa(`\0${localpart}\0${PASSWORD}`)}</auth>`);
+  return (await stream.next()).name === 'success';
+}
+
 /** @throws (rejects) StreamEnded when the server refuses, or the connection ends */
 export async function logIn(stream: ClientStream, request: LoginRequest): Promise<LoginOutcome> {
   const features = await openSecurely(stream, `to='${request.domain}' version='1.0'`);

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import type { Element } from 'ltx';
 import type { PeerKind } from '../../../src/core/input.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { PASSWORD, openSecurely } from './login.ts';
+import { PASSWORD, openSecurely, sendPassword } from './login.ts';
 import type { ClientStream } from './stream.ts';
 
 export const COMPONENT_SECRET = 'the secret of the gateway';
@@ -103,9 +103,7 @@ async function challenged(stream: ClientStream, target: Target): Promise<void> {
 }
 
 async function authenticated(stream: ClientStream, target: Target): Promise<void> {
-  await openSecurely(stream, headerOf(target));
-  const { name } = await ask(stream, auth('PLAIN', `\0${target.account.split('@')[0]}\0${PASSWORD}`));
-  if (name !== 'success') return;
+  if (!(await sendPassword(stream, target.account))) return;
   stream.open(headerOf(target));
   await stream.next();
 }

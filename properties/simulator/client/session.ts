@@ -38,6 +38,8 @@ const ANSWERS = new Set([undefined, 'not-well-formed', 'unsupported-encoding', '
 
 /** Who hears what a session does. */
 export interface SessionListener {
+  /** Each new room gets the default configuration, and so is temporary. Otherwise the next number chooses one. */
+  readonly hasDefaultRooms?: boolean;
   sent(message: Message): void;
   accepted?(message: Message): void;
   heard(session: Session, heard: Heard): void;
@@ -235,7 +237,8 @@ export class Session {
         return this.#hearIq(heard);
       case 'presence': {
         const created = this.view.receivePresence(heard);
-        const form = firstConfigurations[this.#listener.nextNumber() % firstConfigurations.length] as string;
+        const choice = this.#listener.nextNumber() % firstConfigurations.length;
+        const form = firstConfigurations[this.#listener.hasDefaultRooms === true ? 0 : choice] as string;
         return created === undefined ? undefined : this.request(['set', form, created]);
       }
     }

@@ -21,7 +21,7 @@ export interface DiskOptions {
   readonly storeLatencyMs: number;
 }
 
-type Perform = (request: AnyRequest) => Promise<unknown>;
+export type Perform = (request: AnyRequest) => Promise<unknown>;
 
 /** Accounts take turns only when more requests wait than fit into a batch, and three people seldom have hundreds. So
  *  two processes in three have small limits in place of the real ones. */

@@ -59,10 +59,6 @@ export class Pipe {
     return this.#isRefused;
   }
 
-  get isPaused(): boolean {
-    return this.#isPaused;
-  }
-
   /** @returns how many of the bytes the kernel has accepted */
   write(bytes: Buffer): number {
     if (this.#state !== 'open') return bytes.length;
