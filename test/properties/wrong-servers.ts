@@ -294,4 +294,6 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ['wakes before a client can acknowledge', withDelay(/^push /, (ms) => (ms === 15_000 ? 1 : ms)), notWoken],
   ['keeps push services when the operator changes a password', keepingPush, notWoken],
   ['gives a sleeping device ten minutes', withDelay(/^session /, () => 600_000), 'a sleeping device keeps its session'],
+  ['leaves a stored message undated', rewritten(/<delay [^>]*>Offline Storage<.delay>/, () => ''), intact],
+  ['calls a message written that it never writes', rewritten(/^<message.*<body>.*/s, () => '<message/>'), explained],
 ];
