@@ -1,5 +1,18 @@
 /** What the specification says, in words. @module */
-import type { Statement } from '../simulator/theorem.ts';
+import type { ExcuseName } from '../simulator/excuses.ts';
+
+/** What is always true, in words. */
+export interface Statement {
+  /** As in docs/explanation/what-is-proved.md. */
+  readonly number: string;
+  readonly name: string;
+  readonly statement: string;
+  /** What clients or the operator can choose so that nothing is owed. A failure is no such choice. */
+  readonly unless?: string;
+  /** The excuses that its judge may cite. */
+  readonly excuses: readonly ExcuseName[];
+  readonly spec: readonly string[];
+}
 
 const LOSSES = ['dead-socket', 'in-memory', 'store-refused', 'link-down'] as const;
 const GIVEN_UP = 'whoever should read it blocks the other, or is removed';
