@@ -58,8 +58,8 @@ export class ExpectedLink {
     this.stream?.wire.due.push(...words);
   }
 
-  submit(stanza: Stanza): void {
-    this.outbox.hasJoined ||= stanza.kind === 'join';
+  submit(given: Stanza): void {
+    const stanza = this.outbox.admit(given);
     if (this.state === 'up' && this.outbox.isOverLimit) {
       if (this.stream?.counts === undefined) this.close();
       else this.abort('resource-constraint');

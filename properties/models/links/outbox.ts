@@ -28,6 +28,8 @@ export interface Stanza {
   readonly to: string;
   /** The condition, where an answer is an error. */
   readonly error?: string;
+  /** Its place among all that were submitted. */
+  readonly number?: number;
   /** How many streams have lost it. */
   readonly losses?: number;
   /** It is a goodbye that has bounced already. */
@@ -40,7 +42,9 @@ const isAvailability = (stanza: Stanza): boolean => nameOf(stanza) === 'presence
 
 export const isMessage = (stanza: Stanza): boolean => nameOf(stanza) === 'message';
 export const wordsOf = (stanza: Stanza): string =>
-  [nameOf(stanza), stanza.id, stanza.error === undefined ? typeOf(stanza) : `error ${stanza.error}`].join(' ').trim();
+  [nameOf(stanza), stanza.id, stanza.error === undefined ? typeOf(stanza) : `error ${stanza.error}`]
+    .filter(Boolean)
+    .join(' ');
 
 export function xmlOf({ kind, id, to }: Stanza): string {
   const [name, type, content] = kinds[kind];
@@ -62,7 +66,12 @@ export class Outbox {
   /** What the devices are to read, each line with the name of its device, and the fates that are to be reported. */
   readonly dueReads: string[] = [];
   readonly dueFates: object[] = [];
+  /** By sender and room: the requests since a join that have no answer, and whether a leave has followed them. */
+  readonly #joins = new Map<string, { unanswered: number; hasLeft: boolean }>();
+  /** The same keys, where the sender has read that it is out. It reads no more errors until it joins again. */
+  readonly #withdrawn = new Set<string>();
   readonly #limit: number;
+  #submitted = 0;
 
   constructor(limit: number) {
     this.#limit = limit;
@@ -70,6 +79,17 @@ export class Outbox {
 
   get isOverLimit(): boolean {
     return this.unacknowledged.filter(({ kind }) => kind === 'large message').length > 1;
+  }
+
+  /** Notes a new stanza, and gives it its number. */
+  admit(stanza: Stanza): Stanza {
+    const key = `${stanza.from} ${stanza.to}`;
+    const { unanswered = 0 } = this.#joins.get(key) ?? {};
+    const hasLeft = stanza.kind === 'unavailable presence';
+    this.hasJoined ||= stanza.kind === 'join';
+    if (stanza.kind === 'join' || (unanswered > 0 && isAvailability(stanza)))
+      this.#joins.set(key, { unanswered: unanswered + Number(!hasLeft), hasLeft });
+    return { ...stanza, number: (this.#submitted += 1) };
   }
 
   add(stanza: Stanza): void {
@@ -80,7 +100,7 @@ export class Outbox {
   /** Takes all that is to be sent now that the link is up: the kept goodbyes are in their former places. */
   flush(): Stanza[] {
     const all = [...this.kept.values(), ...this.waiting.splice(0)];
-    if (this.kept.size > 0) all.sort((a, b) => Number(a.id.slice(1)) - Number(b.id.slice(1)));
+    if (this.kept.size > 0) all.sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
     this.kept.clear();
     return all;
   }
@@ -131,8 +151,23 @@ export class Outbox {
     if (stanza.losses === 3) this.hasDeferred = true;
     else if (stanza.kind === 'unavailable presence') this.kept.set(`${from} ${stanza.to}`, { ...stanza, isKept: true });
     if (stanza.isKept || typeOf(stanza) === 'error' || typeOf(stanza) === 'result') return;
-    this.dueReads.push(`${from}: ${nameOf(stanza)} ${id} error ${condition}`);
+    if (isAvailability(stanza) && !this.#refusePresence(stanza, condition)) return;
+    this.dueReads.push(`${from}: ${wordsOf({ ...stanza, error: condition })}`);
     if (isMessage(stanza))
       this.dueFates.push({ id, fate: 'bounced', condition, reason: { ...reason, domain: THEIRS } });
+  }
+
+  /** @returns whether its sender reads the error */
+  #refusePresence({ from, to }: Stanza, condition: string): boolean {
+    const key = `${from} ${to}`;
+    const join = this.#joins.get(key);
+    if (join === undefined) return !this.#withdrawn.has(key);
+    if ((join.unanswered -= 1) === 0) this.#joins.delete(key);
+    if (join.unanswered === 0 && condition === 'remote-server-timeout') {
+      this.#withdrawn.add(key);
+      // The request may have reached the room, so the server withdraws it.
+      if (!join.hasLeft) this.add(this.admit({ kind: 'unavailable presence', id: '', from, to }));
+    }
+    return true;
   }
 }

@@ -49,7 +49,9 @@ class Places {
       from: to,
       ...(condition ? { type: 'error', condition } : { type: 'available', codes: ['110'] }),
     });
-    if (condition) parted.set(to, condition === 'forbidden' ? 'out' : 'gone');
+    if (condition === 'forbidden') parted.set(to, 'out');
+    // The request may have reached the room, so the server withdraws it.
+    else if (condition) direct(this.#people, this.state, to, false);
     else visits.add(to);
   }
 
