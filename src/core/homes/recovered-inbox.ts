@@ -12,11 +12,19 @@ import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 
 /** Stores what a former core may not have delivered.
+ *  @param stored the archive numbers that the store has had during this recovery; it adds to them. A client may receive
+ *    these before the next attempt, which must not store them again.
  *  @param until the time from which on the archive has this core's own messages, where it serves already */
-export function* storeUnreceived(kernel: Kernel, account: BareJid, noted: UnreceivedNote, until?: number): Task {
+export function* storeUnreceived(
+  kernel: Kernel,
+  account: BareJid,
+  noted: UnreceivedNote,
+  stored: Set<number>,
+  until?: number,
+): Task {
   const { since, upTo = noted.after } = noted;
   const listed = new Set(noted.owed);
-  const stored = yield* storedFor(kernel, account);
+  yield* listStored(kernel, account, stored);
   let last: number | undefined;
   do {
     const page: ArchivePage | null = yield* ask({
@@ -34,9 +42,10 @@ export function* storeUnreceived(kernel: Kernel, account: BareJid, noted: Unrece
       .filter(({ id }) => (id > upTo || listed.has(id)) && !stored.has(id))
       .filter(({ xml }) => parseJid(parse(xml).attrs.to ?? account)?.bare === account);
     // They were accepted, so there is no limit. All are asked for at once, and the store answers in order.
-    const requests = owed.map(({ id, at }) =>
-      ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true }),
-    );
+    const requests = owed.map(function* ({ id, at }): Task {
+      yield* ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true });
+      stored.add(id);
+    });
     if (requests.length > 0) noteKept(kernel, account);
     try {
       yield* kernel.all(requests);
@@ -47,13 +56,11 @@ export function* storeUnreceived(kernel: Kernel, account: BareJid, noted: Unrece
   } while (last !== undefined);
 }
 
-/** The numbers in the archive of the messages that are stored or set aside already. */
-function* storedFor({ config }: Kernel, account: BareJid): Task<ReadonlySet<number | undefined>> {
-  const numbers = new Set<number | undefined>();
+/** Adds the numbers in the archive of the messages that are stored or set aside already. */
+function* listStored({ config }: Kernel, account: BareJid, numbers: Set<number>): Task {
   for (let after = 0, more = true; more;) {
     const page = yield* ask({ op: 'offline.read', account, after, maxBytes: pageLengthOf(config) });
-    for (const { archived } of page.messages) numbers.add(archived);
+    for (const { archived } of page.messages) if (archived !== undefined) numbers.add(archived);
     [after, more] = [page.messages.at(-1)?.sequence ?? after, page.more];
   }
-  return numbers;
 }

@@ -34,6 +34,8 @@ import { storeUnreceived } from './recovered-inbox.ts';
 export interface Progress {
   /** The former core's notes that are not dealt with; undefined until the store has listed them. */
   left?: Set<Note>;
+  /** By account, the archive numbers of the messages that the store has had (recovered-inbox.ts). */
+  stored?: Map<BareJid, Set<number>>;
 }
 
 /** Recovers before the core serves anybody.
@@ -50,7 +52,7 @@ export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}):
     left.delete(note);
   }
   try {
-    yield* settleAll(kernel, notes, left);
+    yield* settleAll(kernel, notes, progress);
   } finally {
     for (const [account, lockout] of lockouts) endSaved(kernel, account, lockout);
   }
@@ -74,7 +76,7 @@ export function* recoverLate(kernel: Kernel, notes: Notes, progress: Progress, u
     yield* abandonHandoffState(kernel, notes, note);
     left.delete(note);
   }
-  yield* kernel.all([settleAll(kernel, notes, left, until), ...[...left].filter(isHandoff).map(abandon)]);
+  yield* kernel.all([settleAll(kernel, notes, progress, until), ...[...left].filter(isHandoff).map(abandon)]);
 }
 
 const listNotes = ({ config: { shard } }: Notes): Task<readonly Note[]> => askNode({ op: 'note.list', shard });
@@ -84,12 +86,16 @@ const isHandoff = ({ key }: Note): boolean => key === HANDOFF_KEY;
 const isOutbound = (note: Note): boolean => !isHandoff(note) && contentOf(note).type === 'outbound';
 
 /** Settles the notes of accounts and rooms, each owner's by themselves. */
-function* settleAll(kernel: Kernel, notes: Notes, left: Set<Note>, until?: number): Task {
+function* settleAll(kernel: Kernel, notes: Notes, progress: Progress, until?: number): Task {
+  const { left = new Set<Note>() } = progress;
+  const storedByOwner = (progress.stored ??= new Map<BareJid, Set<number>>());
   const prepared: { readonly owed: readonly Note[]; readonly finish: () => void }[] = [];
   function* settleOwner([owner, owed]: readonly [BareJid, readonly Note[]]): Task {
     const contents = owed.map(contentOf);
+    const stored = storedByOwner.get(owner) ?? new Set<number>();
+    storedByOwner.set(owner, stored);
     for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
-      yield* storeUnreceived(kernel, owner, content, until);
+      yield* storeUnreceived(kernel, owner, content, stored, until);
     try {
       prepared.push({ owed, finish: yield* settle(kernel, owner, contents, until) });
     } catch (error) {

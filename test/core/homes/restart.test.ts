@@ -16,7 +16,7 @@ const account = 'juliet@localhost' as BareJid;
 
 let store: Store;
 /** The operations that fail. */
-let failing: RegExp | undefined;
+let failing: Pick<RegExp, 'test'> | undefined;
 let world: InProcess;
 
 /** Starts the next core a minute later. The former one ends as in a crash, unless it was stopped. */
@@ -106,6 +106,16 @@ describe('messages of a detached session', () => {
     const juliet = await logIn('juliet');
     await retry();
     expect(await heard(juliet)).toEqual(['archived']);
+  });
+
+  test('do not come again when an attempt has stored only some of them', async () => {
+    await logIn('romeo', chat('second'));
+    let appends = 0;
+    failing = { test: (op) => op === 'offline.append' && (appends += 1) === 2 };
+    await start(2);
+    const juliet = await logIn('juliet');
+    await retry();
+    expect(await heard(juliet)).toEqual(['archived', 'second']);
   });
 
   test('are stored once each if the session was saved and could not be restored', async () => {
