@@ -119,7 +119,7 @@ export const catalogue: readonly CatalogueEntry[] = [
     alphabet: [
       { type: 'messages.stored' }, { type: 'page.sent' }, { type: 'page.outdated' }, { type: 'page.confirmed' },
       { type: 'reading.ended' }, { type: 'socket.congested' }, { type: 'socket.drained', isBehind: false },
-      { type: 'socket.drained', isBehind: true }, { type: 'route.closed' },
+      { type: 'socket.drained', isBehind: true }, { type: 'route.closed' }, { type: 'ack.delayed' },
     ],
   }),
   entry({
@@ -129,7 +129,7 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'message.held' }, { type: 'turn.begun' }, { type: 'message.refused' }, { type: 'store.asked' },
       { type: 'store.confirmed' }, { type: 'store.refused' }, { type: 'copy.sent' }, { type: 'copy.received' },
       { type: 'copy.seen' }, { type: 'copy.lost' }, { type: 'sessions.changed' }, { type: 'receipt.restored' },
-      { type: 'client.available' },
+      { type: 'client.available' }, { type: 'copy.written' },
     ],
   }),
   entry({

@@ -16,6 +16,8 @@ export type DeliveryEvent =
   | { readonly type: 'page.outdated' }
   /** The client has acknowledged the page; if it doesn't acknowledge, the page has left the process. */
   | { readonly type: 'page.confirmed' }
+  /** The client has unacknowledged stanzas, and would be asked for them only after the usual delay. */
+  | { readonly type: 'ack.delayed' }
   /** No page follows: all were written, the store has failed, or the resource takes no more stored messages. */
   | { readonly type: 'reading.ended' }
   /** The socket of a client that doesn't acknowledge takes no more: it is full, or dead. */
@@ -61,6 +63,8 @@ export const deliveryMachine = setup({
     readPage: () => {},
     /** Decide about the held stanzas, in their order; what must still wait keeps its place. */
     releaseHeld: () => {},
+    /** Ask the client for an acknowledgement at once. */
+    requestAck: () => {},
     noteCongested: assign({ isCongested: true }),
     noteDrained: assign({ isCongested: false }),
   },
@@ -95,6 +99,7 @@ export const deliveryMachine = setup({
       description: 'A page is on its way, and the next one is read when it has arrived; newer stanzas are held back.',
       meta: stored,
       on: {
+        'ack.delayed': { meta: { spec: ['XEP-0198 §4', 'DESIGN D8'] }, actions: 'requestAck' },
         'page.confirmed': { target: 'reading', meta: stored, actions: 'readPage' },
         ...whileStoredGoOut,
       },

@@ -19,11 +19,13 @@ export type InboxEvent =
   | { readonly type: 'store.refused' }
   /** A session is given the message, or a carbon of it. */
   | { readonly type: 'copy.sent' }
-  /** The client has acknowledged its copy; if it doesn't acknowledge, the copy has left the process. */
+  /** A copy is in the transport of a client that doesn't acknowledge. */
+  | { readonly type: 'copy.written' }
+  /** The client has acknowledged its copy; if it doesn't acknowledge, its transport has confirmed the copy. */
   | { readonly type: 'copy.received' }
   /** The same by a client without available presence, which takes nothing away from the others. */
   | { readonly type: 'copy.seen' }
-  /** The session has ended without it, or its socket has given it back. */
+  /** The session has ended without it, or its connection without confirming it. */
   | { readonly type: 'copy.lost' }
   /** A session that lacks the message would be chosen for it now. */
   | { readonly type: 'sessions.changed' }
@@ -53,12 +55,26 @@ const decided = {
   'message.refused': { target: 'returned', meta: fate },
 } as const;
 
-/** The transitions that `sent` and `seen` share. */
+/** The transitions that `sent`, `written` and `seen` share. */
 const whileSent = {
   'copy.sent': { meta: receipt, actions: 'noteSent' },
+  'copy.written': { meta: receipt },
   'copy.received': { target: 'received', meta: receipt },
   'sessions.changed': { meta: choice, actions: 'requeue' },
   'turn.begun': { meta: choice, actions: 'offer' },
+} as const;
+
+/** Those that `sent` and `written` share. */
+const whileUnreceived = {
+  ...whileSent,
+  'copy.seen': [
+    { target: 'aside', guard: 'isLast', meta: aside, actions: ['noteSettled', 'setAside'] },
+    { target: 'seen', meta: aside, actions: 'noteSettled' },
+  ],
+  'copy.lost': [
+    { target: 'lost', guard: 'isLast', meta: loss, actions: ['noteSettled', 'requeue'] },
+    { meta: loss, actions: 'noteSettled' },
+  ],
 } as const;
 
 /** The statechart; {@link stepInbox} advances it.
@@ -106,17 +122,15 @@ export const inboxMachine = setup({
       description: 'Sessions have copies, and no client has received one.',
       meta: receipt,
       on: {
-        ...whileSent,
+        ...whileUnreceived,
+        'copy.written': { target: 'written', meta: receipt },
         'receipt.restored': { target: 'seen', meta: aside },
-        'copy.seen': [
-          { target: 'aside', guard: 'isLast', meta: aside, actions: ['noteSettled', 'setAside'] },
-          { target: 'seen', meta: aside, actions: 'noteSettled' },
-        ],
-        'copy.lost': [
-          { target: 'lost', guard: 'isLast', meta: loss, actions: ['noteSettled', 'requeue'] },
-          { meta: loss, actions: 'noteSettled' },
-        ],
       },
+    },
+    written: {
+      description: 'A copy has been written to a socket or a BOSH session, and no copy is confirmed.',
+      meta: receipt,
+      on: whileUnreceived,
     },
     seen: {
       description: 'Only clients without available presence have received it, and other sessions have copies.',

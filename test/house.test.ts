@@ -69,6 +69,15 @@ describe('imports', () => {
     expect([...reached]).toEqual(['machines/vocabulary.ts']);
   });
 
+  test('delivery has no way back into the kernel, and nobody else changes a backlog or a cursor', () => {
+    const layers = 'inbox deliver offer choose receipts entries held delivery offline unreceived report'.split(' ');
+    const own = [...layers.map((name) => `src/core/messages/${name}.ts`), 'src/core/kernel/write.ts'];
+    expect(own.filter((file) => importsOf(file).includes('src/core/kernel/kernel.ts'))).toEqual([]);
+    const others = files.filter((file) => isIn(file, 'src/core') && !isIn(file, 'src/core/messages', 'src/core/state'));
+    const changes = /\bcursor\b(?!'|\.save|\.restore)|\binbox\.(hold|release)/;
+    expect(others.filter((file) => changes.test(withoutComments(sourceOf(file))))).toEqual([]);
+  });
+
   test('the specification runs no code of the server', () => {
     const tables = ['properties/simulator/excuses.ts', 'properties/simulator/skips.ts'];
     const own = [...files.filter((file) => isIn(file, 'properties/specification')), ...tables];

@@ -19,6 +19,8 @@ const remembered = {
   asked: 'false',
   /** A client without available presence has received it. */
   seen: 'false',
+  /** A transport has had a copy since the last decision, and nobody has received one. */
+  written: 'false',
   received: 'false',
   confirmed: 'false',
   refused: 'false',
@@ -45,12 +47,13 @@ const happenings: readonly Happening[] = [
   ['the store has it', 'store.confirmed', 'asked', { asked: 'false', confirmed: 'true' }],
   ['the store refuses it', 'store.refused', 'asked', { asked: 'false', deciding: 'true' }],
   ['a session gets a copy', 'copy.sent', `(or ${isUndecided} ${isSent})`, { ...decided, ...more }],
+  ['a copy is written to a socket', 'copy.written', isSent, { written: '(not seen)' }],
   ['a client receives its copy', 'copy.received', isSent, { ...fewer, received: 'true' }],
-  ['a client without presence receives its copy', 'copy.seen', isSent, { ...fewer, seen: 'true' }],
-  ['a copy is lost', 'copy.lost', isSent, fewer],
-  ['it has entered anew because a socket gave it back', 'copy.lost', 'deciding', decided],
+  ['a client without presence receives its copy', 'copy.seen', isSent, { ...fewer, seen: 'true', written: 'false' }],
+  ['a copy is lost', 'copy.lost', isSent, { ...fewer, written: '(and written (> copies 1))' }],
+  ['it was lost before it entered this inbox', 'copy.lost', 'deciding', decided],
   ['another session would be chosen', 'sessions.changed', isSent, {}],
-  ['it has moved with a receipt', 'receipt.restored', `(and ${isSent} (not seen))`, { seen: 'true' }],
+  ['it has moved with a receipt', 'receipt.restored', `(and ${isSent} (not seen) (not written))`, { seen: 'true' }],
   ['a client that has seen it becomes available', 'client.available', 'seen', { received: 'true' }],
 ];
 

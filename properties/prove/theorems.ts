@@ -157,8 +157,8 @@ const places: readonly Invariant[] = [
   {
     words: 'The machine counts the open copies, and knows whether a client without presence has received one.',
     formula:
-      `(=> (not left) (and (= inbox.copies copies) (>= copies 0) (= (> copies 0) ${inState('sent', 'seen')}) `
-      + `(= seen ${inState('seen')})))`,
+      `(=> (not left) (and (= inbox.copies copies) (>= copies 0) (= written ${inState('written')}) `
+      + `(= (> copies 0) ${inState('sent', 'written', 'seen')}) (= seen ${inState('seen')})))`,
   },
   {
     words: 'A message whose copies are all lost has a turn ordered. One that is not yet sent has none.',

@@ -19,6 +19,8 @@ export interface Copy {
   readonly written: Moment;
   /** The server keeps it until the client acknowledges it. Any other copy counts as delivered once a socket has it. */
   readonly isCounted: boolean;
+  /** Such another copy has left the process. */
+  isFlushed?: boolean;
   read?: Moment;
   /** When the server has known that the client has it. */
   confirmed?: Moment;
@@ -157,6 +159,9 @@ export class Custodies {
         return this.#disconnect(entry.connection, entry);
       case 'committed':
         return this.#committed(entry);
+      case 'flushed':
+        for (const copy of this.#copiesOn(entry.connection, entry.stanzas)) copy.isFlushed = true;
+        return;
       case 'returned':
         for (const copy of this.#copiesOn(entry.connection, entry.stanzas)) copy.isReturned = true;
         for (const copy of this.#copiesOn(entry.connection, entry.stanzas.slice(0, entry.inDoubt)))

@@ -74,7 +74,10 @@ function mayKeep(context: Context, tracked: Tracked, keeper: Session, reader: Se
   const isForAny = message.to === account || message.type === 'chat' || isArchived;
   if (!isForAny || reader.begun.step <= (itself.arrived?.step ?? Infinity)) return true;
   if (!isStalled) return false;
-  if (itself.copies.some((copy) => copy.session === keeper && !copy.isCounted)) return true;
+  // What was in the process when the reader came goes to it, whatever the priorities (decision 0045).
+  const kept = itself.copies.find((copy) => copy.session === keeper && !copy.isCounted);
+  if (kept !== undefined)
+    return kept.isFlushed === true || message.to === keeper.jid || kept.written.step >= reader.begun.step;
   const priorities = keeper.statesIn(itself.arrived?.step ?? 0, Infinity).map(({ priority = -1 }) => priority);
   const isInTheWay = (other: Tracked): boolean =>
     other.number <= number
@@ -90,7 +93,7 @@ function isDue(context: Context, tracked: Tracked): boolean {
   const { premises, sessions, custodies } = context;
   const { message, account, itself, sender, isAccepted } = tracked;
   if (isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at)) return false;
-  if (itself.copies.some((copy) => !copy.isCounted && custodies.isInSocket(copy))) return false;
+  if (itself.copies.some((copy) => copy.isFlushed === true && custodies.isInSocket(copy))) return false;
   const own = sessions.of(account);
   if (mayBeReturned(context, tracked)) {
     const mayHold = (session: Session): boolean => sessions.isStalled(session) || session.latest.route === 'detached';

@@ -76,6 +76,8 @@ export type Event =
   | { readonly type: 'consumed' | 'written' | 'read'; readonly connection: Connection; readonly item: Item }
   /** A server has consumed a client's acknowledgement of all messages that were written to it. */
   | { readonly type: 'acknowledged'; readonly connection: Connection }
+  /** These have left the process, towards a client that doesn't acknowledge. */
+  | { readonly type: 'flushed'; readonly connection: Connection; readonly stanzas: readonly Stanza[] }
   /** A socket has not taken these whole. Its client may have read the first few all the same: they are of the write
    *  that was under way. */
   | {

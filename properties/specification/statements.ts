@@ -92,7 +92,9 @@ export const statements = {
       + 'healed, and its recipient has a client that is available, or that was connected when it arrived and has not '
       + 'opted out. That holds for stored messages too. A client that does not read may hold it until its session '
       + 'ends; from a client that logs in later, only while the server has its connection, and then only if it would '
-      + 'be chosen for this message or an earlier one of the sender, or if the later client has newer messages.',
+      + 'be chosen for this message or an earlier one of the sender, or if the later client has newer messages. '
+      + 'Without acknowledgements, it holds no message for the bare JID that was written before that login and is '
+      + 'still in the process.',
     unless: GIVEN_UP,
     excuses: [...LOSSES, 'error-not-kept', 'expired'],
     spec: ['RFC 6121 §8.5', 'XEP-0160 §2', 'DESIGN D3'],

@@ -35,8 +35,15 @@ export type Effect =
   | { readonly type: 'open'; readonly stream: StreamId; readonly header: ServerHeader }
   /** Send one first-level element. Its content namespace and the prefixes `stream` and, between servers, `db` (XEP-0220)
    *  are those that a TCP stream declares in its header; a framing that has no header adds them.
-   *  `isProbe`: the element is the question that `stream.silent` has called for, which the peer must answer. */
-  | { readonly type: 'send'; readonly stream: StreamId; readonly xml: string; readonly isProbe?: true }
+   *  `isProbe`: the element is the question that `stream.silent` has called for, which the peer must answer.
+   *  `sequence`: only on a stream that was opened with `confirms`; the number to report in `stream.confirmed`. */
+  | {
+      readonly type: 'send';
+      readonly stream: StreamId;
+      readonly xml: string;
+      readonly isProbe?: true;
+      readonly sequence?: number;
+    }
   /** Send the closing tag, or `<close/>`; nothing is sent after it. The peer's own closing tag, or
    *  `disconnect`, ends the connection. */
   | { readonly type: 'close'; readonly stream: StreamId }

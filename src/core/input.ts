@@ -83,8 +83,17 @@ export type Input =
   /** `origin`: where the peer comes from, such as its IP address; what strangers may do together from
    *  one place is counted by it. `peer`: a client unless given. The answer to `connect` is this input too, under
    *  the name that the core has given; the peer's header then comes after ours. `entropy`: as with a header, for a stream
-   *  that ends before the peer has sent one; without it the name of the stream stands in (RFC 6120 §4.7.3). */
-  | { readonly type: 'stream.opened'; readonly stream: StreamId; readonly channel: Channel; readonly origin?: string; readonly peer?: PeerKind; readonly entropy?: string }
+   *  that ends before the peer has sent one; without it the name of the stream stands in (RFC 6120 §4.7.3).
+   *  `confirms`: the driver will give the order `stream.confirmed` for this client. */
+  | {
+      readonly type: 'stream.opened';
+      readonly stream: StreamId;
+      readonly channel: Channel;
+      readonly origin?: string;
+      readonly peer?: PeerKind;
+      readonly entropy?: string;
+      readonly confirms?: boolean;
+    }
   /** The other answer to `connect`. */
   | {
       readonly type: 'connect.failed';
@@ -131,6 +140,11 @@ export type AnyOrder =
   | { readonly type: 'stream.congested'; readonly stream: StreamId }
   /** It has taken all of that. */
   | { readonly type: 'stream.relieved'; readonly stream: StreamId }
+  /** All that was sent up to this `sequence` has left the process. On a stream that was opened with `confirms`, the
+   *  messages that are unconfirmed at `stream.lost` go elsewhere. */
+  | { readonly type: 'stream.confirmed'; readonly stream: StreamId; readonly sequence: number }
+  /** The next confirmation waits for the client: its socket is full, or it makes no BOSH request. */
+  | { readonly type: 'stream.blocked'; readonly stream: StreamId }
   /** The connection is gone, and these stanzas have not left the process, or not whole; `stream.lost` follows. */
   | { readonly type: 'stream.unsent'; readonly stream: StreamId; readonly stanzas: readonly string[] }
   /** The account is to be removed, with all that belongs to it here and in the eyes of others (XEP-0077 §3.2). What comes of it is told to
@@ -167,7 +181,7 @@ export type Order = Extract<AnyOrder, {
 const orders: ReadonlySet<string> = new Set<AnyOrder['type']>([
   'stream.silent', 'stream.congested', 'stream.relieved', 'stream.unsent', 'account.removing', 'password.changed',
   'groups.changed', 'config.changed', 'call.made', 'server.starting', 'server.stopped', 'errand.arrived',
-  'domains.blocked',
+  'domains.blocked', 'stream.confirmed', 'stream.blocked',
 ]);
 
 /** Whether what a core is told is no input. */

@@ -15,10 +15,7 @@ import type { AnyOrder, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
-import { accept } from './messages/accept.ts';
-import { congest, loseSocket, relieve, takeBack } from './messages/congested.ts';
-import { advanceInbox } from './messages/inbox.ts';
-import { confirm } from './messages/receipts.ts';
+import { congest, forgetSocket, loseSocket, noteBlocked, relieve, takeBack } from './messages/congested.ts';
 import { tidy } from './archive/tidy.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
@@ -53,6 +50,9 @@ import { advanceShutdown, noteClientsLeft } from './homes/leaving.ts';
 import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 import { admitRequest } from './features/strangers.ts';
+import { deliver } from './kernel/destination.ts';
+import { takeTurns } from './messages/inbox.ts';
+import { confirmWritten } from './messages/receipts.ts';
 
 /** The core as its surroundings see it. */
 export interface Core {
@@ -135,14 +135,12 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     stream: (stream, event) => advanceStream(of, stream, event),
     session: (resource, event) => advanceSession(of, resource, event),
     route: (resource, event) => advanceRoute(of, resource, event),
-    inbox: (entry, event, copy) => advanceInbox(of, entry, event, copy),
-    confirm: (resource) => confirm(of, resource),
     presence: (resource, event, stanza) => advancePresence(of, resource, event, stanza),
     whenIdle: (stream) => whenIdle(of, stream),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),
-    acceptAgain: (message, to, position) => accept(of, message, to, undefined, position),
+    deliver: (stanza, to) => deliver(of, stanza, to),
     admitRequest: (iq, from, to) => admitRequest(of, iq, from, to),
     submit: (stanza) => submit(of, stanza),
     request: (question, answered) => request(of, question, answered),
@@ -168,12 +166,14 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     kernel.concerned = 'stream' in told ? told.stream : undefined;
     try {
       if (told.type === 'stream.element' || told.type === 'stanza.submitted') tidy(kernel);
+      if (told.type === 'stream.lost') loseSocket(kernel, told.stream);
       if (told.type === 'config.changed') reconfigure(kernel, fixed, told.config);
       else if (requestQueue?.take(told) !== true) dispatch(kernel, federation, told);
       if (told.type === 'stream.lost') {
         kernel.reading.forget(told.stream);
-        loseSocket(kernel, told.stream);
+        forgetSocket(kernel, told.stream);
       }
+      takeTurns(kernel);
       noteClientsLeft(kernel);
     } catch (error) {
       contain(kernel, error);
@@ -215,7 +215,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
       farewells: kernel.farewells.size,
       directed: [...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()]).reduce((sum, { directed }) => sum + (directed?.size ?? 0), 0),
       held: [...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()])
-        .reduce((sum, { awaited }) => sum + (awaited?.presence.length ?? 0), kernel.heldCount),
+        .reduce((sum, { awaited }) => sum + (awaited?.presence.length ?? 0), kernel.inboxes.heldCount),
     }),
   };
 }
@@ -284,6 +284,10 @@ function dispatch(
       return congest(kernel, kernel.streams.get(input.stream)?.resource);
     case 'stream.relieved':
       return relieve(kernel, kernel.streams.get(input.stream)?.resource);
+    case 'stream.confirmed':
+      return confirmWritten(kernel, kernel.inboxes.sockets.get(input.stream), input.sequence);
+    case 'stream.blocked':
+      return noteBlocked(kernel, kernel.inboxes.sockets.get(input.stream));
     case 'stream.unsent':
       return takeBack(kernel, input.stream, input.stanzas);
     case 'account.removing':

@@ -22,7 +22,7 @@ export const defaultSizes = {
   clientWindow: 10,
   /** The same for another server. */
   serverWindow: 100,
-  /** Copies that gather in one socket before the core asks whether they have left. */
+  /** Messages that gather in a socket that doesn't confirm by itself before the core asks for its count. */
   socketCopies: 64,
   /** Messages that a note names one by one. From the next on, a crash repeats also those that were received. */
   notedMessages: 1_000,

@@ -158,7 +158,7 @@ export class Messages {
     const from = attributeIn(xml, ' from="') ?? '';
     const message = this.#find(id, from);
     const name = message?.name ?? nameOf(id, from);
-    const isDelayed = xml.includes('<delay xmlns="urn:xmpp:delay"');
+    const isDelayed = hasDelay(xml);
     if (message !== undefined) this.#noteReader(message, stream, isDelayed);
     if (isDelayed) return;
     note(this.order, order.read(stream, name), from);
@@ -236,7 +236,7 @@ export class Messages {
     const session = this.#sessions.on(stream);
     this.#memory.ledger.unread(stream, name);
     // The store keeps a delayed message until it has left the process, and an unacknowledged one waits for resumption.
-    if (message === undefined || session?.isAcknowledging !== false || xml.includes(NS.delay)) return;
+    if (message === undefined || session?.isAcknowledging !== false || hasDelay(xml)) return;
     this.#reopen(message, session);
   }
 
@@ -260,6 +260,9 @@ export class Messages {
     if (this.#memory.due.length < MOST_MESSAGES) this.#memory.due.push(message);
   }
 }
+
+/** A user's text can't have this, since its `<` is escaped. */
+const hasDelay = (xml: string): boolean => xml.includes(`<delay xmlns="${NS.delay}"`);
 
 const nameIn = (xml: string, start = 0): string =>
   nameOf(attributeIn(xml, ' id="', start) ?? '', attributeIn(xml, ' from="', start) ?? '');

@@ -234,9 +234,9 @@ export class Monitors {
   }
 }
 
-/** The two steps that nearly every message takes. No monitor needs them, and they would fill the ring. */
+/** The steps that nearly every message takes. No monitor needs them, and they would fill the ring. */
 const isUsualDelivery = ({ machine, from, to }: Transition): boolean =>
-  machine === 'inbox' && (from === 'accepted' ? to === 'sent' : to === 'received');
+  machine === 'inbox' && (from === 'accepted' ? to === 'sent' : to === 'written' || to === 'received');
 
 function inWords({ of, type, what }: Step): string {
   if (what === undefined) return `${of} ${type}`;

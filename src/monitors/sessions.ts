@@ -37,6 +37,8 @@ export class Session {
   requests = 0;
   /** One of these is open or has failed, so the core doesn't know whether its messages have left the socket. */
   isUnconfirmed = false;
+  /** The number of its last message, until its transport has confirmed that or is lost. */
+  sequence: number | undefined;
 
   constructor(jid: string) {
     this.jid = jid;
@@ -80,6 +82,8 @@ export class Sessions {
   /** Unanswered requests to the store: those that wait for a session's socket, and all others. */
   readonly #afterOutput = new Map<number, Session>();
   readonly #requests = new Set<number>();
+  /** The sessions that have ended with unconfirmed messages in their sockets. */
+  readonly #lingering = new Set<Session>();
   #changing: Session[] = [];
   #lastTransition: Transition | undefined;
   #lastInput: Input | AnyOrder | undefined;
@@ -102,13 +106,13 @@ export class Sessions {
   isAnyAwaited(): boolean {
     for (const { isAwaited } of this.#byJid.values()) if (isAwaited) return true;
     for (const { isGone, isUnconfirmed } of this.#byStream.values()) if (isGone && isUnconfirmed) return true;
-    return false;
+    return this.#lingering.size > 0;
   }
 
   /** Whether the socket of an ended session of an account is awaited. This visits all sockets that are. */
   isSocketAwaited(account: string): boolean {
     for (const session of this.#afterOutput.values()) if (session.isGone && session.account === account) return true;
-    return false;
+    return [...this.#lingering].some((session) => session.account === account);
   }
 
   /** The session that is written to over a stream, until the stream is lost or the session goes on over another. */
@@ -172,6 +176,10 @@ export class Sessions {
         session.isCongested = input.type === 'stream.congested';
         this.#changing.push(session);
       }
+      if (input.type === 'stream.lost' || (input.type === 'stream.confirmed' && input.sequence === session.sequence)) {
+        session.sequence = undefined;
+        if (this.#lingering.delete(session)) this.#changing.push(session);
+      }
       if (input.type === 'stream.unsent' || input.type === 'stream.lost') this.#leave(session);
       if (input.type === 'stream.lost') this.#byStream.delete(input.stream);
     }
@@ -179,6 +187,7 @@ export class Sessions {
 
   #carry(effect: Effect): void {
     if (effect.type === 'send') {
+      if (effect.sequence !== undefined) return this.#noteNumbered(effect.stream, effect.sequence);
       if (effect.xml[1] !== 'p' || !effect.xml.startsWith('<presence')) return;
       this.hasGoodbyes = true;
       if (isOfOneAccount(effect.xml)) this.#noteOwn(effect.stream, effect.xml);
@@ -194,6 +203,13 @@ export class Sessions {
       session.requests += 1;
       session.isUnconfirmed = true;
     }
+  }
+
+  #noteNumbered(stream: string, sequence: number): void {
+    const session = this.#byStream.get(stream);
+    if (session === undefined) return;
+    session.sequence = sequence;
+    if (session.isGone) this.#lingering.add(session);
   }
 
   /** A resource may have opted out as soon as it says so, since an invisible one is not sent its own presence. */
@@ -226,6 +242,7 @@ export class Sessions {
     else if (resumed === undefined) session.isAdopted = true;
     session.connectedAt = this.step + 1;
     session.isCongested = false;
+    session.sequence = undefined;
     this.#byStream.set(stream, session);
     this.#changing.push(session);
   }
@@ -260,6 +277,7 @@ export class Sessions {
     if (session === undefined) return;
     this.#leave(session);
     session.isGone = true;
+    if (session.sequence !== undefined) this.#lingering.add(session);
     this.#byJid.delete(session.jid);
     const others = this.of(session.account).filter((each) => each !== session);
     if (others.length > 0) this.#byAccount.set(session.account, others);

@@ -75,6 +75,17 @@ const withoutOrder = (type: string): CheckOptions => ({
   wrapCore: (core) => ({ ...core, order: (order, at) => (order.type === type ? [] : core.order!(order, at)) }),
 });
 
+/** Takes all that a dead socket gives back for confirmed. */
+export const forgetsUnsent: CheckOptions = {
+  wrapCore: (core) => ({
+    ...core,
+    order(order, at) {
+      if (order.type !== 'stream.unsent') return core.order!(order, at);
+      return core.order!({ type: 'stream.confirmed', stream: order.stream, sequence: Infinity }, at);
+    },
+  }),
+};
+
 export const wrongStore = (
   op: string,
   answer: (request: never, perform: (request: never) => unknown) => unknown,
@@ -155,7 +166,7 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
     'nobody’s route closes before they have been told that they left',
   ],
   ['drains without a deadline', deafTo(/^route /), 'a route drains for a bounded time'],
-  ['forgets what has not left the process', withoutOrder('stream.unsent'), 'every accepted message is read or bounced'],
+  ['forgets what has not left the process', forgetsUnsent, 'every accepted message is read or bounced'],
   ['forgets what a returning client has missed', afterResumed, 'every accepted message is read or bounced'],
   ['never learns that a socket has drained', withoutOrder('stream.relieved'), 'nothing is stranded'],
   [

@@ -12,7 +12,8 @@ const statements = {
     'Stored messages are read as soon as they are due and the socket takes them, before anything that '
     + 'was held back (RFC 6120 §10.1, DESIGN D8).',
   'one page at a time':
-    'The next page is read when the one before it has arrived, or was the last and is outdated ' + '(XEP-0160 §2).',
+    'The next page is read when the one before it has arrived, or was the last and is outdated. Its '
+    + 'acknowledgement is requested without delay (XEP-0160 §2).',
   'T3 released':
     'What was held back is released when stored messages end, the socket drains or the route closes ' + '(DESIGN D7).',
   'T3 nothing stranded':
@@ -38,13 +39,14 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
   about: 'The delivery to one resource, while its store is read and its socket fills and drains in any order.',
   statements,
   bounds: 'one resource; the store answers only when asked, and only a page that was sent is confirmed',
-  pinned: [9, 55, 4],
+  pinned: [9, 63, 4],
   memory: { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 0 },
   occurrences: [
     occurs('stored messages are due', { type: 'messages.stored' }),
     occurs('a page is sent, and more follow', { type: 'page.sent' }, ({ isAsked }) => isAsked === 1),
     occurs('the last page is outdated', { type: 'page.outdated' }, ({ isAsked }) => isAsked === 1),
     occurs('the page arrives', { type: 'page.confirmed' }, ({ isUnconfirmed }) => isUnconfirmed === 1),
+    occurs('the request for an acknowledgement is put off', { type: 'ack.delayed' }),
     occurs('no page follows', { type: 'reading.ended' }),
     occurs('the socket fills', { type: 'socket.congested' }),
     occurs('the socket drains', { type: 'socket.drained', isBehind: false }),
@@ -69,6 +71,8 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
       case 'page.outdated':
       case 'page.confirmed':
         return { statement: 'one page at a time', oneOf: read };
+      case 'ack.delayed':
+        return { statement: 'one page at a time', oneOf: before.isUnconfirmed === 1 ? [['requestAck']] : nothing };
       case 'page.sent':
         return { statement: 'one page at a time', oneOf: nothing };
       case 'reading.ended':

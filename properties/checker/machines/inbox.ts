@@ -5,8 +5,9 @@ import { checkAlone, nothing } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
 /** `isNew`: it is being decided about. `isHeld`: it waits for its first turn. `isDue`: it waits for another.
- *  `isAsked`: the store owes a reply. `isSeen`: a client without presence has it. `end`: an index of `ends`. */
-type Field = 'isNew' | 'isHeld' | 'isDue' | 'isAsked' | 'copies' | 'isSeen' | 'end';
+ *  `isAsked`: the store owes a reply. `isSeen`: a client without presence has it. `isWritten`: a transport has
+ *  had a copy since the last decision. `end`: an index of `ends`. */
+type Field = 'isNew' | 'isHeld' | 'isDue' | 'isAsked' | 'copies' | 'isSeen' | 'isWritten' | 'end';
 
 const MOST_COPIES = 3;
 const ends = ['owed', 'received', 'stored', 'aside', 'returned'];
@@ -46,8 +47,8 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One message, while sessions get, receive and lose copies of it and the store answers, in any order.',
   statements,
   bounds: `one message, with at most ${MOST_COPIES} copies at a time`,
-  pinned: [23, 86, 6],
-  memory: { isNew: 1, isHeld: 0, isDue: 0, isAsked: 0, copies: 0, isSeen: 0, end: 0 },
+  pinned: [29, 135, 6],
+  memory: { isNew: 1, isHeld: 0, isDue: 0, isAsked: 0, copies: 0, isSeen: 0, isWritten: 0, end: 0 },
   occurrences: [
     occurs('it has to wait', 'message.held', ({ isNew }) => isNew === 1),
     occurs('its next turn comes', 'turn.begun', ({ isDue }) => isDue === 1),
@@ -56,11 +57,12 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
     occurs('the store has it', 'store.confirmed', ({ isAsked }) => isAsked === 1),
     occurs('the store refuses it', 'store.refused', ({ isAsked }) => isAsked === 1),
     occurs('a session gets a copy', 'copy.sent', (of) => isUndecided(of) || (isSent(of) && of.copies < MOST_COPIES)),
+    occurs('a copy is written to a socket', 'copy.written', isSent),
     occurs('a client receives its copy', 'copy.received', isSent),
     occurs('a client without presence receives its copy', 'copy.seen', isSent),
     occurs('a copy is lost, or a socket gives one back', 'copy.lost', (of) => isSent(of) || of.isNew === 1),
     occurs('another session would be chosen', 'sessions.changed', isSent),
-    occurs('it has moved with a receipt', 'receipt.restored', (of) => isSent(of) && of.isSeen === 0),
+    occurs('it has moved with a receipt', 'receipt.restored', (of) => isSent(of) && of.isSeen + of.isWritten === 0),
     occurs('a client that has seen it becomes available', 'client.available', ({ isSeen }) => isSeen === 1),
   ],
   remember(memory, { event: { type } }, orders) {
@@ -68,10 +70,12 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
     memory.isHeld = Number(type === 'message.held');
     memory.isAsked = Number(type === 'store.asked');
     if (type === 'turn.begun' || orders.includes('requeue')) memory.isDue = Number(type !== 'turn.begun');
-    if (type.startsWith('copy.')) memory.copies = Math.max(0, memory.copies + (type === 'copy.sent' ? 1 : -1));
+    if (type === 'copy.written') memory.isWritten = 1;
+    else if (type.startsWith('copy.')) memory.copies = Math.max(0, memory.copies + (type === 'copy.sent' ? 1 : -1));
     if (type === 'copy.seen' || type === 'receipt.restored') memory.isSeen = 1;
     memory.end = ends.indexOf(endOf(type, memory));
     if (memory.end !== 0) Object.assign(memory, { isDue: 0, copies: 0, isSeen: 0 });
+    if (memory.copies === 0 || memory.isSeen === 1) memory.isWritten = 0;
   },
   due({ event: { type } }, { copies, isSeen }) {
     const isLast = (type === 'copy.lost' || type === 'copy.seen') && copies <= 1;
@@ -83,6 +87,9 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
       ? { statement: 'follows the sessions', oneOf: [['offer']] }
       : { statement: 'T3 never nowhere', oneOf: [['decideAgain']] };
   },
-  always: { 'T3 leaves by receipt or return': ({ after, reads }) => reads === ends[after.end] },
-  reads: ({ value }) => ends.find((end) => end === value) ?? 'owed',
+  always: {
+    'T3 leaves by receipt or return': ({ after, reads }) =>
+      reads === (after.isWritten === 1 ? 'written' : ends[after.end]),
+  },
+  reads: ({ value }) => [...ends, 'written'].find((end) => end === value) ?? 'owed',
 });

@@ -13,16 +13,15 @@ import type { Holder, Message } from './receipts.ts';
 const NAMES = ['phone', 'desk', 'tablet'];
 const SENDER = `${ROMEO}/phone`;
 
-/** The kernel takes `BUFFER` bytes, so what follows a longer answer stays in the process. With one `LONG` message all
- *  of a history is still too little to be held back; but the server asks whether such a message has left. */
-const [BUFFER, LONG] = [4_096, 33_000];
+/** The kernel takes `BUFFER` bytes, so what follows a longer answer stays in the process. All of a history is
+ *  too little to be held back. */
+const BUFFER = 4_096;
 
 type Client = Holder & { readonly session: Session };
 
 class Scene extends Stage {
   readonly #receipts = new Receipts();
   readonly #online = new Map<string, Client>();
-  #hasSentLong = false;
 
   async step(random: Random, names: readonly string[]): Promise<void> {
     const jid = `${JULIET}/${random.pick(names)}`;
@@ -33,7 +32,6 @@ class Scene extends Stage {
       [client === undefined ? 0 : client.isStalled ? 1 : 5, () => client && this.#toggleReading(client)],
       [client?.unread.length ? 6 : 0, () => client && this.#die(random, client)],
       [client?.isStalled === false ? 0.7 : 0, () => client && this.#answer(client)],
-      [client === undefined || this.#hasSentLong ? 0 : 1.5, () => client && this.#writeLong(random, client)],
     ]);
     await act();
     await this.judge();
@@ -62,13 +60,8 @@ class Scene extends Stage {
 
   async judge(): Promise<void> {
     await this.run.rest();
-    const inOrder = (labels: string[]): string[] => (this.#receipts.isOrderLost ? labels.toSorted() : labels);
     for (const client of [...this.#online.values()].filter(({ isStalled }) => !isStalled))
-      this.run.expect(
-        `${client.session.name} reads`,
-        inOrder(this.messages(client.session)),
-        inOrder(this.#receipts.read(client)),
-      );
+      this.run.expect(`${client.session.name} reads`, this.messages(client.session), this.#receipts.read(client));
     for (const message of this.#receipts.messages)
       this.run.expect(`the reports of ${message.id}`, this.#reportsOf(message), message.reports);
     const waiting = new Set(this.world.reports.waiting.map(({ id }) => id));
@@ -90,29 +83,10 @@ class Scene extends Stage {
     }
   }
 
-  /** The server learns late that a long message has left, when others have been written behind it that have not. */
-  async #writeLong(random: Random, client: Client): Promise<void> {
-    this.#hasSentLong = true;
-    this.run.say('the store is slow');
-    this.faults.hold('account.read', { account: JULIET, count: Infinity });
-    this.#send('no-store', JULIET, LONG);
-    for (let count = random.between(1, 2); count > 0; count -= 1) this.#send('no-store', JULIET);
-    const holders = this.#receipts.messages.at(-1)?.receivers ?? new Set<Holder>();
-    await this.judge();
-    // Or its record of who has the message would stay for as long as the session.
-    if (holders.size > 1 && [...holders].some(({ acknowledges, isStalled }) => !acknowledges && !isStalled))
-      this.run.check(this.faults.held.length === 0 && 'the server does not ask whether a long message has left');
-    if (!client.isStalled) this.#toggleReading(client);
-    await this.judge();
-    for (let count = random.between(1, 2); count > 0; count -= 1) this.#send('no-store', JULIET);
-    await this.judge();
-    this.faults.heal();
-  }
-
-  #send(kind: Message['kind'], to: string, length = 1): void {
+  #send(kind: Message['kind'], to: string): void {
     const id = `${kind}${this.world.nextNumber()}`;
     const attrs = { type: kind === 'headline' ? kind : 'chat', id, from: SENDER, to };
-    this.submit('message', attrs, text('body', length), ...(kind === 'no-store' ? [noStore()] : []));
+    this.submit('message', attrs, text('body', 1), ...(kind === 'no-store' ? [noStore()] : []));
     this.#receipts.send(id, kind, to);
   }
 
@@ -130,10 +104,10 @@ class Scene extends Stage {
     const { session, jid, acknowledges } = client;
     const before = acknowledges ? 'nothing' : random.pick(['nothing', 'nothing', 'close', 'replace']);
     this.#online.delete(jid);
-    this.#receipts.holders.delete(client);
-    if (before !== 'nothing') this.#receipts.offer();
+    if (before !== 'nothing') this.#receipts.end(client);
     if (before === 'replace') await this.arrive(random, jid);
     else if (before === 'close') await this.act(`${session.name} closes its stream`, () => session.stream.close());
+    await this.judge();
     this.run.say(`the connection of ${session.name} is reset`);
     session.stream.cut('reset');
     this.#receipts.giveBack(client);
@@ -158,7 +132,7 @@ export const deadSocket: Model = {
   statement:
     'A message that has not left the process when a connection dies is decided about again, in its order and with a '
     + 'delay stamp, exactly when no other session has it or may acknowledge it. If only others may, a session '
-    + 'that is chosen now gets it too. One that was late already may stay behind newer ones. A stored '
+    + 'that is chosen now gets it too. So does one that logs in before the connection dies. A stored '
     + 'message stays stored. Observers are told of each return, and of a new fate for each that is withdrawn.',
   spec: ['RFC 6121 §8.5', 'XEP-0198 §4', 'XEP-0203', 'XEP-0280 §6'],
   histories: 50,

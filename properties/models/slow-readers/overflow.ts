@@ -61,22 +61,22 @@ export const overflowInRelease: Model = {
   },
 };
 
-/** So many messages of this length make up the 4 MiB of copies that may be on their way to the store. */
-const [MOST_COPIES, HUGE] = [4, 1_000_000];
+/** So many messages of this length make up the 8 MiB of copies that may be on their way to the store. */
+const [MOST_COPIES, HUGE] = [8, 1_000_000];
 
 export const copiesUnderWay: Model = {
   number: 'T14',
   name: 'only so many copies wait for a slow store',
   statement:
-    'A client without presence gets its messages however slow the store is. At most 4 MiB of them are on their way '
-    + 'to be set aside, and the last 4 MiB wait in the inbox until the store has answered or failed.',
+    'A client without presence gets its messages however slow the store is. At most 8 MiB of them are on their way '
+    + 'to be set aside.',
   spec: ['DESIGN D10', 'RFC 6120 §13.12'],
   histories: 1,
   async play(run) {
     const scene = await new Scene(run).start({ config: { 'archive.accounts': false }, bufferBytes: 2 * HUGE });
     const script = await scene.logIn(`${JULIET}/script`);
     const aside: string[] = [];
-    for (const [round, count] of [2 * MOST_COPIES + 1, 1].entries()) {
+    for (const [round, count] of [MOST_COPIES + 1, 1].entries()) {
       const ids = Array.from({ length: count }, (_, index) => `m${round}${index}`);
       scene.faults.hold('offline.append');
       for (const id of ids) {

@@ -10,7 +10,12 @@ export interface Holder {
   readonly hasCarbons: boolean;
   isStalled: boolean;
   /** What has been written to it and not read. Without a message, nothing depends on it. */
-  readonly unread: { readonly label: string; readonly message?: Message; readonly isStored?: boolean }[];
+  readonly unread: {
+    readonly label: string;
+    readonly message?: Message;
+    readonly isStored?: boolean;
+    isOverdue?: true;
+  }[];
 }
 
 export interface Message {
@@ -26,11 +31,12 @@ export interface Message {
   readonly reports: string[];
 }
 
+/** Whether the socket of a session still has a message from before another session's login. */
+const isAway = ({ unread }: Holder): boolean => unread.some(({ isOverdue }) => isOverdue);
+
 export class Receipts {
   readonly messages: Message[] = [];
   readonly holders = new Set<Holder>();
-  /** A socket has given back a message behind a newer one. The server may know no other order than that socket's. */
-  isOrderLost = false;
   #stored: Message[] = [];
   /** The index of the newest text that was decided for each session. */
   readonly #lastText = new Map<Holder, number>();
@@ -43,21 +49,42 @@ export class Receipts {
 
   /** A session becomes available. What is stored stays so until one has read it. */
   add(holder: Holder): void {
+    for (const other of this.holders)
+      for (const each of other.isStalled && !other.acknowledges ? other.unread : []) each.isOverdue = true;
     this.holders.add(holder);
     holder.unread.push(...this.#stored.map(({ id }) => ({ label: `${id} delayed`, isStored: true })));
-    this.offer();
+    this.#offerAll();
   }
 
-  /** The sessions have changed: a text that nobody has goes to those that are chosen now, unless its own has it. */
-  offer(): void {
+  /** A session ends, and its socket lives on. */
+  end(holder: Holder): void {
+    this.holders.delete(holder);
+    this.#offerAll();
+  }
+
+  #offerAll(): void {
     for (const message of this.messages) this.#offer(message);
   }
 
+  /** A text that no client has read goes to the sessions that its address leads to now. */
   #offer(message: Message): void {
     const { id, kind, to, receivers, open } = message;
-    if (kind !== 'text' || receivers.size > 0 || open.size === 0 || [...open].some(({ jid }) => jid === to)) return;
-    for (const holder of chosenOf([...this.holders]))
-      if (!open.has(holder) && !this.#hasLater(holder, message)) this.#give(message, holder, `${id} delayed`);
+    const keepers = [...receivers, ...open];
+    const isUnread = ({ isStalled, unread }: Holder): boolean =>
+      isStalled && unread.some((each) => each.message === message);
+    if (kind !== 'text' || keepers.length === 0 || !keepers.every(isUnread)) return;
+    const isStranded = keepers.every((keeper) => isAway(keeper) || !this.holders.has(keeper));
+    const named = [...this.holders].filter((holder) => holder.jid === to);
+    for (const holder of named.length > 0 ? named : this.#chosen(kind)) {
+      const isInTime = isStranded || !this.#hasLater(holder, message);
+      if (isInTime && !keepers.includes(holder)) this.#give(message, holder, `${id} delayed`);
+    }
+  }
+
+  #chosen(kind: Message['kind']): readonly Holder[] {
+    const best = chosenOf([...this.holders], kind);
+    const present = [...this.holders].filter((holder) => !isAway(holder));
+    return best.every(isAway) ? [...best, ...chosenOf(present, kind)] : best;
   }
 
   #hasLater(holder: Holder, message: Message): boolean {
@@ -77,8 +104,7 @@ export class Receipts {
   /** What a session has not read comes back. A message is decided about again when nobody has it, and nobody will. */
   giveBack(holder: Holder): void {
     const unread = new Set(holder.unread.splice(0).map(({ message }) => message));
-    const places = [...unread].flatMap((message) => (message ? this.messages.indexOf(message) : []));
-    this.isOrderLost ||= !holder.acknowledges && places.some((place, at) => place < (places[at - 1] ?? 0));
+    this.holders.delete(holder);
     for (const message of this.messages) {
       const { receivers, open, reports } = message;
       const isBack = unread.has(message);
@@ -95,7 +121,7 @@ export class Receipts {
     const { id, kind, to, reports } = message;
     const all = [...this.holders];
     const named = all.filter(({ jid }) => jid === to);
-    const chosen = named.length > 0 ? named : chosenOf(all, kind);
+    const chosen = named.length > 0 ? named : this.#chosen(kind);
     if (chosen.length === 0) {
       if (kind === 'text') this.#stored.push(message);
       return void reports.push(kind === 'text' ? 'stored offline' : 'dropped not-storable');

@@ -21,6 +21,8 @@ interface Recorded extends Connection {
   isClosed?: boolean;
   /** With stream management: how many stanzas were written, and which of them was the last message. */
   counts?: { written: number; lastMessage: number };
+  /** Without it: the messages that the transport has not confirmed, by their numbers. */
+  unflushed?: Map<number, Element>;
   /** The `h` with which the client asks to resume. */
   handled?: number;
   /** What it asks for along with Bind 2. */
@@ -147,6 +149,13 @@ export class Recorder {
       this.record({ type: 'consumed', connection, item: { is: 'stream error' } });
     } else if (input.type === 'stream.lost') this.record({ type: 'released', connection });
     else if (input.type === 'stream.unsent') this.#returned(connection, input.stanzas);
+    else if (input.type === 'stream.confirmed') this.#flushed(connection, input.sequence);
+  }
+
+  #flushed(connection: Recorded, upTo: number): void {
+    const flushed = [...(connection.unflushed ?? [])].filter(([sequence]) => sequence <= upTo);
+    for (const [sequence] of flushed) connection.unflushed?.delete(sequence);
+    this.record({ type: 'flushed', connection, stanzas: this.#stanzasIn(flushed.map(([, element]) => element)) });
   }
 
   #returned(connection: Connection, texts: readonly string[]): void {
@@ -177,13 +186,14 @@ export class Recorder {
     if ('request' in effect) requests.add(effect.request);
     const connection = 'stream' in effect ? connections.get(effect.stream ?? '') : undefined;
     if (connection === undefined) return;
-    if (effect.type === 'send') this.#written(connection, parse(effect.xml));
+    if (effect.type === 'send') this.#written(connection, parse(effect.xml), effect.sequence);
     else if (effect.type === 'close') this.record({ type: 'written', connection, item: { is: 'closing tag' } });
     else if (effect.type === 'disconnect') this.record({ type: 'written', connection, item: { is: 'stream error' } });
     connection.isClosed ||= effect.type === 'close' || effect.type === 'disconnect';
   }
 
-  #written(connection: Recorded, element: Element): void {
+  #written(connection: Recorded, element: Element, sequence: number | undefined): void {
+    if (sequence !== undefined) (connection.unflushed ??= new Map()).set(sequence, element);
     const { counts, peer, jid } = connection;
     if (counts !== undefined && isStanza(element.name)) counts.written += 1;
     if (counts !== undefined && element.name === 'message') counts.lastMessage = counts.written;

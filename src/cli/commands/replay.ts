@@ -56,14 +56,21 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
   let played = 0;
   let difference: string | undefined;
   let isBroken = false;
-  // Older records have no transitions of these machines.
-  const lacking = ['shutdown', 'inbox'].filter((name) => !steps.some((step) => isMoved(step, name)));
+  // Older records have no transitions of these machines and events, or those of an inbox without `written`.
+  const namesOf = ({ machine, event }: TraceStep['transitions'][number]): string[] => [machine, event.type];
+  const known = new Set(steps.flatMap((step) => step.transitions.flatMap(namesOf)));
+  const lacking = new Set(['shutdown', 'inbox', 'ack.delayed'].filter((name) => !known.has(name)));
+  const comparable = (step: TraceStep): TraceStep => ({
+    ...step,
+    transitions: step.transitions.filter((each) => !namesOf(each).some((name) => lacking.has(name))),
+  });
   for (const fresh of replayer(trace)) {
     const line = encodeLine(fresh);
     const step = JSON.parse(line) as TraceStep; // as it would be read, with nothing undefined in it
     context.print(isText ? stepText(step, context) : line.trimEnd());
-    const transitions = step.transitions.filter(({ machine }) => !lacking.includes(machine));
-    difference ??= differenceOf(steps[played], { ...step, transitions });
+    if (!known.has('copy.written') && step.transitions.some(({ to }) => to === 'written')) lacking.add('inbox');
+    const recorded = steps[played];
+    difference ??= differenceOf(recorded && comparable(recorded), comparable(step));
     isBroken ||= step.broken !== undefined && step.broken.length > 0;
     played += 1;
     if (played % Math.ceil(steps.length / 10) === 0) progress?.(`replayed ${played} of ${steps.length} steps`);
@@ -101,8 +108,6 @@ function differenceOf(recorded: TraceStep | undefined, step: TraceStep): string 
   return undefined;
 }
 
-const isMoved = ({ transitions }: TraceStep, name: string): boolean =>
-  transitions.some(({ machine }) => machine === name);
 const both = <T>(one: readonly T[] | undefined, other: readonly T[] | undefined): readonly [readonly T[], readonly T[]] => (one === undefined || other === undefined ? [[], []] : [one, other]);
 const wordsOf = (value: unknown): string => (value === undefined ? 'nothing' : printable(JSON.stringify(value)));
 

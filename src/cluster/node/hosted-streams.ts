@@ -17,6 +17,8 @@ interface HostedStream {
   flushing?: Map<number, StoreRequest>;
   /** How many message stanzas were sent to the edge. */
   sent: number;
+  /** The number of the last message, until the edge has confirmed it. */
+  unconfirmed?: number | undefined;
   /** Stanzas that have not left the edge. The core is given all of them at once, before `stream.lost`. */
   unsent?: readonly string[];
   /** Present while the socket is dead and message stanzas are on their way back from the edge: how many are missing,
@@ -70,9 +72,11 @@ export class HostedStreams {
     return this.#unclosed.size;
   }
 
-  /** Whether only clients are left, and no store request waits for their output. */
+  /** Whether only clients are left, and nothing waits for their output. */
   get hasOnlyFlushedClients(): boolean {
-    return [...this.#streams.values()].every(({ isClient, flushing }) => isClient && (flushing?.size ?? 0) === 0);
+    return [...this.#streams.values()].every(
+      ({ isClient, flushing, unconfirmed }) => isClient && unconfirmed === undefined && (flushing?.size ?? 0) === 0,
+    );
   }
 
   /** The streams whose sockets are on a node, by their ids there. */
@@ -107,6 +111,7 @@ export class HostedStreams {
         return this.#end(stream, hosted, { type: 'stream.lost', stream });
       case 'input': {
         const input = stream === message.stream ? message.input : { ...message.input, stream };
+        if (input.type === 'stream.confirmed' && input.sequence === hosted.unconfirmed) hosted.unconfirmed = undefined;
         if (input.type === 'stream.unsent') return void (hosted.unsent = [...(hosted.unsent ?? []), ...input.stanzas]);
         if (input.type !== 'stream.lost' && input.type !== 'connect.failed') return host.feed(input);
         // Without `received` nothing will be returned: the edge is dead, or of an older release.
@@ -140,6 +145,7 @@ export class HostedStreams {
     if (sendsMessage(effect)) {
       if (hosted.returning !== undefined) return void hosted.returning.later.push(effect.xml);
       hosted.sent += 1;
+      hosted.unconfirmed = effect.sequence ?? hosted.unconfirmed;
     }
     this.#tellEdge(hosted, hosted.stream === stream ? effect : { ...effect, stream: hosted.stream });
   }
@@ -158,9 +164,12 @@ export class HostedStreams {
    *  @param withPeers also disconnects other servers and components */
   disconnectLingering(withPeers: boolean): void {
     for (const [id, hosted] of [...this.#streams]) {
-      const { node, stream, isClient } = hosted;
+      const { node, stream, isClient, unconfirmed: sequence, returning } = hosted;
       if (isClient ? this.#unclosed.has(id) : !withPeers) continue;
       this.#tellEdge(hosted, { type: 'disconnect', stream });
+      // The socket goes on writing, and its edge hands the next home what never leaves (`orphaned`).
+      if (sequence !== undefined && returning === undefined)
+        this.#host.feed({ type: 'stream.confirmed', stream: id, sequence });
       this.receive(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
     }
   }

@@ -53,14 +53,16 @@ export function* exists(kernel: Kernel, jid: BareJid): Task<boolean> {
 }
 
 /** Gives back what {@link acquire} gave. */
-export function release(kernel: Kernel, account: Account): void {
+export function release(kernel: Pick<Kernel, 'accounts' | 'notes'>, account: Account): void {
   account.users -= 1;
   letGo(kernel, account);
 }
 
 /** Forgets an account that has no resource, no message in memory, and nobody at work on it. */
-export function letGo(kernel: Kernel, account: Account): void {
-  const isIdle = account.resources.size === 0 && account.users === 0 && account.inbox.isEmpty;
+export function letGo(kernel: Pick<Kernel, 'accounts' | 'notes'>, account: Account): void {
+  if (account.resources.size + account.users > 0) return;
+  // A driver that confirms nothing need not report the end of a connection that the core has closed.
+  const isIdle = kernel.notes === undefined ? account.inbox.isPresumedEmpty : account.inbox.isEmpty;
   if (isIdle && kernel.accounts.get(account.jid) === account) {
     kernel.accounts.delete(account.jid);
   }

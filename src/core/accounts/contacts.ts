@@ -12,6 +12,8 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
 import { subscriptionOf } from '../privacy/list.ts';
+import { kinds } from '../stanzas/kind.ts';
+import { parcelAs } from '../state/parcel.ts';
 import type { RosterRecord } from '../store/store.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
@@ -175,7 +177,7 @@ export function advanceRoster(kernel: Kernel, resource: Resource, event: RosterE
       const id = resource.nextRequestId();
       resource.requests.set(id, stepIq.initial);
       if (!resource.isDetached) startRequestTimer(kernel, resource, id);
-      write(kernel, resource, push(id));
+      write(kernel, resource, parcelAs(kinds.iq, push(id)));
     }
   }
 }

@@ -1,11 +1,12 @@
 /** The `<stanza-id/>` of archived messages. Each copy of a message has the same, so a client can discard duplicates.
  *  Spec: XEP-0359 §3, §5, XEP-0313 §3.5. Not here: the identifiers themselves (ids.ts), what is archived
  *  (messages/content.ts). @module */
-import { Element } from 'ltx';
+import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
-import type { Kernel } from '../kernel/kernel.ts';
+import type { ArchiveHost } from '../kernel/delivery-hosts.ts';
 import { parseJid } from '../stanzas/jid.ts';
+import { OFFLINE_STORAGE, kindOf } from '../stanzas/kind.ts';
 import type { OfflineMessage } from '../store/store.ts';
 import { stampOf } from '../stanzas/time.ts';
 import { flat } from '../xml/detached.ts';
@@ -14,7 +15,7 @@ import { attributeXml, serialize } from '../xml/writer.ts';
 import type { ArchiveIds } from './ids.ts';
 
 /** The identifiers of the archive of an account. */
-export function idsOf({ accounts, archiveIds, secrets, config: { secret } }: Kernel, owner: BareJid): ArchiveIds {
+export function idsOf({ accounts, archiveIds, secrets, config: { secret } }: ArchiveHost, owner: BareJid): ArchiveIds {
   invariant(secret !== undefined, 'a core with archives has a secret');
   const account = accounts.get(owner);
   const known = account?.archiveIds ?? archiveIds.get(owner);
@@ -51,7 +52,7 @@ export function dropClaims(message: Element, by: BareJid): void {
 /** Adds the `<stanza-id/>` to a message, as its first child, since some clients read only the first one.
  *  @param xml the same message, written
  *  @returns that with the identifier */
-export function mark(kernel: Kernel, message: Element, xml: string, by: BareJid, number: number): string {
+export function mark(kernel: ArchiveHost, message: Element, xml: string, by: BareJid, number: number): string {
   const id = idsOf(kernel, by).idOf(number);
   const child = new Element('stanza-id');
   child.attrs = { xmlns: NS.stanzaIds, by, id };
@@ -61,7 +62,7 @@ export function mark(kernel: Kernel, message: Element, xml: string, by: BareJid,
 }
 
 /** Adds the `<stanza-id/>` to a serialised message. */
-export const marked = (kernel: Kernel, xml: string, by: BareJid, number: number): string =>
+export const marked = (kernel: ArchiveHost, xml: string, by: BareJid, number: number): string =>
   withFirst(xml, markXml(by, idsOf(kernel, by).idOf(number)));
 
 /** A message with nothing in it is written without an end tag, and so without a place for a child. */
@@ -78,21 +79,18 @@ function withFirst(written: string, child: string): string {
 export const idIn = (message: Element, by: BareJid): string | undefined => markIn(message, by)?.attrs.id;
 
 /** Under which number an account has archived a message; undefined when it has not. */
-export function numberIn(kernel: Kernel, message: Element, by: BareJid): number | undefined {
+export function numberIn(kernel: ArchiveHost, message: Element, by: BareJid): number | undefined {
   const id = kernel.config.archive === undefined ? undefined : idIn(message, by);
   return id === undefined ? undefined : idsOf(kernel, by).numberOf(id);
 }
 
-/** The namespace within a tag: a user's text may have it too. */
-const DELAY_TAG = /<[^<>]*urn:xmpp:delay/;
-
 /** The text in which an offline message is sent. An archived one gets its `<stanza-id/>` and `<delay/>` here
  *  (XEP-0203 §4). */
-export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived, formerId }: OfflineMessage): string {
+export function textOf(kernel: ArchiveHost, owner: BareJid, { xml, at, archived, formerId }: OfflineMessage): string {
   // The text that a store keeps when the archive lets go of a message has no delay yet (XEP-0160 §3).
-  if (archived === undefined && (DELAY_TAG.test(xml) || !xml.endsWith('</message>'))) return xml;
+  if (archived === undefined && (!xml.endsWith('</message>') || kindOf(parse(xml)).isDelayed)) return xml;
   const delay = serialize(
-    new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'),
+    new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t(OFFLINE_STORAGE),
   );
   const id = archived === undefined ? undefined : idsOf(kernel, owner).idOfMessage({ id: archived, formerId });
   const text = id === undefined ? xml : withFirst(xml, markXml(owner, id));

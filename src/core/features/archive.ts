@@ -2,7 +2,7 @@
  *  (messages/accept.ts), how a question is read and answered (archive/query.ts), archives of rooms
  *  (rooms/use-cases/archive.ts). @module */
 import { Element } from 'ltx';
-import { Fetched } from '../archive/fetched.ts';
+import type { Fetched } from '../archive/fetched.ts';
 import { runQuery } from '../archive/lookup.ts';
 import { idsOf } from '../archive/marked.ts';
 import type { ArchivePage } from '../store/archive-operations.ts';
@@ -12,11 +12,11 @@ import { pageLengthOf } from '../config.ts';
 import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel/kernel.ts';
+import { sendResults } from '../messages/offer.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import { write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { CoreRequest } from './kernel-of.ts';
 
@@ -44,8 +44,7 @@ function* query(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> 
   const { parsed, read, count } = result;
   const { page, results } = writePage(read, parsed, { from: owner, to: resource.jid, ids });
   const range = yield* rangeRead(parsed, page);
-  for (const xml of results) write(host, resource, xml);
-  if (range !== undefined) (resource.cursor.fetched ??= new Fetched()).add(...range);
+  sendResults(host, resource, results, range);
   return finOf(page, count, ids);
 }
 

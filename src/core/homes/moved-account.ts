@@ -8,15 +8,18 @@ import { RecentPrivateMessages } from '../archive/private-messages.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { MOST_COPIED } from '../messages/carbons.ts';
-import { readmit, wait } from '../messages/deliver.ts';
+import { identified, wait } from '../messages/deliver.ts';
 import { admit } from '../messages/entries.ts';
-import { hold, resume } from '../messages/held.ts';
+import { hold, schedule } from '../messages/held.ts';
 import { awaitStored } from '../messages/delivery.ts';
 import { mapEntries, packJid, refill, unpackJid } from '../kernel/moved.ts';
 import type { Entries, NoneUndecided } from '../kernel/moved.ts';
+import { admitLost } from '../messages/admission.ts';
+import { takeTurns } from '../messages/inbox.ts';
 import { holdProbe } from '../presence/probe.ts';
 import { Recent } from '../recent.ts';
 import type { Account, Entry, HeldMessage, HeldStanza, Resource } from '../state/resources.ts';
+import { serialize } from '../xml/writer.ts';
 import { packSession, unpackSession } from './moved-session.ts';
 import type { MovedSession } from './moved-session.ts';
 import { StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
@@ -52,14 +55,14 @@ export type AccountFields = NoneUndecided<
 >;
 
 export function packAccount(kernel: Kernel, account: Account): MovedAccount {
-  const { resources, backlog, roster, copied, privateMessages } = account;
+  const { resources, inbox, roster, copied, privateMessages } = account;
   // A deferred chat state moves without its receipt, so its fate is reported as if a newer one had replaced it. That
   // comes first: a copy for another session is then packed as one of a message that is owed no more.
   for (const { deferred } of resources.values()) for (const { receipt } of deferred?.values() ?? []) receipt?.(true);
   const stanzas = new StanzaPacker(account);
   return {
     resources: [...resources.values()].map((resource) => packSession(kernel, resource, stanzas)),
-    backlog: backlog.all().flatMap((held) => packHeld(held, stanzas) ?? []),
+    backlog: inbox.waiting.all().flatMap((held) => packHeld(kernel, held, stanzas) ?? []),
     messages: stanzas.messages,
     roster: roster && { isBehind: roster.isBehind },
     believed: account.believed && mapEntries(account.believed, (addresses) => [...addresses.keys()]),
@@ -80,11 +83,13 @@ export function packAccount(kernel: Kernel, account: Account): MovedAccount {
 }
 
 /** @returns undefined for a message that only waits to be offered to one more session: it moves with its copies */
-function packHeld(held: HeldMessage | HeldStanza, stanzas: StanzaPacker): MovedHeld | undefined {
-  if ('resource' in held)
-    return { ...stanzas.pack({ xml: held.xml, receipt: held.done }), resourcepart: held.resource.resourcepart };
-  const xml = held.entry?.state.value === 'lost' ? held.entry.xml : held.written?.();
-  return xml === undefined ? undefined : { xml, to: packJid(held.to), ...(held.entry && { at: held.entry.at }) };
+function packHeld(kernel: Kernel, held: HeldMessage | HeldStanza, stanzas: StanzaPacker): MovedHeld | undefined {
+  if (held.type === 'stanza') return { ...stanzas.pack(held.parcel), resourcepart: held.resource.resourcepart };
+  if (held.type === 'probe') return { xml: serialize(held.probe), to: packJid(held.to) };
+  const { entry } = held;
+  if (held.type !== 'queued' && entry.state.value !== 'lost') return undefined;
+  const xml = held.type === 'queued' ? serialize(identified(kernel, entry, held.message)) : entry.xml;
+  return { xml, to: packJid(entry.to), at: entry.at };
 }
 
 /** Restores all sessions of an account, or none if it throws.
@@ -110,7 +115,8 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   for (const holdAgain of backlog) holdAgain();
   return () => {
     for (const resource of account.resources.values()) awaitStored(kernel, resource);
-    resume(kernel, account);
+    schedule(kernel, account);
+    takeTurns(kernel);
   };
 }
 
@@ -121,8 +127,7 @@ export function abandonAccount(kernel: Kernel, { messages, backlog }: MovedAccou
   const held = backlog.flatMap((each) => ('to' in each ? { at, ...each } : []));
   for (const owed of [...messages, ...held]) {
     const [stanza, to] = [parse(owed.xml), unpackJid(owed.to)];
-    if (stanza.name === 'message' && idIn(stanza, to.bare) === undefined)
-      readmit(kernel, { xml: owed.xml, to, at: owed.at });
+    if (stanza.name === 'message' && idIn(stanza, to.bare) === undefined) admitLost(kernel, stanza, to, owed.at);
   }
 }
 
@@ -147,6 +152,7 @@ function unpackHeld(
   const unacknowledged = stanzas.unpack(resource, held);
   return () => {
     const position = account.inbox.nextPosition();
-    hold(kernel, account, { position, length: xml.length, resource, xml, done: unacknowledged.receipt });
+    const parcel = stanzas.restored(unacknowledged);
+    hold(kernel, account, { type: 'stanza', position, length: xml.length, resource, parcel });
   };
 }

@@ -1,5 +1,6 @@
 /** A session without a stream, on its way to the next home of its shard. Spec: XEP-0198 §5. Not here: what the sessions
  *  of an account share (moved-account.ts), how the format may change (handoff-state.ts). @module */
+import { parse } from 'ltx';
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
@@ -11,21 +12,21 @@ import { stepRoute } from '../../../machines/route.ts';
 import { stepSession } from '../../../machines/session.ts';
 import { stepStream } from '../../../machines/stream.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
-import { Fetched } from '../archive/fetched.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { mapEntries, packState, refill, unpackState } from '../kernel/moved.ts';
+import { mapEntries, packState, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState, NoneUndecided } from '../kernel/moved.ts';
-import { noneCopied } from '../messages/delivery.ts';
 import { Outbox } from '../state/outbox.ts';
 import { Resource, Stream } from '../state/resources.ts';
 import type { Account } from '../state/resources.ts';
 import type { Farewell, Parting } from '../state/presence-records.ts';
 import { awaitReturn } from '../sessions/end.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
-import type { StoreCursor } from '../state/store-cursor.ts';
 import { countWaiting } from '../kernel/write.ts';
+import { kindOf } from '../stanzas/kind.ts';
+import { parcelAs } from '../state/parcel.ts';
+import type { SavedCursor } from '../state/store-cursor.ts';
 import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { MovedStanza, StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
@@ -45,7 +46,7 @@ interface MovedOutbox {
   readonly detachedAt?: number;
 }
 
-export interface MovedSession extends Plain {
+export interface MovedSession extends Plain, SavedCursor {
   readonly resourcepart: string;
   readonly client: string | undefined;
   readonly stream: Pick<Stream, 'origin' | 'lang' | 'repeatsUntil' | 'clientName'>;
@@ -67,16 +68,6 @@ export interface MovedSession extends Plain {
   readonly farewells: Entries<Omit<Farewell, 'state'> & { readonly state: MovedState }, BareJid>;
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
-  readonly seen: number;
-  readonly seenAvailable?: number;
-  /** It has been sent all that is stored. Without this its next message would wait for another read. */
-  readonly isUpToDate?: boolean;
-  readonly since?: number | undefined;
-  readonly lastSent?: number;
-  /** Of former releases only: more names like those of `copied`. */
-  readonly had?: Entries<true>;
-  readonly copied: Entries<true> | undefined;
-  readonly fetched: Fetched['range'];
 }
 
 type WorkedOut =
@@ -87,23 +78,19 @@ type WorkedOut =
   | 'priority'
   | 'hearsPresence'
   | 'hasOptedOut'
-  | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
-type NothingWithoutStream = 'claim' | 'awaited' | 'written' | 'unrecorded';
+  | `is${'Away' | 'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
+type NothingWithoutStream = 'claim' | 'awaited' | 'socket' | 'presumesReceipt';
 /** As `flush`, and field by field. */
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isCongested' | 'cursor';
-/** Cached fields: without them the store is asked once more. */
-type Savings = 'upTo' | 'retryAt';
-/** Without them a message may come twice. */
-type OfPagesUnderWay = 'pages' | 'takeovers';
 export type ResourceFields = NoneUndecided<
   Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>
 >;
-export type CursorFields = NoneUndecided<
-  Exclude<keyof StoreCursor, keyof MovedSession | NothingWithoutStream | Savings | OfPagesUnderWay>
->;
 type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<
-  Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached' | 'holds'>
+  Exclude<
+    keyof Outbox,
+    keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached' | 'hasArchiveResult'
+  >
 >;
 
 /** Turns a detached session into plain data. The session is unusable afterwards. */
@@ -124,7 +111,6 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     'a session moves when nothing of its stream is left',
   );
   const { state, written, waiting, resumption, expiresAt, detachedAt } = outbox;
-  const { seen, seenAvailable, since, lastSent, copied, fetched } = resource.cursor;
   const deferred = resource.deferred?.take() ?? [];
   return {
     ...plainOf(resource),
@@ -157,13 +143,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
       state: packState(farewell.state),
     })),
     flush: resource.flush,
-    seen,
-    seenAvailable,
-    isUpToDate: resource.cursor.upTo === resource.account.inbox.storedVersion && !resource.isHeldBack,
-    since: since === undefined ? undefined : stanzas.packPosition(since),
-    lastSent: stanzas.packPosition(lastSent),
-    copied: copied?.entries(),
-    fetched: fetched?.range,
+    ...resource.cursor.save(resource.isHeldBack, (position) => stanzas.packPosition(position)),
   };
 }
 
@@ -185,6 +165,8 @@ export function unpackSession(
     resumption: { id },
   } = moved.outbox;
   const admit = (): void => {
+    outbox.written = outbox.written.map((parcel) => stanzas.restored(parcel));
+    outbox.waiting = outbox.waiting.map((parcel) => stanzas.restored(parcel));
     account.resources.set(resource.resourcepart, resource);
     kernel.resumable.set(id, resource);
     kernel.detached.add(resource);
@@ -199,7 +181,7 @@ export function unpackSession(
 }
 
 function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Resource {
-  const { unanswered, lastPresence, directed, parted, neighbours, had, copied, fetched } = moved;
+  const { unanswered, lastPresence, directed, parted, neighbours } = moved;
   const generation = kernel.nextGeneration();
   const resource = new Resource(
     `${account.jid}/${moved.resourcepart}` as FullJid,
@@ -223,18 +205,11 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
     // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
     delivery: unpackState(stepDelivery, { value: moved.flush === undefined ? 'live' : 'confirming', context: {} }),
   } satisfies Partial<Resource>);
-  Object.assign(resource.cursor, {
-    seen: moved.seen,
-    seenAvailable: moved.seenAvailable ?? 0,
-    upTo: moved.isUpToDate === true ? account.inbox.storedVersion : 0,
-    since: moved.since === -1 ? -Infinity : moved.since,
-    lastSent: moved.lastSent ?? 0,
-    copied: (had ?? copied) && refill(noneCopied(kernel), [...(had ?? []), ...(copied ?? [])]),
-  } satisfies Partial<StoreCursor>);
+  resource.cursor.restore(moved, kernel.config.offlineLimit);
   resource.deferred = new DeferredStanzas();
-  for (const xml of moved.deferred) resource.deferred.defer(xml, undefined, resource.jid, kernel.sizes.deferredLength);
+  for (const xml of moved.deferred)
+    resource.deferred.defer(parcelAs(kindOf(parse(xml)), xml), resource.jid, kernel.sizes.deferredLength);
   for (const id of moved.requests) resource.requests.set(id, stepIq.initial);
-  if (fetched !== undefined) (resource.cursor.fetched = new Fetched()).add(...fetched);
   return resource;
 }
 

@@ -2,14 +2,17 @@
  *  message is decided about once more, and once for all clients that were to have it; a request is refused. Spec:
  *  XEP-0198 §5, DESIGN D11. Not here: stored messages, which the store still has. @module */
 import { parse } from 'ltx';
+import type { Element } from 'ltx';
 import { returnError } from '../kernel/destination.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { admit } from '../messages/entries.ts';
+import { admit, advanceEntry } from '../messages/entries.ts';
 import { aboutOf } from '../messages/fate.ts';
-import { addCopy, receiptOf } from '../messages/receipts.ts';
+import { addCopy } from '../messages/receipts.ts';
 import { packJid, unpackJid } from '../kernel/moved.ts';
-import type { OwedMessage, Parcel, Receipt } from '../state/outbox.ts';
+import { restoredKindOf } from '../stanzas/kind.ts';
+import { isWithoutPresence } from '../state/entry.ts';
+import type { OwedMessage, Parcel, Receipt } from '../state/parcel.ts';
 import type { Account, Copy, Resource, SharedMessage } from '../state/resources.ts';
 
 export interface MovedStanza {
@@ -30,7 +33,7 @@ export interface MovedMessage {
   readonly sharedWith?: number;
 }
 
-const isQueued = ({ isWritten }: Copy): boolean => !isWritten;
+const isQueued = ({ sequence }: Copy): boolean => sequence === undefined;
 
 /** For one account. */
 export class StanzaPacker {
@@ -40,7 +43,7 @@ export class StanzaPacker {
   readonly #positions: readonly number[];
 
   constructor({ inbox }: Account) {
-    const entries = inbox.entries().filter(({ copies, isSettled }) => !isSettled && copies.some(isQueued));
+    const entries = inbox.entries().filter(({ copies, neededBy }) => neededBy !== 'nobody' && copies.some(isQueued));
     const places = (this.#places = new Map(entries.map((entry, place) => [entry, place])));
     this.#positions = entries.map(({ position }) => position);
     this.messages = entries.map(({ xml, to, at, copies, receivers, siblings }) => {
@@ -49,7 +52,7 @@ export class StanzaPacker {
         xml,
         to: packJid(to),
         at,
-        isForAside: copies.some(({ wasAvailable }) => wasAvailable?.() === false),
+        isForAside: copies.some(isWithoutPresence),
         ...(receivers.length > 0 && { seenBy: receivers }),
         ...(sharedWith !== undefined && { sharedWith }),
       };
@@ -61,8 +64,8 @@ export class StanzaPacker {
     return position === -Infinity ? -1 : this.#positions.findLastIndex((each) => each <= position) + 1;
   }
 
-  pack({ xml, receipt, isRead }: Parcel): MovedStanza {
-    const message = this.#places.get(receipt?.message);
+  pack({ xml, entry, isRead }: Parcel): MovedStanza {
+    const message = this.#places.get(entry);
     return { xml, ...(isRead && { isRead }), ...(message !== undefined && { message }) };
   }
 }
@@ -70,6 +73,7 @@ export class StanzaPacker {
 /** For one account. */
 export class StanzaUnpacker {
   readonly #kernel: Kernel;
+  readonly #copies = new Map<Parcel, Copy>();
   readonly #messages: readonly { readonly message: MovedMessage; readonly copies: Map<Resource, Parcel> }[];
 
   constructor(kernel: Kernel, messages: readonly MovedMessage[]) {
@@ -77,11 +81,13 @@ export class StanzaUnpacker {
     this.#messages = messages.map((message) => ({ message, copies: new Map() }));
   }
 
-  /** Restores an unacknowledged stanza. A message gets its receipt only in {@link finish}. */
+  /** Restores an unacknowledged stanza. One of a message becomes a copy only in {@link finish}. */
   unpack(resource: Resource, { xml, isRead, message }: MovedStanza): Parcel {
+    const stanza = parse(xml);
     const unacknowledged = {
       xml,
-      receipt: xml.startsWith('<iq') ? this.#refusalOf(resource, xml) : undefined,
+      kind: restoredKindOf(stanza, resource.account.jid),
+      receipt: stanza.name === 'iq' ? this.#refusalOf(resource, stanza) : undefined,
       ...(isRead && { isRead }),
     };
     if (message === undefined) return unacknowledged;
@@ -105,15 +111,22 @@ export class StanzaUnpacker {
       invariant(entry !== undefined, 'an account is loaded before its sessions');
       entry.xml = xml;
       entry.about = aboutOf(kernel, element, to);
-      for (const [resource, parcel] of copies)
-        parcel.receipt = receiptOf(kernel, addCopy(kernel, entry, resource, parcel.xml, isForAside));
-      if (seenBy !== undefined) kernel.wiring.inbox(entry, { type: 'receipt.restored' });
+      for (const [resource, parcel] of copies) {
+        const copy = addCopy(kernel, entry, resource, parcel, isForAside);
+        if (parcel.isRead) copy.isRead = true;
+        this.#copies.set(parcel, copy);
+      }
+      if (seenBy !== undefined) advanceEntry(kernel, entry, { type: 'receipt.restored' });
     }
   }
 
-  #refusalOf({ unanswered }: Resource, xml: string): Receipt | undefined {
+  /** What takes the place of an unpacked stanza after {@link finish}. */
+  restored(parcel: Parcel): Parcel {
+    return this.#copies.get(parcel) ?? parcel;
+  }
+
+  #refusalOf({ unanswered }: Resource, iq: Element): Receipt | undefined {
     if (unanswered === undefined || unanswered.size === 0) return undefined;
-    const iq = parse(xml);
     const { type, from, id } = iq.attrs;
     if (from === undefined || (type !== 'get' && type !== 'set')) return undefined;
     const key = `${packJid(unpackJid(from))} ${id}`;

@@ -23,7 +23,7 @@ export function transferStream(
     || successFault(kernel, stream, success.account) !== undefined
   )
     return receiveSuccess(kernel, stream, success);
-  const { id, channel, origin, entropy, lang, peer, version, queue } = stream;
+  const { id, confirms, channel, origin, entropy, lang, peer, version, queue } = stream;
   const request = stream.login?.request;
   if (request !== undefined)
     request.children = request.children.filter(
@@ -37,7 +37,7 @@ export function transferStream(
     op: 'home.pass',
     stream: id,
     queue,
-    newcomer: { channel, origin, entropy, lang, peer, version, success, login: request && pack(request) },
+    newcomer: { confirms, channel, origin, entropy, lang, peer, version, success, login: request && pack(request) },
   });
 }
 

@@ -16,7 +16,7 @@ import { pack } from '../xml/packed.ts';
 const nearest = (text = ''): Jid | undefined => parseJid(text) ?? domainOf(text);
 
 /** Whether an address belongs to the accounts of this server, or is the server itself. */
-export const isOfDomain = (kernel: Kernel, { domain }: Jid): boolean => domain === kernel.config.domain;
+export const isOfDomain = ({ config }: Pick<Kernel, 'config'>, { domain }: Jid): boolean => domain === config.domain;
 
 /** The same, and this core has it. In a cluster an account of another home is spoken with as one of another server is. */
 export const isLocal = (kernel: Kernel, jid: Jid): boolean => isOfDomain(kernel, jid) && kernel.home?.has(jid) !== false;
@@ -66,7 +66,8 @@ export function route(kernel: Kernel, stanza: Element, to: Jid): Task | undefine
 }
 
 /** Whether an address is of another server. */
-export const isRemote = (kernel: Kernel, to: Jid): boolean => !isOfDomain(kernel, to) && !kernel.services.has(to.domain);
+export const isRemote = (kernel: Pick<Kernel, 'config' | 'services'>, to: Jid): boolean =>
+  !isOfDomain(kernel, to) && !kernel.services.has(to.domain);
 
 /** Whether an address is served by another process than this server's: by another server, or by a component. */
 export function isForeign(kernel: Kernel, to: Jid): boolean {

@@ -28,6 +28,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { StreamId } from '../input.ts';
 import { FIRST_SHARD } from '../shards.ts';
 import { defaultSizes, type Sizes } from '../sizes.ts';
+import { Inboxes } from '../state/inboxes.ts';
 import type { Secrets } from './secrets.ts';
 import type { Service } from './service.ts';
 import type { PeerStream, Push, Reconciliation, Wiring } from './wiring.ts';
@@ -62,11 +63,9 @@ export class Kernel extends TaskRunner implements Host {
    *  no answer. */
   readonly questions = new Map<string, (result: Element | undefined, error?: Element, isAnswered?: true) => void>();
   readonly streams = new Map<StreamId, Stream>();
-  /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route
-   *  while it writes, and may then give messages back (messages/congested.ts). */
-  readonly sockets = new Map<StreamId, Resource>();
+  readonly inboxes = new Inboxes();
   readonly accounts = new Map<BareJid, Account>();
-  /** By account, who waits for its privacy lists, in order; each is told whether they were loaded (screening.ts). */
+  /** By account, who waits for its privacy lists, in order; each is told whether they were loaded (admission.ts). */
   readonly screening = new Map<BareJid, ((isLoaded: boolean) => void)[]>();
   readonly groups = new SharedGroups();
   /** What rooms owe to full JIDs, by full JID and room. */
@@ -101,13 +100,7 @@ export class Kernel extends TaskRunner implements Host {
   readonly waitingToBind = new Map<BareJid, (() => void)[]>();
   /** When the archives are looked through next, in milliseconds since the epoch. */
   tidyAt = 0;
-  /** How many messages the store was asked to keep for who is away. */
-  kept = 0;
   readonly reading = new Reading();
-  /** Characters that are held back for all accounts together (messages/held.ts). */
-  heldLength = 0;
-  /** How many messages and stanzas that is. */
-  heldCount = 0;
   /** The time of the input at hand, in milliseconds since the epoch. */
   at = 0;
   /** When the server was started. */
@@ -174,9 +167,24 @@ export class Kernel extends TaskRunner implements Host {
     return this.#timers.size;
   }
 
-  /** Sends one first-level element, unless the closing tag has been sent. */
-  send(stream: { readonly id: StreamId; readonly isEnded?: boolean }, xml: string): void {
-    if (stream.isEnded !== true) this.effects.push({ type: 'send', stream: stream.id, xml });
+  /** Sends one first-level element, unless the closing tag has been sent.
+   *  @param sequence the number by which the transport is to confirm it */
+  send(stream: { readonly id: StreamId; readonly isEnded?: boolean }, xml: string, sequence?: number): void {
+    if (stream.isEnded === true) return;
+    if (sequence === undefined) this.effects.push({ type: 'send', stream: stream.id, xml });
+    else this.effects.push({ type: 'send', stream: stream.id, xml, sequence });
+  }
+
+  /** Routes a stanza for which nobody waits. */
+  deliver(stanza: Element, to: Jid): void {
+    this.wiring.deliver(stanza, to);
+  }
+
+  /** Stops reading from the stream at work because too much is held back, or reads from all such streams again. */
+  throttle(isOn: boolean): void {
+    const { reading, concerned, effects } = this;
+    if (!isOn) for (const stream of reading.pausedFor('held')) effects.push(...reading.resume(stream, 'held'));
+    else if (concerned !== undefined) effects.push(...reading.pause(concerned, 'held'));
   }
 
   submit(stanza: Element): void {

@@ -3,7 +3,6 @@
  *  (homes/recovery.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { HomeConfig, Note, NoteRequest } from '../shards.ts';
-import type { Resource } from '../state/resources.ts';
 import type { StoreRequest } from '../store/store.ts';
 import { STORE_RETRY_MS } from '../store/task.ts';
 import type { Home } from './home.ts';
@@ -45,8 +44,6 @@ export interface Unreceived {
   readonly since: number;
   /** The highest archive number that is owed no more. */
   upTo: number;
-  /** The resources whose sockets have archived messages that may not have left the process. */
-  readonly sockets: Set<Resource>;
   /** A message has left since the note was written. */
   isStale: boolean;
 }

@@ -13,6 +13,8 @@ import type { AuditEntry, Removal } from './observer.ts';
 
 /** A stream at the moment when SASL has identified its account. */
 export interface AuthenticatedStream {
+  /** Absent from a node of an earlier release. */
+  readonly confirms?: boolean;
   readonly channel: Channel;
   readonly origin: string;
   readonly entropy: string;

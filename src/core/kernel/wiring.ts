@@ -3,7 +3,6 @@
 import type { Element } from 'ltx';
 import type { PushNote } from './notes.ts';
 import type { Observer } from './observer.ts';
-import type { InboxEvent } from '../../../machines/inbox.ts';
 import type { PresenceEvent } from '../../../machines/presence.ts';
 import type { RouteEvent } from '../../../machines/route.ts';
 import type { SessionEvent } from '../../../machines/session.ts';
@@ -11,10 +10,10 @@ import type { StreamEvent } from '../../../machines/stream.ts';
 import type { BareJid, StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import type { Question } from './feature.ts';
-import type { Notice, OwedMessage } from '../state/outbox.ts';
-import type { Account, Copy, Entry, Resource, Stream } from '../state/resources.ts';
+import type { Account, Resource, Stream } from '../state/resources.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Input, StreamId } from '../input.ts';
+import type { Notice, Parcel } from '../state/parcel.ts';
 import type { Task } from '../store/task.ts';
 
 /** Whom a change of the filter can concern. */
@@ -34,10 +33,6 @@ export interface Wiring {
   stream(stream: Stream, event: StreamEvent | TimerEvent): boolean;
   session(resource: Resource, event: SessionEvent | TimerEvent): void;
   route(resource: Resource, event: RouteEvent | TimerEvent): void;
-  /** `copy`: the one that the event is about. */
-  inbox(entry: Entry, event: InboxEvent, copy?: Copy): void;
-  /** Asks whether what is in a socket has left the process; false where there is nothing new to ask. */
-  confirm(resource: Resource): boolean;
   /** `stanza`: the presence that the client has sent, if it has. */
   presence(resource: Resource, event: PresenceEvent, stanza?: Element): void;
   /** The stanza at hand is done with: the next one of the stream may be processed. */
@@ -49,8 +44,8 @@ export interface Wiring {
   expel(account: BareJid): void;
   /** Takes a stanza for an address of the accounts' domain. */
   arrive(stanza: Element, to: Jid): Task | undefined;
-  /** Takes a message for an account anew, at the position that it had in the inbox. */
-  acceptAgain(message: Element, to: Jid, position: number): Task | undefined;
+  /** Routes a stanza to any address (destination.ts). */
+  deliver(stanza: Element, to: Jid): void;
   /** Asks the limit on strangers about a request to an account; undefined where the limit doesn't apply. */
   admitRequest(iq: Element, from: Jid, to: Jid): Task<boolean> | undefined;
   /** Sends a stanza of the server's own (routing/submit.ts). */
@@ -71,6 +66,8 @@ export interface Addressees {
   readonly isForAll: boolean;
   /** The sessions that get a copy of a message which is stored. */
   readonly copies?: readonly Resource[];
+  /** No session takes it, and it is not stored yet. */
+  readonly isHeld?: boolean;
 }
 
 /** What the core tells push notifications (features/push/notifier.ts). */
@@ -90,7 +87,7 @@ export interface Push {
   /** A message is about to be decided about again; without its notice it causes no notification. */
   repeated(message: Element, notice: Notice | undefined): void;
   /** Messages for a client that doesn't acknowledge turn out not to have left the process. */
-  returned(resource: Resource, messages: readonly OwedMessage[]): void;
+  returned(resource: Resource, parcels: readonly Parcel[]): void;
   /** Forgets the registrations of one device of an account. */
   forgetDevice(account: BareJid, device: string): Task;
   /** Forgets the registrations of an account, but for those that one session has made. */

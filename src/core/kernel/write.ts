@@ -7,162 +7,171 @@ import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
-import type { Kernel } from './kernel.ts';
-import type { Outbox, Receipt } from '../state/outbox.ts';
+import type { Outbox } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
 import { ackXml, requestXml, tooHighXml } from '../stanzas/acknowledgements.ts';
+import { kinds } from '../stanzas/kind.ts';
 import { pingXml } from '../stanzas/ping.ts';
+import type { Parcel, Receipt } from '../state/parcel.ts';
+import { parcelAs } from '../state/parcel.ts';
+import { SocketQueue } from '../state/socket-queue.ts';
 import { detached, flat } from '../xml/detached.ts';
+import type { WriteHost } from './delivery-hosts.ts';
 
-/** Sends a stanza to a client.
- *  @param receipt told what came of it; nothing more is done about a stanza without one */
-export function write(kernel: Kernel, resource: Resource, xml: string, receipt?: Receipt): void {
-  if (resource.push?.discards(xml) === true) return receipt?.(false);
+/** So many characters gather in a socket that doesn't confirm by itself before the core asks for its count. */
+const MOST_UNASKED = 262_144;
+
+/** Sends a stanza to a client. */
+export function write(host: WriteHost, resource: Resource, parcel: Parcel): void {
+  if (resource.push?.discards(parcel) === true) return conclude(parcel, false);
   const { deferred } = resource;
   if (deferred !== undefined) {
-    if (deferred.defer(xml, receipt, resource.jid, kernel.sizes.deferredLength)) return;
-    for (const before of deferred.take(xml)) writeNow(kernel, resource, before.xml, before.receipt);
+    if (deferred.defer(parcel, resource.jid, host.sizes.deferredLength)) return;
+    for (const before of deferred.take(parcel)) writeNow(host, resource, before);
   }
-  writeNow(kernel, resource, xml, receipt);
+  writeNow(host, resource, parcel);
+}
+
+/** Tells those who wait for a stanza what came of it. */
+function conclude({ receipt, waiters }: Parcel, isReceived: boolean): void {
+  receipt?.(isReceived);
+  if (waiters !== undefined) for (const waiter of waiters) waiter(isReceived);
 }
 
 /** Somebody looks at the client again: it gets what has waited. */
-export function wake(kernel: Kernel, resource: Resource): void {
+export function wake(host: WriteHost, resource: Resource): void {
   const { deferred } = resource;
   resource.deferred = undefined;
-  for (const { xml, receipt } of deferred?.take() ?? []) writeNow(kernel, resource, xml, receipt);
+  for (const waited of deferred?.take() ?? []) writeNow(host, resource, waited);
 }
 
 /** Nobody will look at the client again: whoever has sent what waits is told. */
 export function dropDeferred({ deferred }: Resource): void {
-  for (const { receipt } of deferred?.take() ?? []) receipt?.(false);
+  for (const parcel of deferred?.take() ?? []) conclude(parcel, false);
 }
 
-function writeNow(kernel: Kernel, resource: Resource, xml: string, receipt?: Receipt): void {
+/** A message for a client that doesn't acknowledge is kept until its transport confirms it. */
+function writeToSocket(host: WriteHost, resource: Resource, parcel: Parcel): void {
+  const { stream, outbox } = resource;
+  if (parcel.kind.name !== 'message' || outbox !== undefined || stream.isEnded) return host.send(stream, parcel.xml);
+  const socket = (resource.socket ??= new SocketQueue(stream.id, stream.confirms));
+  socket.push(parcel);
+  host.send(stream, parcel.xml, socket.confirms ? parcel.sequence : undefined);
+  if (!socket.confirms && (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED))
+    host.inboxes.toAsk.add(resource);
+}
+
+function writeNow(host: WriteHost, resource: Resource, parcel: Parcel): void {
   const { outbox } = resource;
+  const { xml } = parcel;
   if (outbox === undefined || outbox.state.value === 'released') {
     const isSent = resource.isReachable;
-    if (isSent) kernel.send(resource.stream, xml);
-    return receipt?.(isSent);
+    if (isSent) writeToSocket(host, resource, parcel);
+    return conclude(parcel, isSent);
   }
-  if (outbox.length === 0) outbox.movedAt = kernel.at;
+  if (outbox.length === 0) outbox.movedAt = host.at;
   outbox.length += xml.length;
   if (outbox.isDetached) {
-    outbox.waiting.push({ xml: detached(xml), receipt });
-    countWaiting(kernel, outbox, outbox.length);
+    parcel.xml = detached(xml);
+    outbox.waiting.push(parcel);
+    countWaiting(host, outbox, outbox.length);
     resource.push?.limitQueue();
   } else {
-    outbox.written.push({ xml: flat(xml), receipt });
-    kernel.send(resource.stream, xml);
-    advanceOutbox(kernel, resource, { type: 'stanza.written' });
+    parcel.xml = flat(xml);
+    outbox.written.push(parcel);
+    host.send(resource.stream, xml);
+    advanceOutbox(host, resource, { type: 'stanza.written' });
   }
-  if (kernel.detached.size > 0) makeRoom(kernel);
-  if (isTooLong(kernel, outbox))
-    kernel.dismiss(resource, { condition: 'resource-constraint', text: 'Too much waits to be acknowledged' });
+  if (host.detached.size > 0) makeRoom(host);
+  if (isTooLong(host, outbox))
+    host.dismiss(resource, { condition: 'resource-constraint', text: 'Too much waits to be acknowledged' });
 }
 
 /** Whether more waits than may. Much may be on its way at once, to who has just come; it is too much if none of it
  *  arrives. */
-function isTooLong(kernel: Kernel, { length, movedAt, isDetached }: Outbox): boolean {
-  const { queue, patience } = kernel.resumptionLimits;
-  return length > queue && (isDetached || length > 4 * queue || kernel.at - movedAt > patience);
+function isTooLong(host: WriteHost, { length, movedAt, isDetached }: Outbox): boolean {
+  const { queue, patience } = host.resumptionLimits;
+  return length > queue && (isDetached || length > 4 * queue || host.at - movedAt > patience);
 }
 
 /** What waits for all lost sessions together has a limit, too: the one that was lost first gives way. */
-function makeRoom(kernel: Kernel): void {
-  const [oldest] = kernel.detached;
-  if (oldest !== undefined && kernel.waitingLength > kernel.resumptionLimits.waiting)
-    kernel.dismiss(oldest, { condition: 'resource-constraint', text: 'Too much waits for all who are away' });
+function makeRoom(host: WriteHost): void {
+  const [oldest] = host.detached;
+  if (oldest !== undefined && host.waitingLength > host.resumptionLimits.waiting)
+    host.dismiss(oldest, { condition: 'resource-constraint', text: 'Too much waits for all who are away' });
 }
 
 /** Tells whether all that was written so far has been received; at once where nothing is on its way. */
 export function whenReceived(resource: Resource, receipt: Receipt): void {
   const last = resource.outbox?.waiting.at(-1) ?? resource.outbox?.written.at(-1);
   if (last === undefined) return receipt(true);
-  const { receipt: before } = last;
-  last.receipt = (isReceived) => {
-    before?.(isReceived);
-    receipt(isReceived);
-  };
-  last.receipt.message = before?.message;
-  last.receipt.isCumulative = before === undefined || before.isCumulative === true;
-}
-
-/** Tells whether all that was written so far has left the process. The only effect that waits for a socket is a
- *  request to the store, so the core makes a cheap one. */
-export function whenSent(kernel: Kernel, { account, stream }: Resource, receipt: Receipt): void {
-  kernel.ask(
-    { op: 'account.read', account: account.jid },
-    () => receipt(true),
-    () => receipt(false),
-    stream.id,
-  );
+  (last.waiters ??= []).push(receipt);
 }
 
 /** Counts what the stream of a client has brought and is done with: nothing before a stanza that is still at work
  *  (XEP-0198 §4). */
-export function countHandled(kernel: Kernel, resource: Resource, tasks: number): void {
+export function countHandled(host: WriteHost, resource: Resource, tasks: number): void {
   const { outbox } = resource;
   if (outbox === undefined) return;
   outbox.finished += 1;
   if (tasks > 0 || outbox.state.value === 'released') return;
-  for (; outbox.finished > 0; outbox.finished -= 1) advanceOutbox(kernel, resource, { type: 'stanza.handled' });
+  for (; outbox.finished > 0; outbox.finished -= 1) advanceOutbox(host, resource, { type: 'stanza.handled' });
 }
 
 /** Advances the counts by one event and carries out what follows. */
-export function advanceOutbox(kernel: Kernel, resource: Resource, event: AcknowledgedEvent | TimerEvent): void {
+export function advanceOutbox(host: WriteHost, resource: Resource, event: AcknowledgedEvent | TimerEvent): void {
   const { outbox } = resource;
   if (outbox === undefined) return;
   const isAnswer = outbox.state.value === 'asking' && event.type === 'ack.received';
-  const { state, effects } = kernel.transit('acknowledged', resource.jid, stepAcknowledged, outbox.state, event);
+  const { state, effects } = host.transit('acknowledged', resource.jid, stepAcknowledged, outbox.state, event);
   outbox.state = state;
   for (const effect of effects) {
     switch (effect.type) {
       case 'requestAck':
         outbox.asked = outbox.written.at(-1);
-        kernel.send(resource.stream, requestXml);
+        host.send(resource.stream, requestXml);
         break;
       case 'sendAck':
-        kernel.send(resource.stream, ackXml(effect.params.h));
+        host.send(resource.stream, ackXml(effect.params.h));
         break;
       case 'forget':
-        forget(kernel, outbox, effect.params.count);
+        forget(host, outbox, effect.params.count);
         break;
       case 'refuseCount': {
         const { h, sent } = effect.params;
-        kernel.dismiss(resource, { condition: 'undefined-condition', detail: tooHighXml(h, sent) });
+        host.dismiss(resource, { condition: 'undefined-condition', detail: tooHighXml(h, sent) });
         break;
       }
       case 'resend':
-        for (const { xml } of outbox.written) kernel.send(resource.stream, xml);
+        for (const { xml } of outbox.written) host.send(resource.stream, xml);
         break;
       case 'dealOut':
-        dealOut(kernel, outbox);
+        dealOut(host, outbox);
         break;
       case 'startTimer': {
         const fired = { type: effect.params.timer };
-        kernel.startTimer(timerOf(resource), effect.params.delay, () => advanceOutbox(kernel, resource, fired));
+        host.startTimer(timerOf(resource), effect.params.delay, () => advanceOutbox(host, resource, fired));
         break;
       }
       case 'cancelTimer':
-        kernel.cancelTimer(timerOf(resource));
+        host.cancelTimer(timerOf(resource));
         break;
     }
   }
-  if (isAnswer) checkShortCount(kernel, resource, outbox);
+  if (isAnswer) checkShortCount(host, resource, outbox);
 }
 
 /** A count falls short of the request that it follows. Either the client miscounts, as some do that forget the answers
  *  to their own requests, or it has sent the count unasked and has not read the rest (XEP-0198 §4). Only a question
  *  with an `id` can tell, so it is pinged. */
-function checkShortCount(kernel: Kernel, resource: Resource, outbox: Outbox): void {
+function checkShortCount(host: WriteHost, resource: Resource, outbox: Outbox): void {
   const { written, asked, check } = outbox;
   if (asked === undefined || check !== undefined || !resource.isReachable) return;
   const short = written.slice(0, written.indexOf(asked) + 1);
   const last = written.at(-1);
-  if (last === undefined || short.every(({ receipt, isRead }) => receipt === undefined || isRead === true)) return;
+  if (last === undefined || short.every(({ receipt, waiters, isRead }) => isRead ?? !(receipt ?? waiters))) return;
   outbox.check = { id: resource.nextRequestId(), last };
-  writeNow(kernel, resource, pingXml(kernel.config.domain, resource.jid, outbox.check.id));
+  writeNow(host, resource, parcelAs(kinds.iq, pingXml(host.config.domain, resource.jid, outbox.check.id)));
 }
 
 /** A client has answered a request of the server. If that was the ping after a short count, it has read all before. */
@@ -175,86 +184,82 @@ export function noteRead({ outbox }: Resource, id: string): void {
 
 const timerOf = ({ generation }: Resource): string => `ack ${generation}`;
 
-function forget(kernel: Kernel, outbox: Outbox, count: number): void {
+function forget(host: WriteHost, outbox: Outbox, count: number): void {
   if (count === 0) return;
-  outbox.movedAt = kernel.at;
-  for (const { xml, receipt } of outbox.written.splice(0, count)) {
-    outbox.length -= xml.length;
-    receipt?.(true);
+  outbox.movedAt = host.at;
+  for (const parcel of outbox.written.splice(0, count)) {
+    outbox.length -= parcel.xml.length;
+    conclude(parcel, true);
   }
 }
 
 /** Nobody has received what is left: whoever has sent it decides what becomes of it, in its order. A client that takes
  *  its leave has had what it has read. */
-function dealOut(kernel: Kernel, outbox: Outbox): void {
+function dealOut(host: WriteHost, outbox: Outbox): void {
   const left = [...outbox.written, ...outbox.waiting];
-  if (outbox.resumption !== undefined) kernel.resumable.delete(outbox.resumption.id);
   outbox.written = [];
   outbox.waiting = [];
   outbox.length = 0;
-  countWaiting(kernel, outbox, 0);
-  for (const { receipt, isRead } of left) receipt?.(outbox.isClosed && isRead === true);
+  countWaiting(host, outbox, 0);
+  for (const parcel of left) conclude(parcel, outbox.isClosed && parcel.isRead === true);
 }
 
 /** The filter has changed while a client is away. What has no number yet is taken out, and its sender told; what has
  *  one is replaced by a message that says nothing, or the counts would be wrong (XEP-0191 §3.3). */
-export function screen(kernel: Kernel, resource: Resource, isToBeSaid: (xml: string) => boolean): void {
+export function screen(host: WriteHost, resource: Resource, isToBeSaid: (parcel: Parcel) => boolean): void {
   const { outbox, deferred } = resource;
   deferred?.screen(isToBeSaid);
   if (outbox?.isDetached !== true) return;
-  const denied = [...outbox.written, ...outbox.waiting].filter(({ xml }) => !isToBeSaid(xml));
-  outbox.waiting = outbox.waiting.filter((parcel) => !denied.includes(parcel));
-  for (const parcel of denied) {
-    const { xml, receipt } = parcel;
-    parcel.receipt = undefined;
-    parcel.xml = `<message from="${kernel.config.domain}"/>`;
-    outbox.length += (outbox.written.includes(parcel) ? parcel.xml.length : 0) - xml.length;
-    receipt?.(false);
-  }
-  countWaiting(kernel, outbox, outbox.length);
+  const denied = new Set([...outbox.written, ...outbox.waiting].filter((parcel) => !isToBeSaid(parcel)));
+  const blank = `<message from="${host.config.domain}"/>`;
+  outbox.waiting = outbox.waiting.filter((parcel) => !denied.has(parcel));
+  outbox.written = outbox.written.map((parcel) => (denied.has(parcel) ? parcelAs(kinds.message, blank) : parcel));
+  outbox.length = [...outbox.written, ...outbox.waiting].reduce((sum, { xml }) => sum + xml.length, 0);
+  countWaiting(host, outbox, outbox.length);
+  for (const parcel of denied) conclude(parcel, false);
 }
 
 /** Takes stanzas out of what is queued for a detached session, and tells their senders. */
-export function discardWaiting(kernel: Kernel, resource: Resource, isDiscarded: (xml: string) => boolean): void {
+export function discardWaiting(host: WriteHost, resource: Resource, isDiscarded: (parcel: Parcel) => boolean): void {
   const { outbox, deferred } = resource;
   if (outbox === undefined) return;
-  deferred?.screen((xml) => !isDiscarded(xml));
-  const discarded = outbox.waiting.filter(({ xml }) => isDiscarded(xml));
-  outbox.waiting = outbox.waiting.filter(({ xml }) => !isDiscarded(xml));
+  deferred?.screen((parcel) => !isDiscarded(parcel));
+  const discarded = outbox.waiting.filter(isDiscarded);
+  outbox.waiting = outbox.waiting.filter((parcel) => !isDiscarded(parcel));
   for (const { xml } of discarded) outbox.length -= xml.length;
-  countWaiting(kernel, outbox, outbox.length);
-  for (const { receipt } of discarded) receipt?.(false);
+  countWaiting(host, outbox, outbox.length);
+  for (const parcel of discarded) conclude(parcel, false);
 }
 
 /** The stream is lost. What was written is kept for longer than the reads that it came in. */
-export function keepForReturn(kernel: Kernel, resource: Resource): void {
+export function keepForReturn(host: WriteHost, resource: Resource): void {
   const { outbox } = resource;
   if (outbox === undefined) return;
   for (const parcel of outbox.written) parcel.xml = detached(parcel.xml);
-  outbox.detachedAt = kernel.at;
+  outbox.detachedAt = host.at;
   resource.deferred ??= new DeferredStanzas();
-  countWaiting(kernel, outbox, outbox.length);
-  advanceOutbox(kernel, resource, { type: 'stream.lost' });
+  countWaiting(host, outbox, outbox.length);
+  advanceOutbox(host, resource, { type: 'stream.lost' });
 }
 
 /** Another stream has the session: what it has not had comes again, and then what has come meanwhile. */
-export function sendAgain(kernel: Kernel, resource: Resource, h: number): void {
+export function sendAgain(host: WriteHost, resource: Resource, h: number): void {
   const { outbox } = resource;
   if (outbox === undefined) return;
-  countWaiting(kernel, outbox, 0);
-  advanceOutbox(kernel, resource, { type: 'stream.resumed', h });
+  countWaiting(host, outbox, 0);
+  advanceOutbox(host, resource, { type: 'stream.resumed', h });
   const { waiting } = outbox;
   outbox.waiting = [];
-  for (const { xml, receipt } of waiting) {
-    outbox.length -= xml.length;
-    writeNow(kernel, resource, xml, receipt);
+  for (const parcel of waiting) {
+    outbox.length -= parcel.xml.length;
+    writeNow(host, resource, parcel);
   }
   // Each stream begins with a client that is looked at (XEP-0352 §5.2).
-  wake(kernel, resource);
+  wake(host, resource);
 }
 
 /** So many characters of an outbox count among those that wait for all lost sessions. */
-export function countWaiting(kernel: Kernel, outbox: Outbox, length: number): void {
-  kernel.waitingLength += length - outbox.counted;
+export function countWaiting(host: WriteHost, outbox: Outbox, length: number): void {
+  host.waitingLength += length - outbox.counted;
   outbox.counted = length;
 }

@@ -4,7 +4,6 @@
  *  (content.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { whenScreenable } from './screening.ts';
 import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
@@ -16,15 +15,17 @@ import { StoreFailure, ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { flat } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
+import { deliverMessage, forwardMessage, whenScreenable } from './admission.ts';
 import { copySent } from './carbons.ts';
 import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
-import { deliverMessage, forwardMessage, hasBeenStored, noteRefused } from './deliver.ts';
-import { admit, sharedOf } from './entries.ts';
+import { hasBeenStored } from './deliver.ts';
+import { admit, advanceEntry, noteRefused, sharedOf } from './entries.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
-import { releaseNext, sendersOf } from './held.ts';
+import { scheduleNext, sendersOf } from './held.ts';
+import { takeTurns } from './inbox.ts';
 import { noteKept } from './offline.ts';
 import { noteLeft, watchOver } from './unreceived.ts';
 
@@ -42,7 +43,7 @@ export function accept(
   if (isOfDomain(kernel, to)) dropClaims(message, to.bare);
   if (author !== undefined) dropClaims(message, author.account);
   if (author === undefined && isHere && mayBeReturn(kernel, message, to) && needsArchive(kernel, message, to))
-    return acceptError(kernel, message, to, position);
+    return acceptError(kernel, message, to);
   if (!isForArchive(kernel, message)) {
     if (author !== undefined) copySent(kernel, author, message, to, () => serialize(message));
     return isHere ? deliverMessage(kernel, message, to) : forwardMessage(kernel, message, to);
@@ -55,7 +56,7 @@ export function accept(
     author !== undefined && !isToItself && kernel.accounts.get(author.account)?.exists !== false
       ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml }
       : undefined;
-  const theirs = isHere ? entryFor(kernel, message, to, xml) : undefined;
+  const theirs = isHere ? entryFor(kernel, message, to, xml, position) : undefined;
   if (own ?? theirs) return archive(kernel, message, to, { author, own, theirs, xml, position });
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
   return passOn(kernel, message, to);
@@ -72,12 +73,12 @@ function passOn(kernel: Kernel, message: Element, to: Jid, position?: number): T
 }
 
 /** Archives an error that returns a message to its sender (returned.ts). */
-function* acceptError(kernel: Kernel, error: Element, to: Jid, position?: number): Task {
+function* acceptError(kernel: Kernel, error: Element, to: Jid): Task {
   const isReturn = isSigned(kernel, error) || (yield* hasSent(kernel, error, to));
   const xml = flat(serialize(error));
   const theirs = isReturn ? entryFor(kernel, error, to, xml) : undefined;
-  if (theirs !== undefined) yield* archive(kernel, error, to, { theirs, xml, position });
-  else yield* deliverMessage(kernel, error, to, admit(kernel, error, to, { position })) ?? [];
+  if (theirs !== undefined) yield* archive(kernel, error, to, { theirs, xml });
+  else yield* deliverMessage(kernel, error, to) ?? [];
 }
 
 const addressOf = ({ full, bare }: Jid): string => full ?? bare;
@@ -107,19 +108,14 @@ function acceptShared(kernel: Kernel, message: Element, to: Jid, shared: SharedM
 
 /** What the archive of the recipient is to have; undefined when the message does not reach it (XEP-0313 §6.1). Where
  *  nobody is there it waits as well. */
-function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string): ArchiveEntry | undefined {
+function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string, position?: number): ArchiveEntry | undefined {
   const account = kernel.accounts.get(to.bare);
   const entry = { owner: to.bare, peer: message.attrs.from ?? '', at: kernel.at, xml };
   const { reach } = reachOf(kernel, message, to, message.attrs.type === 'error');
   if (reach === 'bounce' || reach === 'drop') return undefined;
   if (reach !== 'store') return entry;
   // Behind a message that may yet be stored, this one is decided about later.
-  const isUndecided = (sender: string): boolean => {
-    const last = account?.backlog.messagesFrom(sender).at(-1);
-    return last !== undefined && last.entry?.state.value !== 'storing';
-  };
-  const senders = sendersOf(message);
-  if (senders.some(isUndecided) || account?.inbox.awaitsAside(senders) === true) return entry;
+  if (account?.inbox.mayStore(sendersOf(message), position) === false) return entry;
   // Whoever comes while it is written had no part in this.
   kernel.onDecision?.(decisionOf(kernel, message, to, { reach }));
   const screened = account?.exists !== undefined;
@@ -143,12 +139,13 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   const isStoring = theirs?.offline !== undefined;
   const entry = theirs && admit(kernel, message, to, { shared, position });
   // It has its place in the backlog meanwhile, so that later messages of its sender wait (RFC 6120 §10.1).
-  const place = entry && { position: entry.position, length: 0, senders: entry.senders, to, entry };
-  if (place !== undefined) place.entry.account.backlog.add(place);
+  const place =
+    entry && ({ type: 'archiving', position: entry.position, length: 0, senders: entry.senders, entry } as const);
+  if (place !== undefined) place.entry.account.inbox.hold(place);
   if (isStoring) noteKept(kernel, to.bare);
   else if (theirs !== undefined) watchOver(kernel, to.bare);
-  if (isStoring && entry !== undefined) kernel.wiring.inbox(entry, { type: 'store.asked' });
-  const { kept } = kernel;
+  if (isStoring && entry !== undefined) advanceEntry(kernel, entry, { type: 'store.asked' });
+  const { kept } = kernel.inboxes;
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
     const entries = own && theirs ? [own, theirs] : [(own ?? theirs) as ArchiveEntry];
@@ -161,15 +158,16 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   const ownId = own && first;
   if (author !== undefined) copySent(kernel, author, message, to, () => numbered(kernel, xml, author.account, ownId));
   const outcome = theirs && (own === undefined ? first : second);
-  if (place !== undefined) place.entry.account.backlog.remove(place);
+  if (place !== undefined) place.entry.account.inbox.release(place);
   if (typeof outcome === 'object' && outcome.id !== 0) entry?.noteArchived(outcome.id);
   // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
-  const result = outcome ?? (isStoring && kept !== kernel.kept ? 'overtaken' : undefined);
+  const result = outcome ?? (isStoring && kept !== kernel.inboxes.kept ? 'overtaken' : undefined);
   try {
     const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to, position);
     if (rest !== undefined) yield* rest;
   } finally {
-    if (entry !== undefined) releaseNext(kernel, entry);
+    if (entry !== undefined) scheduleNext(kernel, entry);
+    takeTurns(kernel);
   }
 }
 
@@ -186,10 +184,10 @@ function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, ent
   const xml = id ? mark(kernel, message, text, to.bare, id) : text;
   // A store that has archived it without letting it wait has not stored it (DESIGN D15).
   const isStored = typeof result === 'object' && Boolean(id) && result.waits === true;
-  // The note for the socket of a closed session outlives the account in memory.
+  // A note outlives its account in memory for a moment.
   if (isStored && entry === undefined) noteLeft(kernel, to.bare, id);
   if (isStored) return hasBeenStored(kernel, message, to, entry);
-  if (entry?.state.value === 'storing') kernel.wiring.inbox(entry, { type: 'store.refused' });
+  if (entry?.state.value === 'storing') advanceEntry(kernel, entry, { type: 'store.refused' });
   // An anonymous user has sessions, and no archive (XEP-0175 §3).
   const isAnonymous = entry?.account.exists === false && entry.account.resources.size > 0;
   if (result === 'no-owner' && !isAnonymous) refuseUnknown(kernel, message, to);

@@ -3,13 +3,16 @@
  *  @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel/kernel.ts';
+import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { isAllowed, admits } from '../privacy/filter.ts';
 import { Recent } from '../recent.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { kinds } from '../stanzas/kind.ts';
 import { childElements, childIn, messageTypeOf } from '../stanzas/stanza.ts';
+import type { Parcel } from '../state/parcel.ts';
+import { parcelAs } from '../state/parcel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
 import { hasWords, isInvitation } from './content.ts';
@@ -27,15 +30,14 @@ export interface Author {
 type Kind = 'sent' | 'received';
 
 /** A copy for one client. */
-export interface Copy {
+interface Carbon extends Parcel {
   readonly route: Resource;
-  readonly xml: string;
 }
 
 /** Tells the other clients of an account what was sent.
  *  @param xml the message as they are to see it */
 export function copySent(
-  kernel: Kernel,
+  kernel: InboxHost,
   { account: jid, resource }: Author,
   message: Element,
   to: Jid,
@@ -51,7 +53,7 @@ export function copySent(
   if (others.length === 0) return;
   remember(account, 'sent', to, message);
   const write = wrapped('sent', jid, messageTypeOf(message), xml());
-  for (const route of others) put(kernel, route, write(route.jid));
+  for (const route of others) put(kernel, route, parcelAs(kinds.carbon, write(route.jid)));
   noteCopies(kernel, message, others);
 }
 
@@ -61,7 +63,7 @@ export function hasOtherWithCarbons({ resources }: Account, sender: Resource | u
 }
 
 /** For whoever watches. */
-function noteCopies({ onFate, copied }: Kernel, message: Element, routes: readonly Resource[]): void {
+function noteCopies({ onFate, copied }: InboxHost, message: Element, routes: readonly Resource[]): void {
   if (onFate !== undefined) copied.set(message, [...(copied.get(message) ?? []), ...routes.map(({ jid }) => jid)]);
 }
 
@@ -69,12 +71,12 @@ function noteCopies({ onFate, copied }: Kernel, message: Element, routes: readon
  *  @param routes those that get it
  *  @param xml the message as they get it */
 export function copiesOf(
-  kernel: Kernel,
+  kernel: InboxHost,
   account: Account,
   message: Element,
   routes: readonly Resource[],
   xml: string,
-): readonly Copy[] {
+): readonly Carbon[] {
   const others = [...account.resources.values()].filter(
     (route) =>
       route.hasCarbons
@@ -89,7 +91,7 @@ export function copiesOf(
   remember(account, 'received', from, message);
   const write = wrapped('received', account.jid, messageTypeOf(message), xml);
   noteCopies(kernel, message, others);
-  return others.map((route) => ({ route, xml: write(route.jid) }));
+  return others.map((route) => ({ route, xml: write(route.jid), kind: kinds.carbon, receipt: undefined }));
 }
 
 /** Whether a message is for all clients (§6.1): what people write, and what belongs to it, such as receipts and the

@@ -7,9 +7,11 @@ import type { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
 import { admits } from '../privacy/filter.ts';
 import { parseJid } from '../stanzas/jid.ts';
+import { kinds } from '../stanzas/kind.ts';
+import { parcelAs } from '../state/parcel.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
-import { put, resume } from './held.ts';
+import { put, schedule } from './held.ts';
 
 /** Characters of presence that may wait for one resource; what is more is lost on it, as on one that is not
  *  available. */
@@ -66,7 +68,7 @@ export function arriveOrNot(kernel: Kernel, resource: Resource): void {
     const [from, to] = [parseJid(stanza.attrs.from ?? ''), parseJid(stanza.attrs.to ?? '')];
     // Nobody was listening when it arrived, so the checks of other servers don't know of it yet.
     if (from !== undefined && to !== undefined) kernel.reconciler?.hear(stanza, from, to);
-    if (admits(kernel, resource, stanza)) put(kernel, resource, xml);
+    if (admits(kernel, resource, stanza)) put(kernel, resource, parcelAs(kinds.presence, xml));
   }
-  resume(kernel, account);
+  schedule(kernel, account);
 }

@@ -4,6 +4,7 @@
 import type { Element } from 'ltx';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { childElements, childIn, messageTypeOf, ownChildren } from '../stanzas/stanza.ts';
+import type { MessageTraits } from '../state/parcel.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** What an element makes of its message: it has words for a person; or means something at this moment only; or goes
@@ -83,13 +84,11 @@ export function passesBy(message: Element): string | undefined {
 export const unstorableKindOf = (message: Element): 'no-store' | 'transient' =>
   childIn(message, 'no-store', NS.hints) === undefined ? 'transient' : 'no-store';
 
-/** Whether a message that its session has not received goes to no other (XEP-0198 §5). A chat state lasts where its
- *  sender has asked for that (XEP-0334 §4.4).
- *  @param read gives the message; called only where the type leaves the answer open */
-export function isForTheMoment(type: MessageType, read: () => Element): boolean {
-  if (type !== 'chat' && type !== 'normal') return true;
-  const message = read();
-  return isPassing(message) && passesBy(message) !== undefined;
+/** Classifies a message as it enters an inbox. A chat state lasts where its sender asks for that (XEP-0334 §4.4). */
+export function traitsOf(message: Element): MessageTraits {
+  const isKept = isStorable(message);
+  const isForTheMoment = !isKept && (!isOfUser(message) || isPassing(message));
+  return { isStorable: isKept, isForTheMoment, routingType: routingTypeOf(message) };
 }
 
 /** Receipts (XEP-0184 §5) and markers (XEP-0333), by namespace and name. */

@@ -3,35 +3,35 @@
  *  (machines/whether.ts, machines/which.ts), what came of it (`Fate`). @module */
 import type { Element } from 'ltx';
 import type { Reach } from '../../../machines/whether.ts';
-import { which } from '../../../machines/which.ts';
-import type { Kernel } from '../kernel/kernel.ts';
+import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
 import type { Decision, RouteView } from '../kernel/observer.ts';
 import { itemAgainst } from '../privacy/filter.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
+import { choose } from './choose.ts';
 
 /** Puts a decision into words that stay what they are when the routes change.
  *  @param reach what was decided */
-export function decisionOf(kernel: Kernel, message: Element, to: Jid, reach: Reach<Resource>): Decision {
+export function decisionOf(host: ChoiceHost, message: Element, to: Jid, reach: Reach<Resource>): Decision {
   const type = messageTypeOf(message);
   const eligible = reach.reach === 'eligible' ? reach.routes : reach.reach === 'route' ? [reach.route] : [];
-  const chosen = reach.reach === 'eligible' ? which(type, reach.routes) : eligible;
+  const chosen = reach.reach === 'eligible' ? choose(type, reach.routes) : eligible;
   return {
     type,
     id: message.attrs.id,
     from: message.attrs.from,
     to: to.full ?? to.bare,
     isToFull: to.resource !== undefined,
-    routes: [...(kernel.accounts.get(to.bare)?.resources.values() ?? [])].map((each) => viewOf(kernel, each, message)),
+    routes: [...(host.accounts.get(to.bare)?.resources.values() ?? [])].map((each) => viewOf(host, each, message)),
     reach: reach.reach,
     eligible: eligible.map(({ jid }) => jid),
     chosen: chosen.map(({ jid }) => jid),
   };
 }
 
-function viewOf(kernel: Kernel, route: Resource, message: Element): RouteView {
+function viewOf(host: ChoiceHost, route: Resource, message: Element): RouteView {
   const { jid, isDraining, hasOptedOut, isAvailable, priority } = route;
-  const deniedBy = itemAgainst(kernel, route, message);
+  const deniedBy = itemAgainst(host, route, message);
   return { jid, isDraining, hasOptedOut, isAvailable, priority, ...(deniedBy && { deniedBy }) };
 }

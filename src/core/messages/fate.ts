@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import { toNobody } from '../../../machines/whether.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
+import type { RefusalHost, ReportHost } from '../kernel/delivery-hosts.ts';
 import { decisionOf } from './decision.ts';
 import type { Refusing } from './reach.ts';
 import { signError } from './returned.ts';
@@ -13,10 +14,10 @@ import type { Fate } from '../kernel/observer.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { StanzaError, bounceOf, conditionOf } from '../stanzas/error.ts';
 import { childElements, messageTypeOf } from '../stanzas/stanza.ts';
-import type { About } from '../state/outbox.ts';
-import { deliver, isOfDomain, returnError } from '../kernel/destination.ts';
+import { isOfDomain, returnError } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { linkFailureText } from '../kernel/link-cause.ts';
+import type { About } from '../state/parcel.ts';
 
 /** What the code that decides says about the end of a message. */
 export type Ending = Pick<Fate, 'fate' | 'routes' | 'rule' | 'condition'> & { readonly reason: FateReason };
@@ -26,7 +27,7 @@ type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
 const neverAnswered = 'RFC 6120 §8.3.1: an error is not answered';
 
 /** Ends a message that can be neither delivered nor stored. */
-export function refuse(kernel: Kernel, message: Element, to: Jid, reach: Refusing): undefined {
+export function refuse(kernel: RefusalHost, message: Element, to: Jid, reach: Refusing): undefined {
   kernel.onDecision?.(decisionOf(kernel, message, to, reach));
   // Where the archive has it, an error would be false. It shares the fate of a stored message whose sender is blocked.
   const isArchived = idIn(message, to.bare) !== undefined && kernel.accounts.get(to.bare)?.isLeaving !== true;
@@ -36,7 +37,7 @@ export function refuse(kernel: Kernel, message: Element, to: Jid, reach: Refusin
 }
 
 /** Bounces or drops a message to an account that does not exist, as RFC 6121 §8.5.1 says for its type. */
-export function refuseUnknown(kernel: Kernel, message: Element, to: Jid): undefined {
+export function refuseUnknown(kernel: RefusalHost, message: Element, to: Jid): undefined {
   const reach = toNobody[messageTypeOf(message)];
   const reason = { code: 'no-such-account' } as const;
   if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule, reason });
@@ -44,17 +45,17 @@ export function refuseUnknown(kernel: Kernel, message: Element, to: Jid): undefi
 }
 
 /** Bounces a message for an account that has as many stored messages as it may. */
-export const bounceOverLimit = (kernel: Kernel, message: Element, to: Jid): undefined =>
+export const bounceOverLimit = (kernel: RefusalHost, message: Element, to: Jid): undefined =>
   bounce(kernel, message, to, { code: 'offline-store-full', limit: kernel.config.offlineLimit });
 
 /** Bounces a message that needs the store, which has failed. */
-export const bounceUnstored = (kernel: Kernel, message: Element, to: Jid): undefined =>
+export const bounceUnstored = (kernel: RefusalHost, message: Element, to: Jid): undefined =>
   bounce(kernel, message, to, { code: 'store-failed' }, 'internal-server-error');
 
 /** Answers a message with an error. Only observers learn the reason: the sender gets `service-unavailable` for most
  *  (RFC 6121 §8.5). */
 export function bounce(
-  kernel: Kernel,
+  kernel: RefusalHost,
   message: Element,
   to: Jid,
   reason: FateReason,
@@ -67,7 +68,7 @@ export function bounce(
   // A message without `to` was for the sender's own account, and nothing is routed without `from` (RFC 6120 §10.3.1).
   answer.attrs.from ??= to.bare;
   signError(kernel, answer, message, sender);
-  deliver(kernel, answer, sender);
+  kernel.deliver(answer, sender);
 }
 
 /** Only the failure of a link is explained to the sender: other reasons would tell about the recipient. */
@@ -109,7 +110,7 @@ export const rejectUnprocessed = (kernel: Kernel, stanza: Element): void =>
   reject(kernel, stanza, 'internal-server-error', { code: 'processing-failed' });
 
 /** Tells what became of a message. */
-export function settle(kernel: Kernel, message: Element, to: Jid, ending: Ending): undefined {
+export function settle(kernel: ReportHost, message: Element, to: Jid, ending: Ending): undefined {
   const isRefused = ending.fate === 'bounced' || ending.fate === 'dropped';
   if (isRefused && kernel.onMessage !== undefined) kernel.refused.add(message);
   kernel.onFate?.(fateOf(aboutOf(kernel, message, to), to, ending));
@@ -130,7 +131,7 @@ export function fateOf(about: About, to: Jid, { fate, reason, routes, rule, cond
 }
 
 /** Which message it is; and for whoever watches, who else can read it, and the condition of an error. */
-export function aboutOf(kernel: Kernel, message: Element, to: Jid | undefined): About {
+export function aboutOf(kernel: ReportHost, message: Element, to: Jid | undefined): About {
   const about: Writable<About> = { type: messageTypeOf(message), id: message.attrs.id, from: message.attrs.from };
   if (kernel.onFate === undefined) return about;
   const archived = to?.local !== undefined && isOfDomain(kernel, to) ? idIn(message, to.bare) : undefined;

@@ -5,12 +5,12 @@
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { numberIn } from '../archive/marked.ts';
-import { isStorable } from './content.ts';
-import { asideOf, flush, nameOf, noneCopied } from './delivery.ts';
-import type { Kernel } from '../kernel/kernel.ts';
+import type { InboxHost } from '../kernel/delivery-hosts.ts';
+import { asideOf, flush } from './delivery.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
-import type { Account, Entry, Resource } from '../state/resources.ts';
+import { OFFLINE_STORAGE } from '../stanzas/kind.ts';
+import type { Entry, Resource } from '../state/resources.ts';
 import { timeOf } from '../stanzas/time.ts';
 import type { StoreOperations, StoreReply } from '../store/store.ts';
 import { ask, unlessFailed } from '../store/task.ts';
@@ -18,7 +18,7 @@ import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** How much may be on its way to the store of what was delivered to an account; more is not kept. */
-const COPYING_LENGTH = 4_194_304;
+const COPYING_LENGTH = 8_388_608;
 
 /** The limit for a message that the recipient's archive has. An error would tell its sender that it has not arrived,
  *  and to wait it needs only a reference to its text. */
@@ -27,27 +27,27 @@ export const NO_LIMIT = 2 ** 31 - 1;
 /** Keeps a message, stamped with the time (XEP-0160 §2, XEP-0203).
  *  @returns `guarded` when the account has privacy lists that nobody has asked; `failed` when the store does: the
  *   message has a fate then too (DESIGN D7) */
-export function* keep(kernel: Kernel, account: BareJid, message: Element): Task<Kept> {
-  const archived = numberIn(kernel, message, account);
+export function* keep(host: InboxHost, account: BareJid, message: Element): Task<Kept> {
+  const archived = numberIn(host, message, account);
   // Whoever decides about a message for an account that is at hand has asked its lists.
-  const screened = kernel.accounts.get(account)?.exists !== undefined;
-  const limit = archived === undefined ? kernel.config.offlineLimit : NO_LIMIT;
-  const at = sinceOf(kernel, message);
+  const screened = host.accounts.get(account)?.exists !== undefined;
+  const limit = archived === undefined ? host.config.offlineLimit : NO_LIMIT;
+  const at = sinceOf(host, message);
   // A replay compares requests as text, so recorded traces depend on the order of these fields.
   const entryOf = (xml: string) => ({ account, at, xml, limit, ...(screened && { screened }) });
-  if (archived === undefined) return yield* append(kernel, entryOf(stamped(kernel, message)));
-  const outcome = yield* append(kernel, { ...entryOf(''), archived });
+  if (archived === undefined) return yield* append(host, entryOf(stamped(host, message)));
+  const outcome = yield* append(host, { ...entryOf(''), archived });
   // A session can hold a message for longer than the archive does, and the store refuses a reference to that.
   if (outcome !== 'failed' || !(yield* hasExpired(account, archived))) return outcome;
-  const again = yield* append(kernel, entryOf(stamped(kernel, message)));
-  offerStored(kernel, account);
+  const again = yield* append(host, entryOf(stamped(host, message)));
+  offerStored(host, account);
   return again;
 }
 
 type Kept = StoreReply<'offline.append'> | 'failed';
 
-function* append(kernel: Kernel, entry: StoreOperations['offline.append']['request']): Task<Kept> {
-  noteKept(kernel, entry.account);
+function* append(host: InboxHost, entry: StoreOperations['offline.append']['request']): Task<Kept> {
+  noteKept(host, entry.account);
   return (yield* unlessFailed(ask({ op: 'offline.append', ...entry }))) ?? 'failed';
 }
 
@@ -58,69 +58,69 @@ function* hasExpired(owner: BareJid, id: number): Task<boolean> {
 }
 
 /** To be called in the step in which the store is asked to keep messages for an account. */
-export function noteKept(kernel: Kernel, account: BareJid): void {
-  kernel.accounts.get(account)?.inbox.noteStored();
-  kernel.kept += 1;
+export function noteKept(host: InboxHost, account: BareJid): void {
+  host.accounts.get(account)?.inbox.noteStored();
+  host.inboxes.kept += 1;
 }
 
 /** Messages were stored late: the available resources of their account may have read the store already. */
-export function offerStored(kernel: Kernel, account: BareJid): void {
-  for (const resource of kernel.accounts.get(account)?.resources.values() ?? [])
-    if (resource.isAvailable && !resource.hasOptedOut) flush(kernel, resource);
+export function offerStored(host: InboxHost, account: BareJid): void {
+  for (const resource of host.accounts.get(account)?.resources.values() ?? [])
+    if (resource.isAvailable && !resource.hasOptedOut) flush(host, resource);
 }
 
-function stamped(kernel: Kernel, message: Element, at = kernel.at): string {
+function stamped(host: InboxHost, message: Element, at = host.at): string {
   const copy = new Element(message.name, message.attrs);
   copy.children = [...message.children];
-  stamp(kernel, copy, at, 'Offline Storage');
+  stamp(host, copy, at, OFFLINE_STORAGE);
   return serialize(copy);
 }
 
 /** Says since when a message has been on its way, unless this server has said so already (XEP-0203 §4).
  *  @param at milliseconds since the epoch */
-export function stamp({ config: { domain } }: Kernel, message: Element, at: number, reason = ''): void {
+export function stamp({ config: { domain } }: InboxHost, message: Element, at: number, reason = ''): void {
   const isStamped = message.getChildren('delay', NS.delay).some(({ attrs: { from } }) => from === domain);
   if (!isStamped) message.c('delay', { xmlns: NS.delay, from: domain, stamp: new Date(at).toISOString() }).t(reason);
 }
 
 /** Since when a message has been on its way: this server has said so when somebody else was to have it before. */
-function sinceOf({ at: now, config: { domain } }: Kernel, message: Element, at = now): number {
+function sinceOf({ at: now, config: { domain } }: InboxHost, message: Element, at = now): number {
   return timeOf(message.getChildren('delay', NS.delay).find(({ attrs: { from } }) => from === domain)?.attrs.stamp) ?? at;
 }
 
 /** Whether a message for the user is set aside if only clients without available presence receive it: it would be
  *  stored without them. */
-export const isForAside = (kernel: Kernel, account: Account, message: Element): boolean =>
-  account.canSetAside && isStorable(message) && (account.privacy === undefined || admits(kernel, account, message));
+export const isForAside = (host: InboxHost, { account, traits }: Entry, message: Element): boolean =>
+  account.canSetAside && traits.isStorable && (account.privacy === undefined || admits(host, account, message));
 
 /** Has the store keep a message for the first client that becomes available. Nobody waits for the store: the message is
  *  delivered, whatever becomes of this. */
-export function setAside(kernel: Kernel, { account, archived, receivers, xml: sent, at: accepted }: Entry): void {
+export function setAside(host: InboxHost, { account, archived, receivers, xml: sent, at: accepted }: Entry): void {
   const { jid, inbox } = account;
   const message = parse(sent);
-  const xml = archived === undefined ? stamped(kernel, message, accepted) : '';
-  const isGone = kernel.accounts.get(jid) !== account || account.isLeaving;
+  const xml = archived === undefined ? stamped(host, message, accepted) : '';
+  const isGone = host.accounts.get(jid) !== account || account.isLeaving;
   if (isGone || inbox.asideLength + xml.length > COPYING_LENGTH) return;
   const sessions = [...account.resources.values()];
   // Whom a privacy list has kept it from is not to have it later.
-  const denied = sessions.filter((session) => account.privacy !== undefined && !admits(kernel, session, message));
-  const aside = asideOf(kernel, [...denied.map(({ resourcepart }) => resourcepart), ...receivers]);
+  const denied = sessions.filter((session) => account.privacy !== undefined && !admits(host, session, message));
+  const aside = asideOf(host, [...denied.map(({ resourcepart }) => resourcepart), ...receivers]);
   const hasHad = ({ resourcepart }: Resource): boolean => aside.had.includes(resourcepart);
   // Those that have had all before it have had all with it, and need not read the store.
-  const isUpToDate = ({ isHeldBack, cursor }: Resource): boolean => !isHeldBack && !inbox.hasStoredBeyond(cursor.upTo);
+  const isUpToDate = ({ isHeldBack, cursor }: Resource): boolean => !isHeldBack && !cursor.lacksStored;
   const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
   inbox.noteStored();
-  for (const { cursor } of upToDate) cursor.upTo = inbox.storedVersion;
+  for (const { cursor } of upToDate) cursor.noteRead(inbox.storedVersion);
   inbox.asideLength += xml.length;
   const done = (): void => void (inbox.asideLength -= xml.length);
-  const stored = { account: jid, at: sinceOf(kernel, message, accepted), xml, limit: aside.limit, screened: true };
-  kernel.ask({ op: 'offline.append', ...stored, aside, ...(archived !== undefined && { archived }) }, done, done);
-  for (const other of sessions) if (!hasHad(other) && other.isAvailable && !other.hasOptedOut) flush(kernel, other);
+  const stored = { account: jid, at: sinceOf(host, message, accepted), xml, limit: aside.limit, screened: true };
+  host.ask({ op: 'offline.append', ...stored, aside, ...(archived !== undefined && { archived }) }, done, done);
+  for (const other of sessions) if (!hasHad(other) && other.isAvailable && !other.hasOptedOut) flush(host, other);
 }
 
 /** A resource that has opted out was sent a copy of a stored message, and is spared the message when it opts in. Only
  *  where the archive has it: the store forgets it then, and a copy that is lost is not sent again. */
-export function noteCopied(kernel: Kernel, { account, cursor, isHeldBack }: Resource, message: Element): void {
-  const archived = isHeldBack ? undefined : numberIn(kernel, message, account.jid);
-  if (archived !== undefined) (cursor.copied ??= noneCopied(kernel)).set(nameOf(archived), true);
+export function noteCopied(host: InboxHost, { account, cursor, isHeldBack }: Resource, message: Element): void {
+  const archived = isHeldBack ? undefined : numberIn(host, message, account.jid);
+  if (archived !== undefined) cursor.noteCarbon(archived, host.config.offlineLimit);
 }

@@ -7,6 +7,7 @@ import type { Reach } from '../../../machines/whether.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { archivesAccounts } from '../config.ts';
+import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
 import { isArchived, passesBy, routingTypeOf } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -38,7 +39,7 @@ export const isKeptError = (message: Element, to: Jid): boolean =>
 
 /** Whether a message reaches a local address as things stand.
  *  @param willBeArchived it is judged as if the recipient's archive had it already */
-export function reachOf(kernel: Kernel, message: Element, to: Jid, willBeArchived = false): Verdict {
+export function reachOf(kernel: ChoiceHost, message: Element, to: Jid, willBeArchived = false): Verdict {
   const type = willBeArchived || isKeptError(message, to) ? 'normal' : routingTypeOf(message);
   const account = kernel.accounts.get(to.bare);
   if (account?.isLeaving === true) return because(toNobody[type], { code: 'no-such-account' });
@@ -64,7 +65,7 @@ function tableReasonOf(type: MessageType, to: Jid): FateReason {
 
 /** What the privacy lists leave of it: each session asks its own, and where there is none the account asks the
  *  default list (XEP-0016 §2.2). To who is denied there is no such account, whether anybody is there or not (§2.14). */
-function screened(kernel: Kernel, account: Account, message: Element, to: Jid, reach: Verdict): Verdict {
+function screened(kernel: ChoiceHost, account: Account, message: Element, to: Jid, reach: Verdict): Verdict {
   if (reach.reach === 'eligible') {
     const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
     if (first !== undefined) return { reach: 'eligible', routes: [first, ...rest] };
@@ -92,7 +93,7 @@ function asToNobody(message: Element, to: Jid): Reach<never> {
 
 /** Whether a message comes from a room that the resource has entered. An error would tell the room that its occupant
  *  is gone (XEP-0045 §17.3, §18.1.2), and it knows already that it is there. */
-function isFromOwnRoom(kernel: Kernel, resource: Resource, message: Element): boolean {
+function isFromOwnRoom(kernel: ChoiceHost, resource: Resource, message: Element): boolean {
   const from = parseJid(message.attrs.from ?? '');
   return messageTypeOf(message) === 'groupchat' && from !== undefined && kernel.isInRoom(resource, from);
 }

@@ -2,14 +2,15 @@
  *  Not here: the report of the fate itself (fate.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import type { Kernel } from '../kernel/kernel.ts';
+import type { ReportHost } from '../kernel/delivery-hosts.ts';
 import type { FollowUpEvent, MessageName } from '../kernel/observer.ts';
 import { itemAgainst } from '../privacy/filter.ts';
 import { parseJid } from '../stanzas/jid.ts';
+import type { StanzaKind } from '../stanzas/kind.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
-import type { OwedMessage } from '../state/outbox.ts';
-import type { Copy, Resource } from '../state/resources.ts';
-import { NS } from '../xml/namespaces.ts';
+import type { Parcel } from '../state/parcel.ts';
+import type { Copy, Entry, Resource } from '../state/resources.ts';
+import { isCopy } from '../state/resources.ts';
 import { fateOf } from './fate.ts';
 import type { Ending } from './fate.ts';
 
@@ -27,31 +28,38 @@ export const superfluous: Ending = {
   reason: { code: 'session-ended' },
 };
 
-/** Reports the fate of a message at the first receipt of a copy. Where no session acknowledges, it names all that are
- *  written to in this step. */
-export function reportDelivery({ onFate }: Kernel, { entry, route, xml }: Copy): void {
+/** Whether observers know a message as delivered: a client has it, or a socket does.
+ *  @param besides a copy that doesn't count */
+export const hasFate = ({ state, receivers, copies }: Entry, besides?: Copy): boolean =>
+  state.value === 'received'
+  || receivers.length > 0
+  || copies.some((copy) => copy !== besides && copy.sequence !== undefined);
+
+/** Reports the fate of a message at the first acknowledgement or write of a copy. Where no session acknowledges, it
+ *  names all that are written to in this step. */
+export function reportDelivery({ onFate }: ReportHost, first: Copy): void {
+  const { entry, route, xml, kind } = first;
   const { about, copies, to } = entry;
-  if (onFate === undefined || about === undefined) return;
-  const ending = deliveredTo(route, xml);
+  if (onFate === undefined || about === undefined || hasFate(entry, first)) return;
+  const ending = deliveredTo(route, kind);
   const isWritten = ending.reason === written && xml === entry.xml && copies.every((copy) => !copy.route.outbox);
   const all = isWritten && copies.length > 1 && copies.filter((copy) => copy.xml === xml && !copy.route.isHeldBack);
   onFate(fateOf(about, to, all ? { ...ending, routes: all.map((copy) => copy.route.jid) } : ending));
 }
 
 /** The end of a message whose receipt on a route was positive. So is that of a chat state which another replaces. */
-export function deliveredTo(route: Resource, xml: string): Ending {
+export function deliveredTo(route: Resource, { isChatState }: StanzaKind): Ending {
   // A session that has ended counts no more: a chat state that it was deferring is only written.
-  const isCounted =
-    route.outbox !== undefined && !(route.outbox.state.value === 'released' && xml.includes(NS.chatStates));
-  const reason = route.deferred?.mayReplace(xml) ? deferred : isCounted ? acknowledged : written;
+  const isCounted = route.outbox !== undefined && !(route.outbox.state.value === 'released' && isChatState);
+  const reason = route.deferred !== undefined && isChatState ? deferred : isCounted ? acknowledged : written;
   return { fate: 'delivered', routes: [route.jid], reason };
 }
 
 /** The end of a message that its session has not received, and that goes to no other.
  *  @param route undefined where it has closed, or the message was for the bare JID */
-export function lostOn(kernel: Kernel, route: Resource | undefined, message: Element): Ending {
+export function lostOn(host: ReportHost, route: Resource | undefined, message: Element): Ending {
   const rule = 'XEP-0198 §5: it was for the moment, and for who has gone';
-  const item = route && itemAgainst(kernel, route, message);
+  const item = route && itemAgainst(host, route, message);
   if (item !== undefined) return { fate: 'dropped', rule, reason: { code: 'blocked-by-recipient', item } };
   const isOverflowed = route?.push?.state.context.isOverflowed === true;
   return { fate: 'dropped', rule, reason: { code: isOverflowed ? 'session-queue-full' : 'session-ended' } };
@@ -68,11 +76,16 @@ export function messageNameOf(message: Element | string, account: string): Messa
 }
 
 /** Tells observers what has happened to a message for an account. */
-export function followUp(kernel: Kernel, message: Element | string, account: string, event: FollowUpEvent): void {
-  kernel.onFollowUp?.({ ...messageNameOf(message, account), event });
+export function followUp(host: ReportHost, message: Element | string, account: string, event: FollowUpEvent): void {
+  host.onFollowUp?.({ ...messageNameOf(message, account), event });
 }
 
 /** Tells observers that the dead socket of a route has given a message back. */
-export function reportReturn(kernel: Kernel, owed: OwedMessage, route: Resource, isFateWithdrawn: boolean): void {
-  followUp(kernel, owed.xml, owed.to.bare, { code: 'returned', session: route.jid, isFateWithdrawn });
+export function reportReturn(host: ReportHost, route: Resource, parcel: Parcel): void {
+  const isFateWithdrawn = !isCopy(parcel) || !hasFate(parcel.entry, parcel);
+  followUp(host, (parcel.entry ?? parcel).xml, route.account.jid, {
+    code: 'returned',
+    session: route.jid,
+    isFateWithdrawn,
+  });
 }

@@ -7,6 +7,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { archivesAccounts, pageLengthOf } from '../config.ts';
+import type { RefusalHost } from '../kernel/delivery-hosts.ts';
 import { isOfDomain, isRemote } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { returnsRoomMessage } from '../kernel/room-messages.ts';
@@ -15,43 +16,41 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { ArchiveQuery } from '../store/archive-operations.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import { serialize } from '../xml/writer.ts';
 import { isArchived, isLasting } from './content.ts';
 
 /** How many messages and characters of a conversation are searched for the one that another server returns. */
 const SEARCHED_MESSAGES = 1_000;
 const SEARCHED_LENGTH = 2_000_000;
 
-const keepsErrors = ({ notes, config }: Kernel): boolean => notes !== undefined && archivesAccounts(config);
+const keepsErrors = ({ notes, config }: RefusalHost): boolean => notes !== undefined && archivesAccounts(config);
 
 /** The archive of an account, or that of a room. */
 const isForAnyArchive = (message: Element): boolean =>
   message.attrs.type === 'groupchat' ? isLasting(message) : isArchived(message);
 
 /** Names this server as the author of an error that is to be kept, so that the sender's home knows it for one. */
-export function signError(kernel: Kernel, error: Element, message: Element, sender: Jid): void {
+export function signError(kernel: RefusalHost, error: Element, message: Element, sender: Jid): void {
   const child = error.getChild('error');
   const isForAccount = isOfDomain(kernel, sender) && sender.local !== undefined;
   if (child !== undefined && isForAccount && keepsErrors(kernel) && isForAnyArchive(message))
     child.attrs['by'] = kernel.config.domain;
 }
 
-export const isSigned = ({ config }: Kernel, error: Element): boolean =>
+export const isSigned = ({ config }: RefusalHost, error: Element): boolean =>
   error.getChild('error')?.attrs['by'] === config.domain;
 
-/** The text of an error that is kept. The archive files it under its sender, which a malformed address can't be. */
-export function keptTextOf({ config }: Kernel, error: Element): string {
+/** The archive files a kept error under its sender, which a malformed address can't be. */
+export function ensureSender({ config }: RefusalHost, error: Element): void {
   if (parseJid(error.attrs.from ?? '') === undefined) error.attrs.from = config.domain;
-  return serialize(error);
 }
 
-function isFromRemote(kernel: Kernel, { attrs: { from = '' } }: Element): boolean {
+function isFromRemote(kernel: RefusalHost, { attrs: { from = '' } }: Element): boolean {
   const jid = parseJid(from);
   return jid !== undefined && isRemote(kernel, jid);
 }
 
 /** Whether a message is an error that may return an archived message, and is not archived itself yet. */
-export function mayBeReturn(kernel: Kernel, message: Element, to: Jid): boolean {
+export function mayBeReturn(kernel: RefusalHost, message: Element, to: Jid): boolean {
   if (message.attrs.type !== 'error' || !keepsErrors(kernel) || idIn(message, to.bare) !== undefined) return false;
   return isSigned(kernel, message) || (message.attrs.id !== undefined && isFromRemote(kernel, message));
 }
@@ -59,7 +58,7 @@ export function mayBeReturn(kernel: Kernel, message: Element, to: Jid): boolean 
 /** Whether such an error is archived before it goes on. One that can be written at once precedes the acknowledgement
  *  of its message, and needs no archive, unless it comes from a link: then that acknowledgement is long past. A client
  *  that resumes reads the count in `<resumed/>` before the errors that are sent again (XEP-0198 §5). */
-export function needsArchive(kernel: Kernel, error: Element, to: Jid): boolean {
+export function needsArchive(kernel: RefusalHost, error: Element, to: Jid): boolean {
   const route = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
   if (route === undefined || route.isDraining) return true;
   const mayResume = route.outbox?.resumption !== undefined;

@@ -10,8 +10,8 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { outdate } from '../messages/coming.ts';
 import { put, releasePresence } from '../messages/held.ts';
-import { offerUnreceived, takeOver } from '../messages/offer.ts';
 import { write } from '../kernel/write.ts';
+import { followSessions, takeOver } from '../messages/inbox.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import type { Resource } from '../state/resources.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
@@ -20,6 +20,8 @@ import { advanceAllDirected } from './directed.ts';
 import { countSeers, isSharedWith, probe, show } from './subscribers.ts';
 import { isWithdrawn, noteShown } from './told.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { kinds } from '../stanzas/kind.ts';
+import { parcelAs } from '../state/parcel.ts';
 import { forgetNeighbours, probeHomes, shareWithHomes } from './neighbours.ts';
 import { noteSeen } from './last-seen.ts';
 
@@ -69,7 +71,7 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
   }
   // What nobody has received follows the choice among the resources. The end of a session sees to that itself.
   const hasOtherRank = wasAvailable ? !resource.isAvailable || resource.priority !== priority : resource.hasOptedOut;
-  if (hasOtherRank && event.type !== 'session.ended') offerUnreceived(kernel, resource.account);
+  if (hasOtherRank && event.type !== 'session.ended') followSessions(kernel, resource.account);
   if (!wasShown && resource.isShown) kernel.reconciler?.watchContacts(resource.account);
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
@@ -84,7 +86,8 @@ function deliverRequests(kernel: Kernel, resource: Resource): void {
   for (const { jid, request: asked } of roster.records.values()) {
     const request = asked === undefined ? undefined : storedRecord(roster, jid)?.request;
     const from = request === undefined ? undefined : parseJid(jid);
-    if (request !== undefined && from !== undefined && isAllowed(kernel, resource, 'other', from)) put(kernel, resource, request);
+    if (request !== undefined && from !== undefined && isAllowed(kernel, resource, 'other', from))
+      put(kernel, resource, parcelAs(kinds.presence, request));
   }
 }
 
@@ -110,7 +113,7 @@ function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
   echo(kernel, resource, stanza);
   for (const other of account.resources.values()) {
     if (other === resource || isOutdated()) continue;
-    if (other.hearsPresence) put(kernel, other, xmlTo(account.jid));
+    if (other.hearsPresence) put(kernel, other, parcelAs(kinds.presence, xmlTo(account.jid)));
     else outdate(other, resource.jid);
   }
   let [told, subscribers] = [0, 0];
@@ -132,7 +135,7 @@ function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
 /** A resource hears its own presence at once, whatever is held back: its route may be about to close. */
 function echo(kernel: Kernel, resource: Resource, stanza: Element): void {
   if (stanza.attrs.type === 'unavailable') releasePresence(kernel, resource);
-  write(kernel, resource, fanOut(stanza)(resource.account.jid));
+  write(kernel, resource, parcelAs(kinds.presence, fanOut(stanza)(resource.account.jid)));
 }
 
 /** Probes to the contacts of other servers, and what probes would bring from those of this one (RFC 6121 §4.3.1);

@@ -15,6 +15,8 @@ import type { Home } from '../kernel/home.ts';
 import type { Task } from '../store/task.ts';
 import { pack } from '../xml/packed.ts';
 import { parseJid } from '../stanzas/jid.ts';
+import { kinds } from '../stanzas/kind.ts';
+import { parcelAs } from '../state/parcel.ts';
 
 /** Delivers presence to an address: to the resource that is named, or to all available ones
  *  (RFC 6121 §8.5.2.1.2, §8.5.3.1). A route that drains is still told.
@@ -30,7 +32,8 @@ export function deliverPresence(kernel: Kernel, to: Jid, stanza: Element, write 
   if (kernel.home !== undefined) noteNeighbour(kernel.home, account, to, stanza, isToWait);
   if (to.resource === undefined) return deliverToListening(kernel, account, stanza, write(to.bare), isToWait);
   const resource = account.resources.get(to.resource);
-  if (resource !== undefined && admits(kernel, resource, stanza)) put(kernel, resource, write(resource.jid));
+  if (resource !== undefined && admits(kernel, resource, stanza))
+    put(kernel, resource, parcelAs(kinds.presence, write(resource.jid)));
 }
 
 /** The same for presence that a resource would not see by itself once it is available, as it sees its contacts': one that is about to be
@@ -69,7 +72,7 @@ function deliverToListening(kernel: Kernel, account: Account, stanza: Element, x
   for (const resource of account.resources.values()) {
     const hears = resource.hearsPresence || (type === 'error' && resource.isInterested && !resource.isDraining);
     if (hears) {
-      if (admits(kernel, resource, stanza)) put(kernel, resource, xml);
+      if (admits(kernel, resource, stanza)) put(kernel, resource, parcelAs(kinds.presence, xml));
     } else if (isToWait && type !== 'unavailable' && isComing(resource)) awaitPresence(resource, from, xml);
     else if (resource.awaited !== undefined) outdate(resource, from);
   }

@@ -21,6 +21,7 @@ import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { forget, moveWithin, part, partFromRoom, toldInRoom } from './told.ts';
 import type { Home } from '../kernel/home.ts';
+import { parcelOf } from '../state/parcel.ts';
 
 /** When each room had its last word for a resource. A request to enter may have crossed that word. */
 const settledAt = new WeakMap<Resource, Recent<number>>();
@@ -188,7 +189,7 @@ export function speakForOtherHomes(kernel: Kernel, home: Home, resource: Resourc
     if (value !== 'present' || visits !== 1 || former > 0 || parseJid(room)?.domain !== kernel.config.rooms?.domain || home.owns(room)) continue;
     farewell.isSaid = true;
     releasePresence(kernel, resource);
-    write(kernel, resource, serialize(goodbye(room, farewell.nick, resource.jid)));
+    write(kernel, resource, parcelOf(goodbye(room, farewell.nick, resource.jid)));
   }
 }
 
@@ -252,7 +253,7 @@ export function endVisit(kernel: Kernel, full: FullJid, room: BareJid): void {
   const [resource, farewell] = [resourceOf(kernel, full), kernel.farewells.get(full)?.get(room)];
   if (farewell === undefined) return;
   if (resource !== undefined && farewell.state.context.visits > 0)
-    put(kernel, resource, serialize(goodbye(room, farewell.nick, full)));
+    put(kernel, resource, parcelOf(goodbye(room, farewell.nick, full)));
   while (kernel.farewells.get(full)?.get(room) === farewell)
     advance(kernel, full, room, farewell, { type: farewell.state.value === 'present' ? 'room.left' : 'room.refused' });
 }

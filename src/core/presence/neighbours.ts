@@ -18,6 +18,8 @@ import { isLocal } from '../kernel/destination.ts';
 import { outdate } from '../messages/coming.ts';
 import { put } from '../messages/held.ts';
 import { admits } from '../privacy/filter.ts';
+import { kinds } from '../stanzas/kind.ts';
+import { parcelAs } from '../state/parcel.ts';
 
 const resourceAt = (kernel: Kernel, jid: Jid | undefined): Resource | undefined =>
   jid?.resource === undefined ? undefined : kernel.accounts.get(jid.bare)?.resources.get(jid.resource);
@@ -55,7 +57,7 @@ function deliverGoodbye(kernel: Kernel, { bare }: Jid, stanza: Element, xml: str
     const { hearsPresence, neighbours } = resource;
     const hasBelieved = (hearsPresence || neighbours?.get(from) === false) && neighbours?.delete(from) === true;
     if (!hearsPresence) outdate(resource, from);
-    else if (hasBelieved && admits(kernel, resource, stanza)) put(kernel, resource, xml);
+    else if (hasBelieved && admits(kernel, resource, stanza)) put(kernel, resource, parcelAs(kinds.presence, xml));
   }
 }
 

@@ -16,8 +16,8 @@ import { addressTold, hasToldResource, noteShown } from './told.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import { presence } from '../stanzas/stanza.ts';
-import { serialize } from '../xml/writer.ts';
 import { isAllowed } from '../privacy/filter.ts';
+import { parcelOf } from '../state/parcel.ts';
 import { probeHomes } from './neighbours.ts';
 import { noteSeen } from './last-seen.ts';
 
@@ -158,7 +158,7 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
 function speakFor(kernel: Kernel, resource: Resource, address: string): void {
   const goodbye = presence({ from: address, to: resource.jid, type: 'unavailable' });
   const to = parseJid(resource.jid);
-  put(kernel, resource, serialize(goodbye));
+  put(kernel, resource, parcelOf(goodbye));
   if (to !== undefined) hearRoom(kernel, to, goodbye);
 }
 
@@ -168,5 +168,5 @@ function tellAgain(kernel: Kernel, resource: Resource, from: Jid): void {
   const { jid, account } = resource;
   if (other !== undefined && isShownTo(kernel, other, account.jid)) return show(kernel, other, resource);
   const to = other === undefined ? jid : addressTold(other, jid, account.jid);
-  put(kernel, resource, serialize(presence({ from: from.full ?? from.bare, to })));
+  put(kernel, resource, parcelOf(presence({ from: from.full ?? from.bare, to })));
 }

@@ -28,10 +28,11 @@ const LENGTH = 256;
 /** Holds a probe back, among the messages for an account. */
 export function holdProbe(kernel: Kernel, account: Account, from: Jid, to: Jid, id: string | undefined): void {
   const sender = from.full ?? from.bare;
-  const written = (): string => serialize(presence({ type: 'probe', from: sender, ...(id !== undefined && { id }) }));
-  const decide = (): void =>
+  const probe = presence({ type: 'probe', from: sender, ...(id !== undefined && { id }) });
+  const answer = (): void =>
     isAnyComing(account) ? hold(kernel, account, held) : kernel.run(answerProbe(kernel, from, to, id));
-  const held = { position: account.inbox.nextPosition(), length: LENGTH, senders: [sender], to, written, decide };
+  const position = account.inbox.nextPosition();
+  const held = { type: 'probe', position, length: LENGTH, senders: [sender], to, probe, answer } as const;
   hold(kernel, account, held);
 }
 

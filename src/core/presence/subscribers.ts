@@ -9,6 +9,8 @@ import { put } from '../messages/held.ts';
 import { deliver, isLocal } from '../kernel/destination.ts';
 import { presence } from '../stanzas/stanza.ts';
 import { admits, isAllowed } from '../privacy/filter.ts';
+import { kinds } from '../stanzas/kind.ts';
+import { parcelAs } from '../state/parcel.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { fanOut } from '../xml/writer.ts';
 import { deliverPresence, unavailableFrom } from './deliver.ts';
@@ -41,7 +43,8 @@ export function countSeers(kernel: Kernel, account: Account): number {
 
 /** Shows one resource to another. */
 export function show(kernel: Kernel, other: Resource, resource: Resource): void {
-  if (other.lastPresence !== undefined) put(kernel, resource, fanOut(other.lastPresence)(resource.account.jid));
+  if (other.lastPresence !== undefined)
+    put(kernel, resource, parcelAs(kinds.presence, fanOut(other.lastPresence)(resource.account.jid)));
 }
 
 /** Shows a contact a resource, or tells it that the resource is not available to it any more; a contact that has

@@ -14,10 +14,12 @@ import { put } from '../messages/held.ts';
 import { deliver, isLocal } from '../kernel/destination.ts';
 import { sendToSubscriber } from './subscribers.ts';
 import { admits, isAllowed } from '../privacy/filter.ts';
+import { kinds } from '../stanzas/kind.ts';
 import type { Account } from '../state/resources.ts';
 import type { Roster } from '../state/presence-records.ts';
 import type { RosterRecord } from '../store/store.ts';
 import { presence, readdressed } from '../stanzas/stanza.ts';
+import { parcelAs } from '../state/parcel.ts';
 import { StoreFailure, ask, begin } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
@@ -179,12 +181,15 @@ function perform(kernel: Kernel, account: Account, roster: Roster, contact: Bare
       return receiveSubscription(kernel, sent);
     case 'deliverStanza': {
       const xml = serialize(sent.stanza);
-      for (const resource of account.resources.values()) if (resource.isInterested && !resource.isDraining && admits(kernel, resource, sent.stanza)) put(kernel, resource, xml);
+      for (const resource of account.resources.values())
+        if (resource.isInterested && !resource.isDraining && admits(kernel, resource, sent.stanza))
+          put(kernel, resource, parcelAs(kinds.presence, xml));
       return undefined;
     }
     case 'deliverRequest': {
       const xml = serialize(sent.stanza);
-      for (const resource of account.listening()) if (admits(kernel, resource, sent.stanza)) put(kernel, resource, xml);
+      for (const resource of account.listening()) if (admits(kernel, resource, sent.stanza))
+        put(kernel, resource, parcelAs(kinds.presence, xml));
       return undefined;
     }
     case 'replySubscribed':

@@ -16,6 +16,8 @@ import type { PrivacyItem, PrivacyKind, PrivacyList } from './list.ts';
 /** For whom the filter is asked: a session, or the account as a whole (XEP-0016 §2.2: the default list). */
 export type Asked = Pick<Resource, 'account' | 'activeList'> | Account;
 
+type Server = Pick<Kernel, 'config'>;
+
 const accountOf = (asked: Asked): Account => ('account' in asked ? asked.account : asked);
 
 /** The list in force: the session's active list if it has one, else the default list; never both (XEP-0016 §2.2). */
@@ -28,7 +30,7 @@ export function listOf(asked: Asked): PrivacyList | undefined {
 /** The item that denies a stanza; undefined when it may pass. A user's own resources may always speak with each
  *  other and with their server, or nobody could lift a list that denies everything (XEP-0016 §2.1).
  *  @param peer the other side */
-export function denialOf(kernel: Kernel, asked: Asked, kind: PrivacyKind, peer: Jid): PrivacyItem | undefined {
+export function denialOf(kernel: Server, asked: Asked, kind: PrivacyKind, peer: Jid): PrivacyItem | undefined {
   const list = listOf(asked);
   if (list === undefined) return undefined;
   const { jid, roster } = accountOf(asked);
@@ -38,7 +40,7 @@ export function denialOf(kernel: Kernel, asked: Asked, kind: PrivacyKind, peer: 
 }
 
 /** The item of {@link denialOf} and its list, for observers. */
-export function denyingItemOf(kernel: Kernel, asked: Asked, kind: PrivacyKind, peer: Jid): DenyingItem | undefined {
+export function denyingItemOf(kernel: Server, asked: Asked, kind: PrivacyKind, peer: Jid): DenyingItem | undefined {
   const item = denialOf(kernel, asked, kind, peer);
   if (item === undefined) return undefined;
   const { jid: account, privacy } = accountOf(asked);
@@ -48,7 +50,7 @@ export function denyingItemOf(kernel: Kernel, asked: Asked, kind: PrivacyKind, p
 }
 
 /** The item that keeps an incoming stanza out; undefined when it may pass. */
-export function itemAgainst(kernel: Kernel, asked: Asked, stanza: Element): DenyingItem | undefined {
+export function itemAgainst(kernel: Server, asked: Asked, stanza: Element): DenyingItem | undefined {
   if (accountOf(asked).privacy === undefined) return undefined;
   const from = parseJid(stanza.attrs.from ?? '');
   const ofSender = from && denyingItemOf(kernel, asked, incomingKind(stanza), from);
@@ -57,7 +59,7 @@ export function itemAgainst(kernel: Kernel, asked: Asked, stanza: Element): Deny
 }
 
 /** Whether a stanza may pass. */
-export function isAllowed(kernel: Kernel, asked: Asked, kind: PrivacyKind, peer: Jid): boolean {
+export function isAllowed(kernel: Server, asked: Asked, kind: PrivacyKind, peer: Jid): boolean {
   return accountOf(asked).privacy === undefined || denialOf(kernel, asked, kind, peer) === undefined;
 }
 
@@ -70,12 +72,12 @@ export function incomingKind({ name, attrs: { type } }: Element): PrivacyKind {
 
 /** Whether what comes in may pass, by who has sent it and by whose words it relays.
  *  @param stanza its `from` is stamped */
-export function admits(kernel: Kernel, asked: Asked, stanza: Element): boolean {
+export function admits(kernel: Server, asked: Asked, stanza: Element): boolean {
   return itemAgainst(kernel, asked, stanza) === undefined;
 }
 
 /** Whether what comes in may pass, by its `from` alone. */
-export function admitsSender(kernel: Kernel, asked: Asked, stanza: Element): boolean {
+export function admitsSender(kernel: Server, asked: Asked, stanza: Element): boolean {
   const from = parseJid(stanza.attrs.from ?? '');
   return from === undefined || isAllowed(kernel, asked, incomingKind(stanza), from);
 }
@@ -83,7 +85,7 @@ export function admitsSender(kernel: Kernel, asked: Asked, stanza: Element): boo
 /** Why a stanza that a client sends may not go out; undefined when it may. Directed presence is the user's own
  *  word to somebody, and no notification of a subscriber (XEP-0016 §2.11): like a message it is stopped only by an
  *  item that stops everything. */
-export function refusalOf(kernel: Kernel, resource: Resource, to: Jid): StanzaError | undefined {
+export function refusalOf(kernel: Server, resource: Resource, to: Jid): StanzaError | undefined {
   const denial = denialOf(kernel, resource, 'other', to);
   if (denial === undefined) return undefined;
   return new StanzaError('not-acceptable', undefined, isBlock(denial) ? { name: 'blocked', xmlns: NS.blockingErrors } : undefined, 'cancel'); // XEP-0016 §2.14, XEP-0191 §3.3

@@ -4,11 +4,11 @@
 import { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
+import { parcelOf } from '../state/parcel.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import { serialize } from '../xml/writer.ts';
 import { writePrivacy } from './document.ts';
 import type { Privacy, PrivacyList } from './list.ts';
 import { blockedBy } from './list.ts';
@@ -89,5 +89,5 @@ function pushChange(kernel: Kernel, account: Account, before: ReadonlySet<string
 function push(kernel: Kernel, resource: Resource, name: string, xmlns: string, fill: (payload: Element) => void): void {
   const iq = new Element('iq', { id: resource.nextRequestId(), to: resource.jid, type: 'set' });
   fill(iq.c(name, { xmlns }));
-  write(kernel, resource, serialize(iq));
+  write(kernel, resource, parcelOf(iq));
 }

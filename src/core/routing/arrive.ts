@@ -4,7 +4,6 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { accept, acceptCopies } from '../messages/accept.ts';
-import { deliverCopy } from '../messages/deliver.ts';
 import { bounce } from '../messages/fate.ts';
 import { isForArchive } from '../messages/reach.ts';
 import { hearRoom, isLateWelcome, isSpokenFor } from '../presence/farewells.ts';
@@ -21,6 +20,7 @@ import { isSubscriptionType, receiveSubscription } from '../presence/subscriptio
 import type { Task } from '../store/task.ts';
 import { fanOut } from '../xml/writer.ts';
 import type { Home } from '../kernel/home.ts';
+import { deliverCopy } from '../messages/admission.ts';
 import { pack } from '../xml/packed.ts';
 import { hasAlready } from '../messages/repeated.ts';
 

@@ -20,10 +20,10 @@ import { deliver, isLocal, route } from '../kernel/destination.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { takeAnswer } from './questions.ts';
 import { childElements, childIn, resultOf } from '../stanzas/stanza.ts';
+import { parcelOf } from '../state/parcel.ts';
 import { isTask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
-import { serialize } from '../xml/writer.ts';
 
 /** An iq that a resource has sent, `from` stamped.
  *  @param to undefined when it has no `to`: it is for the sender's account (RFC 6120 §10.3.3) */
@@ -81,7 +81,7 @@ function refuse(kernel: Kernel, asker: Asker, iq: Element, error: StanzaError): 
 /** To a resource of this server at once, whatever is held back for it; to others by way of their domain. */
 function send(kernel: Kernel, { jid, resource }: Asker, answer: Element): undefined {
   if (resource === undefined) deliver(kernel, answer, jid);
-  else write(kernel, resource, serialize(answer));
+  else write(kernel, resource, parcelOf(answer));
 }
 
 /** To a full JID (RFC 6121 §8.5.3).
@@ -89,7 +89,7 @@ function send(kernel: Kernel, { jid, resource }: Asker, answer: Element): undefi
 function deliverIq(kernel: Kernel, sender: Asker, iq: Element, to: Jid, isAdmitted = false): Task | undefined {
   const recipient = to.resource === undefined ? undefined : kernel.accounts.get(to.bare)?.resources.get(to.resource);
   if (iq.attrs.type === 'result' || iq.attrs.type === 'error') {
-    if (recipient !== undefined && admits(kernel, recipient, iq)) put(kernel, recipient, serialize(iq));
+    if (recipient !== undefined && admits(kernel, recipient, iq)) put(kernel, recipient, parcelOf(iq));
     return undefined;
   }
   if (recipient === undefined || recipient.isDraining) return withhold(kernel, sender, iq, { code: 'no-such-session' });
@@ -135,7 +135,7 @@ function request(kernel: Kernel, sender: Asker, recipient: Resource, iq: Element
         const item = itemAgainst(kernel, recipient, iq);
         withhold(kernel, sender, iq, item ? { code: 'blocked-by-recipient', item } : { code: 'session-ended' });
       };
-      put(kernel, recipient, serialize(iq), recipient.push?.trackRequest(iq, receipt) ?? receipt);
+      put(kernel, recipient, parcelOf(iq, recipient.push?.trackRequest(iq, receipt) ?? receipt));
     } else withhold(kernel, sender, iq, whyUnknown(kernel, recipient, sender.jid));
   };
   const { account } = recipient;

@@ -8,8 +8,8 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { write } from '../kernel/write.ts';
-import { serialize } from '../xml/writer.ts';
 import type { Home } from '../kernel/home.ts';
+import { parcelOf } from '../state/parcel.ts';
 import { pack } from '../xml/packed.ts';
 
 /** The most pending requests; a further one fails at once. */
@@ -47,7 +47,7 @@ export function request(
   kernel.startTimer(timerOf(key), 'requestTimeout', () => settle(kernel, key, undefined));
   const iq = new Element('iq', { type, id, from, to: address });
   iq.cnode(payload);
-  if (resource !== undefined) return write(kernel, resource, serialize(iq));
+  if (resource !== undefined) return write(kernel, resource, parcelOf(iq));
   if (home?.isNeighbour(to) !== true) return deliver(kernel, iq, to);
   kernel.run(home.askAt(to.bare, { type: 'question.put', to: address, stanza: pack(iq) }), (isThere) => {
     if (isThere || kernel.questions.get(key) !== answered) return;
@@ -61,7 +61,7 @@ export function request(
 export function putQuestion(kernel: Kernel, to: Jid, iq: Element): boolean {
   const resource = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
   if (resource === undefined || resource.isDraining) return false;
-  write(kernel, resource, serialize(iq));
+  write(kernel, resource, parcelOf(iq));
   return true;
 }
 

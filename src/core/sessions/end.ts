@@ -16,10 +16,11 @@ import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
 import { advanceDelivery } from '../messages/delivery.ts';
 import { releasePresence, withoutReleasing } from '../messages/held.ts';
-import { offerUnreceived } from '../messages/offer.ts';
-import { confirm } from '../messages/receipts.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
+import { followSessions, takeTurns } from '../messages/inbox.ts';
+import { noteDraining } from '../messages/offer.ts';
+import { askIfAwaited } from '../messages/receipts.ts';
 import type { Resource } from '../state/resources.ts';
 import { remember } from './ended.ts';
 import { conclude, limitAway, refuseClaim, resumptionTimeOf } from './resumption.ts';
@@ -70,6 +71,7 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
   // The rest of `drainRoute` comes last: what has waited for the resource is newer than what `releaseQueue` gives back.
   if (!effects.some(({ type }) => type === 'drainRoute')) return;
   arriveOrNot(kernel, resource);
+  takeTurns(kernel);
   makeRoom(kernel);
 }
 
@@ -102,7 +104,9 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
   const { state, effects } = kernel.transit('route', resource.jid, stepRoute, resource.route, event);
   // This effect is carried out in the state before, since nothing can be written to a closed route.
   if (effects[0]?.type === 'flushPresence' && resource.isHeldBack) releasePresence(kernel, resource);
+  const wasDraining = resource.isDraining;
   resource.route = state;
+  if (resource.isDraining && !wasDraining) noteDraining(kernel, resource);
   for (const effect of effects) {
     switch (effect.type) {
       case 'closeRoute':
@@ -128,7 +132,7 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
         kernel.detached.delete(resource);
         resumeRequests(kernel, resource);
         sendAgain(kernel, resource, resource.outbox?.returnedWith ?? 0);
-        offerUnreceived(kernel, resource.account);
+        followSessions(kernel, resource.account);
         break;
       case 'redistributeQueue':
         kernel.detached.delete(resource);
@@ -143,10 +147,9 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
 function releaseOutbox(kernel: Kernel, resource: Resource): void {
   const { outbox, account } = resource;
   if (outbox === undefined) return;
-  withoutReleasing(kernel, account, () => {
-    advanceOutbox(kernel, resource, { type: 'queue.released' });
-    offerUnreceived(kernel, account);
-  });
+  if (outbox.resumption !== undefined) kernel.resumable.delete(outbox.resumption.id);
+  withoutReleasing(kernel, () => advanceOutbox(kernel, resource, { type: 'queue.released' }));
+  followSessions(kernel, account);
 }
 
 /** The stream is lost, or another one is to have the session. */
@@ -157,9 +160,10 @@ function detach(kernel: Kernel, resource: Resource): void {
   kernel.detached.add(resource);
   // The socket may have been full since before the client enabled acknowledgements, and will never drain.
   relieve(kernel, resource);
+  takeTurns(kernel);
   suspendRequests(kernel, resource);
   limitAway(kernel, resource.account);
-  if (resource.claim === undefined) offerUnreceived(kernel, resource.account);
+  if (resource.claim === undefined) followSessions(kernel, resource.account);
 }
 
 /** Only so many routes drain at a time; when there are more, the oldest is told in the rooms' names. */
@@ -183,12 +187,12 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
     if (resource.stream.state.value === 'suspended') remember(kernel, resource);
   }
   releaseOutbox(kernel, resource);
-  // The messages in its socket stay in the inbox or the note until they have left, or are given back.
-  confirm(kernel, resource);
+  askIfAwaited(kernel, resource);
   dropDeferred(resource);
   advanceDelivery(kernel, resource, { type: 'route.closed' });
   arriveOrNot(kernel, resource);
-  offerUnreceived(kernel, account);
+  takeTurns(kernel);
+  followSessions(kernel, account);
   forgetLater(kernel, resource.jid);
   letGo(kernel, account);
   kernel.carry(wires.route.closeRoute, resource);

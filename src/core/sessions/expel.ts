@@ -4,13 +4,13 @@ import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.t
 import type { Lockout } from '../accounts/lockout.ts';
 import { revokeStored } from '../accounts/push-services.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { loseSocket } from '../messages/congested.ts';
 import { endDirected } from '../presence/directed.ts';
 import { regroupLater } from '../presence/groups.ts';
 import type { Resource, Stream } from '../state/resources.ts';
 import { PRE_AUTH } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Removal } from '../kernel/observer.ts';
+import { forgetSocket } from '../messages/congested.ts';
 
 /** The stream error for the sessions of a removed account. */
 export const removed: StreamErrorContent = { condition: 'not-authorized', text: 'The account is no more.' };
@@ -82,8 +82,8 @@ export function expel(kernel: Kernel, account: BareJid): void {
     {
       account: { jid },
     },
-  ] of kernel.sockets)
-    if (jid === account) loseSocket(kernel, stream);
+  ] of kernel.inboxes.sockets)
+    if (jid === account) forgetSocket(kernel, stream);
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
   kernel.noteDeparture(account);
   partFrom(kernel, account);

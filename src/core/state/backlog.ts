@@ -1,51 +1,53 @@
 /** What waits for its turn in an account: messages of its inbox, and stanzas for a session that is held back. Each has
  *  a position of the inbox, and waits for whatever is before it with the same sender or for the same session. Spec: RFC
- *  6120 §10.1. `R` is the resource, and `E` the entry of a message. Not here: holding and releasing (messages/held.ts).
- *  @module */
-import type { Receipt } from './outbox.ts';
+ *  6120 §10.1. `R` is the resource. Only the inbox has one (inbox.ts). @module */
+import type { Element } from 'ltx';
 import type { Jid } from '../stanzas/jid.ts';
+import type { EntryOf, Recipient } from './entry.ts';
+import type { Parcel } from './parcel.ts';
+
+interface Slot {
+  readonly position: number;
+  /** The characters that count against the limits. */
+  readonly length: number;
+}
 
 /** A stanza for one resource. */
-export interface HeldStanzaOf<R> {
-  readonly position: number;
-  readonly length: number;
+export interface HeldStanzaOf<R> extends Slot {
+  readonly type: 'stanza';
   readonly resource: R;
-  readonly xml: string;
-  /** Told what came of it, once its turn has come. */
-  readonly done: Receipt | undefined;
+  readonly parcel: Parcel;
   /** The resource had had all stored messages when this was held, so it goes before those that it lacks later. */
   readonly precedesStored?: boolean;
 }
 
-/** A message, or a probe, that is decided about when its turn comes. */
-export interface HeldMessageOf<E> {
-  readonly position: number;
-  readonly length: number;
+/** What has a place in the order of its senders. */
+export type HeldMessageOf<R extends Recipient> = Slot & {
   readonly senders: readonly string[];
-  readonly to: Jid;
-  /** Absent for a probe. */
-  readonly entry?: E;
-  /** Absent while the archive takes the message: then it only keeps later ones waiting. */
-  readonly decide?: () => void;
-  /** What another home needs to decide, where that is not the text of the entry. */
-  readonly written?: () => string;
-  /** Sessions have had copies of it. Thousands of these come at once, so they are decided about in slices. */
-  readonly isRepeated?: true;
-}
+} /** The archive takes the message; meanwhile it only keeps later ones waiting. */ & (
+    | { readonly type: 'archiving'; readonly entry: EntryOf<R> }
+    /** The message has not been decided about. `onTurn` tells push notifications when it has. */
+    | {
+        readonly type: 'queued';
+        readonly entry: EntryOf<R>;
+        readonly message: Element;
+        readonly onTurn: (() => void) | undefined;
+      }
+    /** Sessions have had copies of the message. Thousands of these come at once, so they take their turns in slices. */
+    | { readonly type: 'repeated'; readonly entry: EntryOf<R> }
+    | { readonly type: 'probe'; readonly to: Jid; readonly probe: Element; readonly answer: () => void }
+  );
 
-type Held<R, E> = HeldMessageOf<E> | HeldStanzaOf<R>;
+export type HeldOf<R extends Recipient> = HeldMessageOf<R> | HeldStanzaOf<R>;
+
+/** A backlog as others than its inbox see it. */
+export type BacklogView<R extends Recipient> = Omit<BacklogOf<R>, 'add' | 'remove' | 'take'>;
 
 const NONE: readonly never[] = [];
 
-export class BacklogOf<R, E> {
-  /** `releasing`: it is being gone through. `paused`: that has to wait until some work is done. */
-  phase: 'idle' | 'releasing' | 'paused' = 'idle';
-  /** Something has changed since it was last gone through. */
-  isStale = false;
-  /** The request to the store is pending whose reply begins the next slice. */
-  awaitsSlice = false;
+export class BacklogOf<R extends Recipient> {
   /** By sender and by resource, each in the order of positions. */
-  readonly #queues = new Map<string | R, Held<R, E>[]>();
+  readonly #queues = new Map<string | R, HeldOf<R>[]>();
   #length = 0;
   #repeatedLength = 0;
 
@@ -63,7 +65,7 @@ export class BacklogOf<R, E> {
     return this.#repeatedLength;
   }
 
-  add(held: Held<R, E>): void {
+  add(held: HeldOf<R>): void {
     this.#count(held, held.length);
     for (const key of keysOf(held)) {
       const queue = this.#queues.get(key);
@@ -73,7 +75,7 @@ export class BacklogOf<R, E> {
     }
   }
 
-  remove(held: Held<R, E>): void {
+  remove(held: HeldOf<R>): void {
     this.#count(held, -held.length);
     for (const key of keysOf(held)) {
       const queue = this.#queues.get(key) ?? [];
@@ -84,9 +86,9 @@ export class BacklogOf<R, E> {
   }
 
   /** Takes out some of the stanzas for a resource. */
-  take(resource: R, isTaken: (held: HeldStanzaOf<R>) => boolean): readonly HeldStanzaOf<R>[] {
+  take(resource: R, isTaken: (parcel: Parcel) => boolean): readonly HeldStanzaOf<R>[] {
     const [kept, taken]: [HeldStanzaOf<R>[], HeldStanzaOf<R>[]] = [[], []];
-    for (const held of this.stanzasFor(resource)) (isTaken(held) ? taken : kept).push(held);
+    for (const held of this.stanzasFor(resource)) (isTaken(held.parcel) ? taken : kept).push(held);
     for (const held of taken) this.#count(held, -held.length);
     if (kept.length === 0) this.#queues.delete(resource);
     else this.#queues.set(resource, kept);
@@ -97,39 +99,42 @@ export class BacklogOf<R, E> {
     return (this.#queues.get(resource) ?? NONE) as readonly HeldStanzaOf<R>[];
   }
 
-  messagesFrom(sender: string): readonly HeldMessageOf<E>[] {
-    return (this.#queues.get(sender) ?? NONE) as readonly HeldMessageOf<E>[];
+  /** What has waited longest of a sender, or for a resource. */
+  first(key: string | R): HeldOf<R> | undefined {
+    return this.#queues.get(key)?.[0];
   }
 
-  /** Whether something of a sender, or for a resource, waits before a position. */
-  hasBefore(key: string | R, position: number): boolean {
-    return (this.#queues.get(key)?.[0]?.position ?? position) < position;
+  /** The last message of a sender that waits before a position. */
+  lastBefore(sender: string, position: number): HeldMessageOf<R> | undefined {
+    const queue = this.#queues.get(sender) as readonly HeldMessageOf<R>[] | undefined;
+    const index = queue === undefined ? 0 : indexOf(queue, position - 1);
+    return index === 0 ? undefined : queue?.[index - 1];
   }
 
   /** Whether a message waits at its position. */
-  has(entry: E & Pick<HeldMessageOf<E>, 'position' | 'senders'>): boolean {
-    const queue = this.messagesFrom(entry.senders[0] ?? '');
-    return queue[indexOf(queue, entry.position) - 1]?.entry === entry;
+  has(entry: EntryOf<R>): boolean {
+    const held = this.lastBefore(entry.senders[0] ?? '', entry.position + 1);
+    return held?.type !== 'probe' && held?.entry === entry;
   }
 
   /** Whether something waits still, and behind nothing else. */
-  isFirst(held: Held<R, E>): boolean {
+  isFirst(held: HeldOf<R>): boolean {
     return keysOf(held).every((key) => this.#queues.get(key)?.[0] === held);
   }
 
   /** All that waits, by position. */
-  all(): readonly Held<R, E>[] {
+  all(): readonly HeldOf<R>[] {
     return [...new Set([...this.#queues.values()].flat())].sort((a, b) => a.position - b.position);
   }
 
-  #count(held: Held<R, E>, length: number): void {
+  #count(held: HeldOf<R>, length: number): void {
     this.#length += length;
-    if ('isRepeated' in held) this.#repeatedLength += length;
+    if (held.type === 'repeated') this.#repeatedLength += length;
   }
 }
 
-const keysOf = <R, E>(held: Held<R, E>): readonly (string | R)[] =>
-  'senders' in held ? held.senders : [held.resource];
+const keysOf = <R extends Recipient>(held: HeldOf<R>): readonly (string | R)[] =>
+  held.type === 'stanza' ? [held.resource] : held.senders;
 
 /** The index behind all that is not after a position. */
 function indexOf(queue: readonly { readonly position: number }[], position: number): number {

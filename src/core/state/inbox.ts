@@ -5,190 +5,35 @@
  *  2. It leaves only by a final state of its machine: a client has received it, the store has confirmed it, or it is
  *     returned. The end of a session removes nothing.
  *  3. An entry lists exactly the copies that its machine counts, and a session has at most one of them.
- *  4. No message is decided about while an earlier one of its sender waits in the backlog (backlog.ts), and none is
- *     stored while an earlier one is about to be set aside. A sender's errors wait only for each other.
- *  5. A session gets the stored part before any copy of an entry (messages/offer.ts), except an error that is not
- *     archived.
+ *  4. No message is decided about while an earlier one of its sender waits for its first turn (backlog.ts), and none is
+ *     stored while the inbox awaits an earlier one from an ended session. Errors are outside this order.
+ *  5. A session gets the stored part before any copy of an entry, unless it has opted out, the store has failed, or the
+ *     message is an error that is not archived.
  *
- *  This file asserts the first three. Spec: RFC 6120 §10.1, DESIGN D8, D10, D11; decision 0036. `R` is the resource,
- *  which refers to its account's inbox in turn. @module */
-import { stepInbox } from '../../../machines/inbox.ts';
+ *  All five are asserted, also in production: the last in messages/receipts.ts, the others here and in entry.ts. Spec:
+ *  RFC 6120 §10.1, DESIGN D8, D10, D11; decisions 0036, 0045. `R` is the resource, which refers to its account's inbox
+ *  in turn. @module */
 import type { InboxEvent } from '../../../machines/inbox.ts';
-import type { Step } from '../../../machines/step.ts';
 import { invariant } from '../invariant.ts';
-import type { Jid } from '../stanzas/jid.ts';
-import type { About, Notice, OwedMessage } from './outbox.ts';
-
-interface Session {
-  readonly account: unknown;
-  readonly resourcepart: string;
-  readonly isCongested: boolean;
-  readonly isDraining: boolean;
-}
-
-/** A message, or a carbon of it, on its way to one session. */
-export interface CopyOf<R extends Session> {
-  readonly entry: EntryOf<R>;
-  readonly route: R;
-  readonly xml: string;
-  /** Present where the client's receipt counts only once it has been available: tells whether it has (DESIGN D10). */
-  readonly wasAvailable: (() => boolean) | undefined;
-  /** It is in the socket of a client that doesn't acknowledge, and may not have left the process. */
-  isWritten: boolean;
-}
-
-/** One message that comes as a stanza for each of several sessions, as a room's private message does. */
-export interface SharedMessageOf<R extends Session> {
-  /** Its number in the archive, once it is archived. */
-  number?: number;
-  readonly entries: EntryOf<R>[];
-}
-
-/** What is known of a message when it enters. */
-interface Arrival<R extends Session> {
-  readonly to: Jid;
-  /** In milliseconds since the epoch. */
-  readonly at: number;
-  /** Those whose order it keeps (`sendersOf`). */
-  readonly senders: readonly string[];
-  readonly shared: SharedMessageOf<R> | undefined;
-  /** The clients that have received it at a former home. */
-  readonly receivers: readonly string[] | undefined;
-}
-
-type InboxStep = Step<typeof stepInbox.machine>;
+import { BacklogOf } from './backlog.ts';
+import type { BacklogView, HeldOf, HeldStanzaOf } from './backlog.ts';
+import type { Arrival, CopyOf, InboxStep, Recipient } from './entry.ts';
+import { EntryOf, isWithoutPresence } from './entry.ts';
+import type { Parcel } from './parcel.ts';
 
 const NONE: readonly never[] = [];
 
-/** One message of an inbox. */
-export class EntryOf<R extends Session> implements OwedMessage {
-  readonly account: R['account'];
-  readonly position: number;
-  readonly to: Jid;
-  readonly at: number;
-  readonly senders: readonly string[];
-  /** The message, once it is held or sent. */
-  xml = '';
-  /** What observers call its machine. */
-  name: string | undefined;
-  about: About | undefined;
-  notice: Notice | undefined;
-  /** Its number in the account's archive. */
-  archived: number | undefined;
-  readonly #shared: SharedMessageOf<R> | undefined;
-  /** Its neighbours, which only {@link InboxOf} sets. A `Set` would keep entries alive in its outgrown tables. */
-  previous: EntryOf<R> | undefined;
-  next: EntryOf<R> | undefined;
-  #state = stepInbox.initial;
-  #copies: readonly CopyOf<R>[] = NONE;
-  #receivers: readonly string[];
-
-  constructor(account: R['account'], position: number, { to, at, senders, shared, receivers = NONE }: Arrival<R>) {
-    this.account = account;
-    this.position = position;
-    this.to = to;
-    this.at = at;
-    this.senders = senders;
-    this.#receivers = receivers;
-    this.#shared = shared;
-  }
-
-  get state(): InboxStep['state'] {
-    return this.#state;
-  }
-
-  /** The entries of a shared message, this one included. They share their receipts. */
-  get siblings(): readonly EntryOf<R>[] {
-    return this.#shared?.entries ?? NONE;
-  }
-
-  /** The archive has the message, and so all its siblings, under a number. */
-  noteArchived(number: number): void {
-    this.archived = number;
-    if (this.#shared !== undefined) this.#shared.number = number;
-    for (const sibling of this.siblings) sibling.archived = number;
-  }
-
-  /** For an entry that has left, and that no copy refers to. It may have reached V8's old generation while the archive
-   *  took it, and would have its text copied there too. */
-  dropText(): void {
-    this.xml = '';
-    this.name = this.about = this.notice = undefined;
-  }
-
-  get hasLeft(): boolean {
-    return this.#state.status === 'done';
-  }
-
-  /** Those that are neither received nor lost. */
-  get copies(): readonly CopyOf<R>[] {
-    return this.#copies;
-  }
-
-  /** The resourceparts of the clients that have seen it; of a shared message also those that have received it. */
-  get receivers(): readonly string[] {
-    return this.#receivers;
-  }
-
-  /** Whether its fate is that it was delivered: some client has it, or has it in its socket. */
-  get isDelivered(): boolean {
-    return (
-      this.#state.value === 'received' || this.#receivers.length > 0 || this.#copies.some(({ isWritten }) => isWritten)
-    );
-  }
-
-  /** The same of it or of a sibling. */
-  get isReceived(): boolean {
-    return this.isDelivered || this.siblings.some(({ isDelivered }) => isDelivered);
-  }
-
-  /** Whether no further session needs it: a client has received it, or has it in a socket not known to be full. */
-  get isSettled(): boolean {
-    const has = (entry: EntryOf<R>): boolean =>
-      entry.#state.value === 'received'
-      || entry.#copies.some((copy) => copy.isWritten && !copy.route.isCongested && copy.wasAvailable?.() !== false);
-    return has(this) || this.siblings.some(has);
-  }
-
-  /** Whether the next receipts may set it aside, and no session that stays has a copy (DESIGN D10). */
-  get isAboutToBeAside(): boolean {
-    const copies = this.#copies;
-    if (copies.length === 0 || !copies.every(({ route }) => route.isDraining)) return false;
-    return this.#state.value === 'seen' || copies.some((copy) => copy.wasAvailable?.() === false);
-  }
-
-  /** Whether a session has a copy of the message, or has received one. */
-  hasReached(route: R): boolean {
-    const has = (entry: EntryOf<R>): boolean =>
-      entry.#copies.some((copy) => copy.route === route) || entry.#receivers.includes(route.resourcepart);
-    return has(this) || this.siblings.some(has);
-  }
-
-  /** Takes over a step of the machine. Only {@link InboxOf.apply} calls it. */
-  follow({ type }: InboxEvent, { state, ignored }: InboxStep, copy: CopyOf<R> | undefined): void {
-    invariant(!ignored, 'a message of an inbox has an answer to each of its events');
-    this.#state = state;
-    if (copy !== undefined && type === 'copy.sent') {
-      for (const { route } of this.#copies) invariant(route !== copy.route, 'a session has one copy of a message');
-      this.#copies = this.#copies === NONE ? [copy] : [...this.#copies, copy];
-    } else if (copy !== undefined) {
-      if (type === 'copy.seen' || (type === 'copy.received' && this.siblings !== NONE))
-        this.#receivers = [...this.#receivers, copy.route.resourcepart];
-      if (!this.hasLeft) this.#copies = this.#copies.filter((each) => each !== copy);
-    }
-    // A copy in a sleeping session must not keep the other sessions in memory.
-    if (this.hasLeft) this.#copies = NONE;
-    else invariant(this.#copies.length === state.context.copies, 'a message counts its copies');
-  }
-}
-
-export class InboxOf<R extends Session> {
+export class InboxOf<R extends Recipient> {
   /** Characters on their way to the store of what is set aside. */
   asideLength = 0;
+  /** The request to the store is pending whose reply begins the next slice of repeated messages. */
+  awaitsSlice = false;
+  readonly #backlog = new BacklogOf<R>();
   readonly #account: R['account'];
   #newest: EntryOf<R> | undefined;
-  /** The entries of which a client without available presence has had a copy; undefined while there are none. */
-  #forAside: Set<EntryOf<R>> | undefined;
+  /** The entries of which an ended session has had a copy, and whether later ones wait for them to be stored. */
+  #leftBehind: Map<EntryOf<R>, boolean> | undefined;
+  #size = 0;
   #last = 0;
   #lastStored = -Infinity;
   #version = 0;
@@ -198,9 +43,23 @@ export class InboxOf<R extends Session> {
     this.#account = account;
   }
 
-  /** Whether no message is in memory. */
+  /** How many messages are in memory. */
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Whether none is. */
   get isEmpty(): boolean {
     return this.#newest === undefined;
+  }
+
+  /** Whether all that is in memory is in one socket each, and presumed to be received. */
+  get isPresumedEmpty(): boolean {
+    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) {
+      const isPresumed = entry.copies.length === 1 && entry.copies[0]?.route.presumesReceipt === true;
+      if (!isPresumed || entry.neededBy !== 'nobody') return false;
+    }
+    return true;
   }
 
   /** The position of the newest message or held stanza. */
@@ -219,6 +78,8 @@ export class InboxOf<R extends Session> {
   }
 
   add(arrival: Arrival<R>, position = this.nextPosition()): EntryOf<R> {
+    invariant(Number.isInteger(position) && position > 0, 'a message has a position that an inbox has given out');
+    this.#size += 1;
     const entry = new EntryOf<R>(this.#account, position, arrival);
     entry.previous = this.#newest;
     if (this.#newest !== undefined) this.#newest.next = entry;
@@ -231,11 +92,12 @@ export class InboxOf<R extends Session> {
    *  @param copy the one that the event is about */
   apply(entry: EntryOf<R>, event: InboxEvent, step: InboxStep, copy?: CopyOf<R>): void {
     invariant(!entry.hasLeft && entry.account === this.#account, 'a message leaves its inbox once');
+    if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
     entry.follow(event, step, copy);
     if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
-    if (event.type === 'copy.sent' && copy?.wasAvailable !== undefined) (this.#forAside ??= new Set()).add(entry);
     if (step.state.status !== 'done') return;
-    if (this.#forAside?.delete(entry) === true && this.#forAside.size === 0) this.#forAside = undefined;
+    this.#size -= 1;
+    if (this.#leftBehind?.delete(entry) === true && this.#leftBehind.size === 0) this.#leftBehind = undefined;
     const { previous, next } = entry;
     if (previous !== undefined) previous.next = next;
     if (next === undefined) this.#newest = previous;
@@ -243,19 +105,79 @@ export class InboxOf<R extends Session> {
     entry.previous = entry.next = undefined;
   }
 
-  /** Whether a message of these senders, before a position, is about to be set aside. */
-  awaitsAside(senders: readonly string[], position = Infinity): boolean {
-    for (const entry of this.#forAside ?? NONE) {
+  #assertInTurn({ senders, position, copies, traits }: EntryOf<R>, type: 'store.asked' | 'copy.sent'): void {
+    if (copies.length > 0 || traits.routingType === 'error') return;
+    if (type === 'store.asked') return invariant(this.mayStore(senders, position), 'messages are stored in order');
+    for (const sender of senders) {
+      const earlier = this.#backlog.lastBefore(sender, position);
+      invariant(earlier === undefined || earlier.type === 'repeated', 'messages of one sender are sent in order');
+    }
+  }
+
+  /** Whether something of these senders, or for these sessions, waits before a position. */
+  isBehind(keys: readonly (string | R)[], position = Infinity): boolean {
+    if (this.#backlog.isEmpty) return false;
+    return keys.some((key) => (this.#backlog.first(key)?.position ?? position) < position);
+  }
+
+  /** Whether the store may get a message now, since no earlier one of its senders could follow it there. */
+  mayStore(senders: readonly string[], position = Infinity): boolean {
+    for (const sender of senders) {
+      const earlier = this.#backlog.lastBefore(sender, position);
+      if (earlier !== undefined && (earlier.type === 'probe' || earlier.entry.state.value !== 'storing')) return false;
+    }
+    return !this.awaitsEnded(senders, position);
+  }
+
+  /** Whether a message of these senders, before a position, may still come back from an ended session. */
+  awaitsEnded(senders: readonly string[], position = Infinity): boolean {
+    for (const [entry, isAwaited] of this.#leftBehind ?? NONE) {
       const isEarlier = entry.position < position && entry.senders.some((sender) => senders.includes(sender));
-      if (isEarlier && entry.isAboutToBeAside) return true;
+      if (isAwaited && isEarlier && entry.neededBy === 'next-session') return true;
     }
     return false;
   }
 
-  /** The messages that are about to be set aside, by position. */
-  entriesAboutToBeAside(): readonly EntryOf<R>[] {
-    if (this.#forAside === undefined) return NONE;
-    return [...this.#forAside].filter((entry) => entry.isAboutToBeAside).sort((a, b) => a.position - b.position);
+  /** Whether an ended session may have a copy. */
+  get hasLeftBehind(): boolean {
+    return this.#leftBehind !== undefined;
+  }
+
+  /** A session has ended.
+   *  @returns the messages of which it has copies */
+  noteEnded(session: R): readonly EntryOf<R>[] {
+    const entries = this.entries().filter(({ copies }) => copies.some(({ route }) => route === session));
+    for (const entry of entries) (this.#leftBehind ??= new Map()).set(entry, true);
+    return entries;
+  }
+
+  /** Later messages no longer wait for those of ended sessions, unless these are bound for the store in any case.
+   *  @returns whether any has been awaited */
+  stopAwaiting(): boolean {
+    const given = [...(this.#leftBehind ?? NONE)].filter(
+      ([{ receivers, copies }, isAwaited]) => isAwaited && receivers.length === 0 && !copies.some(isWithoutPresence),
+    );
+    for (const [entry] of given) this.#leftBehind?.set(entry, false);
+    return given.length > 0;
+  }
+
+  /** What waits for its turn. */
+  get waiting(): BacklogView<R> {
+    return this.#backlog;
+  }
+
+  hold(held: HeldOf<R>): void {
+    invariant(!('entry' in held) || held.position === held.entry.position, 'a message keeps its position');
+    this.#backlog.add(held);
+  }
+
+  release(held: HeldOf<R>): void {
+    this.#backlog.remove(held);
+  }
+
+  /** Releases some of the stanzas for a session. */
+  releaseStanzas(session: R, isTaken: (parcel: Parcel) => boolean): readonly HeldStanzaOf<R>[] {
+    return this.#backlog.take(session, isTaken);
   }
 
   /** The messages in memory, by position. */
@@ -272,11 +194,6 @@ export class InboxOf<R extends Session> {
 
   get mayHaveStored(): boolean {
     return this.#version !== this.#emptyAt;
-  }
-
-  /** Whether the store may have something that a session has not read, which has read a version. */
-  hasStoredBeyond(version: number): boolean {
-    return this.mayHaveStored && this.#version !== version;
   }
 
   /** To be called in the step in which the store is asked to keep something, or turns out to have something. */

@@ -2,65 +2,7 @@
  *  to it (write.ts), the counts (machines/acknowledged.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
-import type { MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { Jid } from '../stanzas/jid.ts';
-
-/** Told once whether a stanza has been received: acknowledged, where the client does that, or else written. */
-export interface Receipt {
-  (isReceived: boolean): void;
-  /** What it decides about, for observers, and for a home that moves and can take only data along. */
-  message?: OwedMessage | undefined;
-  /** It waits for all that was written up to its stanza, whose own fate doesn't depend on it. */
-  isCumulative?: boolean;
-}
-
-/** What observers know a message by, beside its recipient. */
-export interface MessageHead {
-  readonly type: MessageType;
-  readonly id: string | undefined;
-  readonly from: string | undefined;
-}
-
-/** What a fate says of its message. */
-export interface About extends MessageHead {
-  readonly archived?: string;
-  readonly copies?: readonly string[];
-  readonly condition?: StanzaErrorCondition;
-}
-
-/** One message that is worth a notification. It goes along when the message is decided about again, so that no device
- *  is notified of it twice. */
-export interface Notice {
-  /** Its message, for observers; absent for a request, and for the end of a session. */
-  readonly message?: MessageHead & { readonly to: string };
-  readonly isCall: boolean;
-  /** There is nothing for a person to read: only the app has to act. */
-  readonly isSilent: boolean;
-  /** Who has sent it, and how it begins; only where push services may learn that. */
-  readonly sender: string | undefined;
-  readonly text: string | undefined;
-  /** The devices that have acknowledged it or been notified, by name. */
-  readonly settled: Set<string>;
-}
-
-/** A message that is decided about once more unless a client receives it. */
-export interface OwedMessage {
-  readonly xml: string;
-  readonly to: Jid;
-  readonly about?: MessageHead | undefined;
-  /** When it was accepted, in milliseconds since the epoch. */
-  readonly at: number;
-  /** One of several clients has it. */
-  readonly isReceived?: boolean;
-  readonly notice?: Notice | undefined;
-}
-
-export interface Parcel {
-  xml: string;
-  receipt: Receipt | undefined;
-  /** The client has answered a ping that came behind it. */
-  isRead?: true;
-}
+import type { Parcel } from './parcel.ts';
 
 /** What is on its way to a client that acknowledges. */
 export class Outbox {
@@ -98,9 +40,9 @@ export class Outbox {
     return (this.state.context.handled + this.finished) % MODULUS;
   }
 
-  /** Whether a stanza that is not acknowledged contains a text. */
-  holds(text: string): boolean {
-    return [this.written, this.waiting].some((parcels) => parcels.some(({ xml }) => xml.includes(text)));
+  /** Whether a stanza that is not acknowledged is a result of the archive. */
+  get hasArchiveResult(): boolean {
+    return [this.written, this.waiting].some((parcels) => parcels.some(({ kind }) => kind.source === 'archive'));
   }
 
   /** The stream is lost, and another one may come. */

@@ -20,7 +20,6 @@ import type { DeferredStanzas } from './client-state.ts';
 import type { SharedGroups } from '../groups.ts';
 import type { Channel, Input, StreamId } from '../input.ts';
 import { InboxOf } from './inbox.ts';
-import type { CopyOf, EntryOf, SharedMessageOf } from './inbox.ts';
 import type { Outbox } from './outbox.ts';
 import type { Privacy } from '../privacy/list.ts';
 import type { Collection, Node } from '../pubsub/nodes.ts';
@@ -30,16 +29,22 @@ import type { SessionPush } from './session-push.ts';
 import { StoreCursor } from './store-cursor.ts';
 import type { Login } from './login.ts';
 import type { AwaitedPresence, Belief, OpenProbe, Parting, Roster } from './presence-records.ts';
-import { BacklogOf } from './backlog.ts';
 import type { HeldMessageOf, HeldStanzaOf } from './backlog.ts';
+import type { CopyOf, EntryOf, SharedMessageOf } from './entry.ts';
+import type { Parcel } from './parcel.ts';
+import type { SocketQueue } from './socket-queue.ts';
 
 /** Inputs of one stream that are processed in order, each after the one before it is done with. */
 export type Queued = Extract<Input, { type: 'stream.element' | 'stream.ended' | 'stream.broken' | 'stream.lost' }>;
+
+type Opening = Pick<Extract<Input, { type: 'stream.opened' }>, 'origin' | 'entropy' | 'confirms'>;
 
 /** One client's stream: its channel, its machine's state, and what waits to be processed (RFC 6120 §4). */
 export class Stream {
   readonly id: StreamId;
   readonly origin: string;
+  /** Its transport reports which messages have left the process (`stream.confirmed`). */
+  readonly confirms: boolean;
   /** When it came to this core, in milliseconds since the epoch; undefined for that of a restored session. */
   openedAt: number | undefined;
   channel: Channel;
@@ -98,7 +103,8 @@ export class Stream {
   successors: Set<() => void> | undefined;
   queue: Queued[] = [];
 
-  constructor(id: StreamId, channel: Channel, { origin = '', entropy = '' }: { readonly origin?: string; readonly entropy?: string }) {
+  constructor(id: StreamId, channel: Channel, { origin = '', entropy = '', confirms = false }: Opening) {
+    this.confirms = confirms;
     this.id = id;
     this.origin = origin;
     this.entropy = entropy;
@@ -118,20 +124,11 @@ export interface Ended {
 export type Entry = EntryOf<Resource>;
 export type Copy = CopyOf<Resource>;
 export type SharedMessage = SharedMessageOf<Resource>;
-export type HeldMessage = HeldMessageOf<Entry>;
+export type HeldMessage = HeldMessageOf<Resource>;
 export type HeldStanza = HeldStanzaOf<Resource>;
 
-/** Copies in the socket of a client that doesn't acknowledge, until they are known to have left the process. */
-export interface WrittenCopies {
-  /** Oldest first. */
-  copies: Copy[];
-  /** Their characters. */
-  length: number;
-  /** The archive numbers of those before them that have no record. */
-  readonly numbers: number[];
-  /** The core has asked whether they have left. */
-  isConfirming: boolean;
-}
+/** Whether a parcel is a copy of a message of an inbox. */
+export const isCopy = (parcel: Parcel): parcel is Copy => parcel.entry !== undefined;
 
 /** An account while somebody needs it. */
 export class Account {
@@ -145,8 +142,6 @@ export class Account {
   isLeaving = false;
   /** The messages that it is owed. */
   readonly inbox: InboxOf<Resource> = new InboxOf<Resource>(this);
-  /** What waits for its turn. */
-  readonly backlog = new BacklogOf<Resource, Entry>();
   /** Whether the store sets aside what only resources without available presence have had (decision 0022). */
   canSetAside = false;
   /** The stored time at which the user was last seen; null if there is none, undefined until it is read or written. */
@@ -206,8 +201,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   stream: Stream;
   /** Once the client acknowledges what it gets. */
   outbox: Outbox | undefined;
-  /** Until then, while something depends on what its socket has taken. */
-  written: WrittenCopies | undefined;
+  /** Until then, from its first message on. */
+  socket: SocketQueue | undefined;
   /** The installation of the client, where it has named itself (`Stream.client`). */
   readonly client: string | undefined;
   claim: Claim | undefined;
@@ -224,7 +219,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   roster = stepRoster.initial;
   route = stepRoute.initial;
   delivery = stepDelivery.initial;
-  readonly cursor = new StoreCursor();
+  /** Only the inbox's own modules use it (messages/). */
+  readonly cursor: StoreCursor;
   /** What the server has asked the client, by the request's `id`. */
   readonly requests = new Map<string, typeof stepIq.initial>();
   lastRequest = 0;
@@ -257,6 +253,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
     this.stream = stream;
     this.client = stream.client;
     this.generation = generation;
+    this.cursor = new StoreCursor(account.inbox);
   }
 
   /** An `id` for a request of the server, unique within the stream as RFC 6120 §8.1.3 asks. It counts nothing
@@ -283,6 +280,16 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   /** The delivery machine knows that its socket takes no more. */
   get isCongested(): boolean {
     return this.delivery.value === 'congested' || this.delivery.context.isCongested;
+  }
+
+  /** Its client seems to read nothing: the session is detached, or its socket is stalled (decision 0045). */
+  get isAway(): boolean {
+    return this.isDetached || this.socket?.isStalled === true;
+  }
+
+  /** Its transport confirms nothing by itself and is not known to be full, so what is written counts as received. */
+  get presumesReceipt(): boolean {
+    return this.socket?.confirms === false && !this.isCongested;
   }
 
   /** The state of `delivery` under the names that extensions and other cluster nodes know. */

@@ -1,7 +1,7 @@
 /** What the core asks of the push notifications of one session. Not here: the answers (features/push). @module */
 import type { Element } from 'ltx';
 import type { NotificationEvent, stepNotification } from '../../../machines/notification.ts';
-import type { Notice, Receipt } from './outbox.ts';
+import type { Notice, Parcel, Receipt } from './parcel.ts';
 
 /** The notifications of a session whose device has a push service. */
 export interface SessionPush {
@@ -15,7 +15,7 @@ export interface SessionPush {
   /** The same for a request of somebody else's. */
   trackRequest(iq: Element, receipt: Receipt): Receipt;
   /** Whether a stanza is discarded, and not queued. */
-  discards(xml: string): boolean;
+  discards(parcel: Parcel): boolean;
   /** Discards what rooms have said if too much of it is queued. */
   limitQueue(): void;
 }

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox } from '../kernel/write.ts';
-import { requestPageAck } from '../messages/delivery.ts';
+import { reportAckDelay } from '../messages/delivery.ts';
 import type { Resource, Stream } from '../state/resources.ts';
 import { beginCounting, enable } from '../sessions/resumption.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -30,7 +30,7 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       if (h === undefined)
         return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
       advanceOutbox(kernel, resource, { type: 'ack.received', h });
-      return requestPageAck(kernel, resource);
+      return reportAckDelay(kernel, resource);
     }
     default:
       // Asking for the same again, or for another session, leaves all as it is (XEP-0198 §3).

@@ -13,6 +13,7 @@ import { isBarred } from '../sessions/expel.ts';
 import { dropClaim, resumeSession, resumedXml } from '../sessions/resumption.ts';
 import { failedXml } from '../stanzas/acknowledgements.ts';
 import { write } from '../kernel/write.ts';
+import { parcelOf } from '../state/parcel.ts';
 import { forgetRequest } from './acknowledgements.ts';
 import type { IqAnswer } from '../kernel/feature.ts';
 import type { Input, StreamHeader } from '../input.ts';
@@ -220,7 +221,7 @@ function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
       const bounce = stream.bindRequest && bounceOf(stream.bindRequest, bindingError(kernel, effect.params.condition));
       if (bounce === undefined) break;
       // On a bound stream the error is a stanza like any other, which the client counts (XEP-0198 §4).
-      if (stream.isBound && stream.resource !== undefined) write(kernel, stream.resource, serialize(bounce));
+      if (stream.isBound && stream.resource !== undefined) write(kernel, stream.resource, parcelOf(bounce));
       else kernel.send(stream, serialize(bounce));
       break;
     }

@@ -6,6 +6,7 @@ import { arriveOrNot } from '../messages/coming.ts';
 import { hasOtherWithCarbons } from '../messages/carbons.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { takeTurns } from '../messages/inbox.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import { isWrite } from '../routing/iq.ts';
 import { answerInTime } from './acknowledgements.ts';
@@ -64,7 +65,9 @@ export function whenIdle(kernel: Kernel, stream: Stream): void {
 
 /** What waits for the presence that the stream brings may be able to go on. */
 function settle(kernel: Kernel, { resource }: Stream): void {
-  if (resource?.awaited !== undefined) arriveOrNot(kernel, resource);
+  if (resource?.awaited === undefined) return;
+  arriveOrNot(kernel, resource);
+  takeTurns(kernel);
 }
 
 /** A message that is not archived is copied to its sender's other clients at once, and an archived one before it only

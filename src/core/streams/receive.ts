@@ -8,7 +8,6 @@ import { bindRequestOf } from '../sessions/binding.ts';
 import { proceed } from '../sessions/resumption.ts';
 import { isShowing } from '../messages/coming.ts';
 import { accept } from '../messages/accept.ts';
-import { receiptOfError } from '../messages/deliver.ts';
 import { bounce, reportRefusal } from '../messages/fate.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import { acceptAgain, isRepeating } from '../messages/repeated.ts';
@@ -31,13 +30,13 @@ import { answerProbe } from '../presence/probe.ts';
 import { denyingItemOf, refusalOf } from '../privacy/filter.ts';
 import type { Queued, Resource, Stream } from '../state/resources.ts';
 import { canReach, isLocal, isOfDomain, route } from '../kernel/destination.ts';
+import { parcelOfError } from '../messages/admission.ts';
 import { beyond, bounceOf, dropAuthorClaim, StanzaError } from '../stanzas/error.ts';
 import { priorityOf } from '../stanzas/stanza.ts';
 import { isSubscriptionType, repeatAnswer, sendSubscription } from '../presence/subscriptions.ts';
 import type { SubscriptionType } from '../presence/subscriptions.ts';
 import { signError, untilErrorKept } from '../messages/returned.ts';
 import type { Task } from '../store/task.ts';
-import { serialize } from '../xml/writer.ts';
 
 /** Processes one input of a stream. */
 export function receive(kernel: Kernel, stream: Stream, input: Queued): void {
@@ -180,8 +179,7 @@ function refuse(
   // Signed, the error outlasts a connection that gives it back unsent.
   const sender = stanza.name === 'message' ? parseJid(resource.jid) : undefined;
   if (sender !== undefined) signError(kernel, answer, stanza, sender);
-  const xml = serialize(answer);
-  write(kernel, resource, xml, receiptOfError(kernel, resource, answer));
+  write(kernel, resource, parcelOfError(kernel, resource, answer));
 }
 
 /** A message without `to` is for the sender's own account (RFC 6120 §10.3.1). */

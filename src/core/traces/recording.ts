@@ -137,6 +137,8 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'stream.silent': ({ stream }) => `${stream} has been silent for a while`,
   'stream.congested': ({ stream }) => `${stream} does not take what was written`,
   'stream.relieved': ({ stream }) => `${stream} has taken what was written`,
+  'stream.confirmed': ({ stream, sequence }) => `the messages for ${stream} have left up to number ${sequence}`,
+  'stream.blocked': ({ stream }) => `a message for ${stream} can't leave`,
   'stream.unsent': ({ stream, stanzas }) => `${stanzas.length} stanzas for ${stream} have not left`,
   'tls.established': ({ stream }) => `${stream} has TLS`,
   'sasl.challenged': ({ stream }) => `${stream} is challenged`,

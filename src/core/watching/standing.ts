@@ -4,6 +4,7 @@ import type { FullJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
+import { hasFate } from '../messages/report.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';
 
 /** One client's stream as it stands. */
@@ -68,9 +69,10 @@ export function* placesOf(kernel: Kernel, links: () => Iterable<Place>): Generat
 
 function* placesOfInbox({ jid: account, inbox }: Account): Generator<InboxPlace> {
   const entries = inbox.entries();
-  const whole = { account, size: entries.length, undelivered: entries.filter((each) => !each.isDelivered).length };
+  const whole = { account, size: entries.length, undelivered: entries.filter((each) => !hasFate(each)).length };
   for (const { position, state, at, about, senders, copies: open } of firstOf(entries)) {
-    const copies = open.map(({ route: { jid, isDetached }, isWritten }) => ({ session: jid, isDetached, isWritten }));
+    const copies = open.map(({ route: { jid, isDetached }, sequence }) =>
+      ({ session: jid, isDetached, isWritten: sequence !== undefined }));
     const message = { position, at, from: about?.from ?? senders[0] ?? '', id: about?.id, copies };
     yield { machine: 'inbox', of: `${account} ${position}`, state: state.value, waiting: 0, message, ...whole };
   }
@@ -112,8 +114,8 @@ export function* waitingIn(kernel: Kernel, links: () => Iterable<Place>): Genera
 /** A message that is held back for the account waits for each resource to which what is stored is going out, or which is about to become
  *  available. */
 function heldFor(resource: Resource): number {
-  const { account: { backlog }, isHeldBack, awaited } = resource;
+  const { account: { inbox: { waiting } }, isHeldBack, awaited } = resource;
   const isWaitedFor = isHeldBack || awaited !== undefined;
-  const messages = isWaitedFor ? backlog.all().filter((held) => 'decide' in held).length : 0;
-  return (awaited?.presence.length ?? 0) + backlog.stanzasFor(resource).length + messages;
+  const messages = isWaitedFor ? waiting.all().filter(({ type }) => type !== 'stanza' && type !== 'archiving') : [];
+  return (awaited?.presence.length ?? 0) + waiting.stanzasFor(resource).length + messages.length;
 }

@@ -6,12 +6,13 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { MessageName } from '../kernel/observer.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import type { Wait, WaitingMessage } from '../kernel/wait.ts';
-import { isForTheMoment } from '../messages/content.ts';
+import { traitsOf } from '../messages/content.ts';
 import { isKeptError } from '../messages/reach.ts';
 import { mayBeReturn } from '../messages/returned.ts';
-import { messageNameOf } from '../messages/report.ts';
-import type { Parcel } from '../state/outbox.ts';
-import type { Account, HeldMessage, Resource } from '../state/resources.ts';
+import { hasFate, messageNameOf } from '../messages/report.ts';
+import type { Parcel } from '../state/parcel.ts';
+import type { Account, Entry, Resource } from '../state/resources.ts';
+import { isCopy } from '../state/resources.ts';
 import type { AnyRequest } from '../store/operations.ts';
 import { unpack } from '../xml/packed.ts';
 
@@ -23,7 +24,7 @@ type Request = AnyRequest | { readonly op: 'home.ask'; readonly errand: ShardReq
 export function* waitingMessagesIn(kernel: Kernel, federated: Iterable<WaitingMessage>): Generator<WaitingMessage> {
   for (const resource of kernel.detached) yield* queuedFor(kernel, resource);
   yield* federated;
-  for (const account of kernel.accounts.values()) if (!account.backlog.isEmpty) yield* heldFor(account);
+  for (const account of kernel.accounts.values()) if (!account.inbox.waiting.isEmpty) yield* heldFor(account);
   for (const service of kernel.services.values()) yield* service.waitingMessages?.() ?? [];
   for (const request of kernel.pendingRequests()) yield* carriedBy(request);
   for (const { queue, resource } of kernel.streams.values()) {
@@ -45,10 +46,10 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
   const expiresAt = isDetached ? Math.min(outbox?.expiresAt ?? 0, push?.endsAt ?? Infinity) : 0;
   const waitOf = (parcel: Parcel, { type }: MessageName, code: 'acknowledgement' | 'inactive-client'): Wait => {
     if (outbox === undefined || !isDetached) return { code, session };
-    const read = (): Element => parse(parcel.receipt?.message?.xml ?? parcel.xml);
-    const to = type === 'error' ? parcel.receipt?.message?.to : undefined;
+    const read = (): Element => parse(parcel.entry?.xml ?? parcel.xml);
+    const to = type === 'error' ? entryOf(parcel)?.to : undefined;
     const isKept = to !== undefined && (isKeptError(read(), to) || mayBeReturn(kernel, read(), to));
-    const isDropped = !isKept && isForTheMoment(type, read);
+    const isDropped = !isKept && (entryOf(parcel)?.traits ?? traitsOf(read())).isForTheMoment;
     const otherwise = isDropped ? 'dropped' : 'decided-again';
     return { code: 'resumption', session, detachedAt: outbox.detachedAt, expiresAt, otherwise, hasPush: !!push };
   };
@@ -60,47 +61,48 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
   for (const [parcels = [], code] of queues) {
     for (const parcel of parcels) {
       const name = owedIn(parcel, resource);
-      if (name) yield { ...name, since: parcel.receipt?.message?.at, wait: waitOf(parcel, name, code) };
+      if (name) yield { ...name, since: entryOf(parcel)?.at, wait: waitOf(parcel, name, code) };
     }
   }
 }
 
+const entryOf = (parcel: Parcel): Entry | undefined => (isCopy(parcel) ? parcel.entry : undefined);
+
 /** The message whose fate depends on a stanza for a session; undefined where there is none. */
-function owedIn({ xml, receipt }: Parcel, { account }: Resource): MessageName | undefined {
-  if (receipt === undefined || receipt.isCumulative === true || !xml.startsWith('<message')) return undefined;
-  const { message } = receipt;
-  if (message?.isReceived === true) return undefined;
+function owedIn(parcel: Parcel, { account }: Resource): MessageName | undefined {
+  const { xml, kind, receipt } = parcel;
+  if (receipt === undefined || kind.name !== 'message') return undefined;
+  const message = entryOf(parcel);
+  if (message !== undefined && [message, ...message.siblings].some((each) => hasFate(each))) return undefined;
   if (message?.about !== undefined) {
     const { type, id, from } = message.about;
     return { type, id, from, to: message.to.full ?? message.to.bare };
   }
-  // One of many copies has a receipt and no record. So may a stored message, but none of these types is stored.
-  const name = messageNameOf(message?.xml ?? xml, account.jid);
-  return message !== undefined || name.type === 'groupchat' || name.type === 'headline' ? name : undefined;
+  // One of many copies has a receipt and no entry.
+  return kind.isBroadcast ? messageNameOf(xml, account.jid) : undefined;
 }
 
 /** What is in the backlog of an account. */
 function* heldFor(account: Account): Generator<WaitingMessage> {
   const sessions = [...account.resources.values()];
-  for (const held of account.backlog.all()) {
-    if ('resource' in held) {
-      const name = owedIn({ xml: held.xml, receipt: held.done }, held.resource);
-      if (name) yield { ...name, since: held.done?.message?.at, wait: waitFor(held.resource) };
+  for (const held of account.inbox.waiting.all()) {
+    if (held.type === 'stanza') {
+      const name = owedIn(held.parcel, held.resource);
+      if (name) yield { ...name, since: entryOf(held.parcel)?.at, wait: waitFor(held.resource) };
       continue;
     }
+    if (held.type === 'probe') continue;
     const { entry, senders } = held;
     // One that the archive takes, or that has copies, is listed there.
-    if (entry?.state.value !== 'queued' && entry?.state.value !== 'lost') continue;
+    if (entry.state.value !== 'queued' && entry.state.value !== 'lost') continue;
     const busy = sessions.filter(({ isHeldBack, awaited }) => isHeldBack || awaited !== undefined);
-    const cause = busy.find(({ jid }) => jid === held.to.full) ?? busy[0];
+    const cause = busy.find(({ jid }) => jid === entry.to.full) ?? busy[0];
     const isInLine =
-      cause === undefined || senders.some((sender) => isArchiving(account.backlog.messagesFrom(sender)[0]));
+      cause === undefined || senders.some((sender) => account.inbox.waiting.first(sender)?.type === 'archiving');
     const wait = isInLine ? ({ code: 'earlier-message' } as const) : waitFor(cause);
     yield { ...messageNameOf(entry.xml, account.jid), since: entry.at, wait };
   }
 }
-
-const isArchiving = (held: HeldMessage | undefined): boolean => held !== undefined && held.decide === undefined;
 
 function waitFor({ jid: session, isHeldBack, isCongested }: Resource): Wait {
   if (!isHeldBack) return { code: 'first-presence', session };

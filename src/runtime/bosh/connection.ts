@@ -5,7 +5,9 @@ import type { StreamHeader } from '../../core/input.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { SECOND_HEADER, StreamReader } from '../../core/xml/reader.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
+import { elementNameOf, elementTypeOf } from '../../core/xml/start-tag.ts';
 import type { Security } from '../channel.ts';
+import type { Timeout } from '../clock.ts';
 import { Connection } from '../connection/connection.ts';
 import { boshFraming } from '../connection/framing.ts';
 import type { Surroundings } from '../connection/surroundings.ts';
@@ -19,6 +21,9 @@ import { greetingOf, inactivityMsOf, maxRequestBytesOf, waitMsOf } from './terms
 
 /** An answer takes further batches of output until it has so many characters. Each answer costs a round trip. */
 const answerLength = 131_072;
+
+/** Each answer waits for the next request, so only a client that takes longer than this counts as blocked. */
+const roundTripMs = 1_000;
 
 const malformed: ReaderEvent = { type: 'error', condition: 'not-well-formed' };
 const tooLarge: ReaderEvent = { type: 'error', condition: 'policy-violation', text: 'too many bytes in one request' };
@@ -57,6 +62,8 @@ export class BoshConnection extends Connection {
   #isClosed = false;
   #end: 'closing tag' | 'hang-up' | undefined;
   #streamError: string | undefined;
+  /** Runs while output waits for the client's next request. */
+  #roundTrip: Timeout | 'over' | undefined;
 
   get carrier(): Carrier {
     return { transport: 'bosh' };
@@ -217,14 +224,29 @@ export class BoshConnection extends Connection {
     if (frames.length > 0 && session.state !== 'holding') return;
     this.#answered = this.#waiting.splice(0);
     // Clients skip the stanzas in an answer that terminates, so the end of the stream gets an answer of its own.
-    if (frames.length > 0) session.send(frames.join(''), this.#mustArrive(frames));
-    else if (this.#answered.length > 0) this.#release();
+    if (frames.length > 0) {
+      session.send(frames.join(''), this.#mustArrive(frames));
+      if (this.#answered.length > 0) this.reportBlocked();
+    } else if (this.#answered.length > 0) this.#release();
     else if (this.#end !== undefined) session.close(this.#lastAnswer(''));
+  }
+
+  protected override reportBlocked(): void {
+    if (this.session.state === 'abandoned' || this.#roundTrip === 'over') return super.reportBlocked();
+    this.#roundTrip ??= this.surroundings.driver.turn.clock.setTimeout(() => {
+      this.#roundTrip = 'over';
+      super.reportBlocked();
+    }, roundTripMs);
+  }
+
+  #endRoundTrip(): void {
+    if (this.#roundTrip !== 'over') this.surroundings.driver.turn.clock.clearTimeout(this.#roundTrip);
+    this.#roundTrip = undefined;
   }
 
   /** Messages must, and so must the goodbyes: a server that stops would not be there to repeat them. */
   #mustArrive(frames: readonly string[]): boolean {
-    return frames.some((frame) => isMessage(frame) || (this.#isClosed && frame.startsWith('<presence')));
+    return frames.some((frame) => isMessage(frame) || (this.#isClosed && elementNameOf(frame) === 'presence'));
   }
 
   /** No request can acknowledge this answer, so it carries no message. Its batches are never released, and the core
@@ -240,6 +262,7 @@ export class BoshConnection extends Connection {
   }
 
   #release(): void {
+    this.#endRoundTrip();
     for (const { written } of this.#answered.splice(0)) written();
     this.askFlush();
   }
@@ -274,15 +297,17 @@ export class BoshConnection extends Connection {
   }
 
   #lose(): void {
+    this.#endRoundTrip();
     this.#waiting = [];
     this.#answered = [];
     this.lost();
   }
 }
 
-const isMessage = (frame: string): boolean => frame.startsWith('<message');
+const isMessage = (frame: string): boolean => elementNameOf(frame) === 'message';
 
-const isGoodbye = (frame: string): boolean => /^<presence[^>]* type=['"]unavailable/.test(frame);
+const isGoodbye = (frame: string): boolean =>
+  elementNameOf(frame) === 'presence' && elementTypeOf(frame) === 'unavailable';
 
 const goodbyesIn = (batches: readonly Batch[]): string =>
   batches.flatMap(({ frames }) => frames.filter(isGoodbye)).join('');

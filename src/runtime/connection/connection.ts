@@ -32,6 +32,7 @@ import type { Transport } from '../driver/transport.ts';
 import type { Flushable } from '../driver/turn.ts';
 
 export abstract class Connection implements Transport, Flushable, Taker, Governed {
+  readonly confirms = true;
   protected readonly surroundings: Surroundings;
   protected readonly framing: Framing;
   protected security: Security;
@@ -52,6 +53,8 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   #pulse: Pulse | undefined;
   /** An `<r/>` has been sent and no `<a/>` has come since. The core doesn't ask twice (XEP-0198 §4). */
   #owesAck = false;
+  /** The core has had `stream.blocked` since the last confirmation. */
+  #isBlockReported = false;
 
   constructor(surroundings: Surroundings, framing: Framing, security: Security) {
     this.surroundings = surroundings;
@@ -113,11 +116,11 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     if (this.#isSending) this.#push(this.framing.open(header));
   }
 
-  send(xml: string, isProbe = false): void {
+  send(xml: string, isProbe = false, sequence?: number): void {
     if (xml === requestXml) this.#owesAck = true;
     if (isProbe) this.#pulse?.asked();
     // What comes when the socket is gone is queued all the same, to be given back.
-    if (this.#isSending || this.#isGone) this.#push(this.framing.element(xml), xml);
+    if (this.#isSending || this.#isGone) this.#push(this.framing.element(xml), xml, sequence);
   }
 
   close(): void {
@@ -292,9 +295,22 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     if (this.#isGone) return;
     if (this.#output.isWriting && this.unsent > 0) {
       this.#output.isBlocked = true;
+      this.reportBlocked();
       if (this.peer === 'client') this.#pressure.blocked();
     } else this.#writeBatches(0);
     if (this.#output.isFlushed && !this.#isSending) this.#lifecycle.advance({ type: 'output.flushed' });
+  }
+
+  /** Tells the core if a message waits for the peer to make room. */
+  protected reportBlocked(): void {
+    if (this.#isBlockReported || !this.#output.isUnconfirmed) return;
+    this.#isBlockReported = true;
+    this.surroundings.driver.feed({ type: 'stream.blocked', stream: this.#stream });
+  }
+
+  #confirm(sequence: number): void {
+    this.#isBlockReported = false;
+    this.surroundings.driver.feed({ type: 'stream.confirmed', stream: this.#stream, sequence });
   }
 
   /** Hands the socket all that waits, whether or not it has room. */
@@ -324,6 +340,8 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
         this.heard();
         this.spoke();
       }
+      // First, so that the core has the count before it learns that the socket has drained.
+      if (output.sequence !== undefined) this.#confirm(output.sequence);
       output.written(this.#clock.now(), lingerOf(this.surroundings.limits));
       this.#writeBatches(1);
     }
@@ -385,8 +403,8 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     this.#throttle.wait(waitMs, () => this.#goOn());
   }
 
-  #push(frame: string, stanza?: string): void {
-    this.#output.push(frame, stanza);
+  #push(frame: string, stanza?: string, sequence?: number): void {
+    this.#output.push(frame, stanza, sequence);
     if (this.#isGone) return;
     this.askFlush();
     this.checkQueue();

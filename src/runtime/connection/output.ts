@@ -2,6 +2,7 @@
  *  whole writes, so the batches are small and wait here: if the connection breaks, the core is given back just the
  *  stanzas that the peer can't have read. Spec: RFC 6120 §4.6. Not here: when a batch is written (connection.ts), how
  *  much may wait (pressure.ts). @module */
+import { elementNameOf } from '../../core/xml/start-tag.ts';
 
 /** The most characters of a batch, unless one frame has more. Such a write is one TLS record (RFC 8446 §5.1), which a
  *  peer can read whole or not at all. */
@@ -16,6 +17,8 @@ interface Batch {
   /** The stanzas among the frames, as the core has given them. */
   readonly stanzas: string[];
   length: number;
+  /** The last number among them that the core wants confirmed. */
+  sequence: number | undefined;
   waiters: ((isSent: boolean) => void)[] | undefined;
 }
 
@@ -56,13 +59,24 @@ export class Output {
     return this.#readBy;
   }
 
-  push(frame: string, stanza?: string): void {
+  /** Whether the core waits for a confirmation. */
+  get isUnconfirmed(): boolean {
+    return this.#batches.some(({ sequence }) => sequence !== undefined);
+  }
+
+  /** The number that the oldest write confirms, if any. */
+  get sequence(): number | undefined {
+    return this.#batches[0]?.sequence;
+  }
+
+  push(frame: string, stanza?: string, sequence?: number): void {
     let batch = this.waiting > 0 ? this.#batches.at(-1) : undefined;
     if (batch === undefined || batch.length + frame.length + (batch.frames.length + 1) * headerLength > batchLength) {
-      this.#batches.push((batch = { frames: [], stanzas: [], length: 0, waiters: undefined }));
+      this.#batches.push((batch = { frames: [], stanzas: [], length: 0, sequence: undefined, waiters: undefined }));
     }
     batch.frames.push(frame);
     if (stanza !== undefined) batch.stanzas.push(stanza);
+    if (sequence !== undefined) batch.sequence = sequence;
     batch.length += frame.length;
     this.#length += frame.length;
   }
@@ -100,9 +114,10 @@ export class Output {
   withdraw(): readonly string[] {
     const [writing, waiting] = [this.#batches.slice(0, this.#writing), this.#batches.slice(this.#writing)];
     const stanzas = this.takeBack();
-    this.#batches = writing.map((batch) => ({ ...batch, stanzas: [], waiters: undefined }));
+    this.#batches = writing.map((batch) => ({ ...batch, stanzas: [], sequence: undefined, waiters: undefined }));
     this.#writing = writing.length;
-    for (const frame of waiting.flatMap(({ frames }) => frames)) if (!frame.startsWith('<message')) this.push(frame);
+    for (const frame of waiting.flatMap(({ frames }) => frames))
+      if (elementNameOf(frame) !== 'message') this.push(frame);
     return stanzas;
   }
 

@@ -158,8 +158,12 @@ class CoreDriver implements StartableDriver {
     this.#performer.attach(stream, transport);
     named(stream);
     const { channel, origin, peer = 'client' } = transport;
+    const confirms = peer === 'client' && transport.confirms === true && this.#options.core.order !== undefined;
     // What this server has asked for is no stranger's doing, and named by the other side.
-    this.feed({ type: 'stream.opened', stream, channel, ...(asked === undefined && { origin, entropy: this.#fresh() }), ...(peer !== 'client' && { peer }) });
+    this.feed({
+      type: 'stream.opened', stream, channel, ...(asked === undefined && { origin, entropy: this.#fresh() }),
+      ...(peer !== 'client' && { peer }), ...(confirms && { confirms }),
+    });
   }
 
   feedHeader(stream: StreamId, header: StreamHeader): void {

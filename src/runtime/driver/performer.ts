@@ -196,7 +196,7 @@ export class Performer {
   #performOn(attached: Attached, effect: Exclude<Extract<Effect, { stream: StreamId }>, { type: 'abort' | 'connect' | 'report' }>): void {
     const { transport } = attached;
     switch (effect.type) {
-      case 'send': return transport.send(effect.xml, effect.isProbe);
+      case 'send': return transport.send(effect.xml, effect.isProbe, effect.sequence);
       case 'open': return transport.open(effect.header);
       case 'close':
         attached.isClosed = true;

@@ -29,11 +29,14 @@ export interface Transport {
   /** The peer's IP address; behind a trusted proxy, that of the proxy's client. */
   readonly address?: string;
   readonly carrier?: Carrier;
+  /** It feeds `stream.confirmed` for what is sent with a number. */
+  readonly confirms?: boolean;
   /** What a SASL exchange may know of the connection at this moment. */
   readonly saslChannel: SaslChannel;
   open(header: ServerHeader): void;
-  /** @param isProbe the element asks a silent peer for a sign of life */
-  send(xml: string, isProbe?: boolean): void;
+  /** @param isProbe the element asks a silent peer for a sign of life
+   *  @param sequence the number to confirm once the element has left the process */
+  send(xml: string, isProbe?: boolean, sequence?: number): void;
   close(): void;
   disconnect(): void;
   startTls(): void;

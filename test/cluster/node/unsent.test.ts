@@ -52,6 +52,7 @@ test('what the socket of a replaced session gives back arrives', async () => {
   const { world, chat } = await begin();
   const written = await chat('1');
   const stream = written[0]?.stream ?? '';
+  world.stuckStreams.add(stream);
   const again = await world.connect('juliet', 'phone');
   world.feed({ type: 'stream.unsent', stream, stanzas: written.map(({ xml }) => xml) });
   world.lose(stream);

@@ -554,3 +554,19 @@ describe('a new password ends the notifications of a lost phone (§9)', () => {
     expect(woken()).toEqual([]);
   });
 });
+
+test.each([
+  ['plain', 'hello'],
+  ['plain', NS.delay],
+  ['plain', 'a type="groupchat"'],
+  [NS.delay, 'hello'],
+])('a message with the id %s and the text %s wakes a device that enables push meanwhile', async (id, text) => {
+  const tablet = await world.connect('juliet', 'tablet');
+  tablet.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
+  await say(`<body>${text}</body>`, `id="${id}" type="chat" to="${tablet.jid}"`);
+  tablet.send(`<iq id="e" type="set"><enable xmlns="${NS.push}" jid="push.localhost" node="n2"/></iq>`);
+  await world.settle();
+  tablet.drop();
+  await world.settle();
+  expect(told.map((push) => push.getChild('pubsub')?.getChild('publish')?.attrs.node)).toEqual(['n2']);
+});

@@ -1,5 +1,6 @@
 /** Messages that never left the process are decided about again: none is lost or stranded, and none is repeated that
- *  another client of the user has got. Spec: DESIGN D7, D11, RFC 6120 §10.1. @module */
+ *  another client of the user has got. The driver here is one that confirms nothing by itself. Spec: DESIGN D7, D11,
+ *  RFC 6120 §10.1. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { heard } from '../../world/heard.ts';
 import { InProcess } from '../../world/in-process.ts';
@@ -154,12 +155,11 @@ describe('while the route is open', () => {
 
 describe('who has received it is recorded', () => {
   test.each([
-    // It gets at once what nobody has; that the socket has lost the first two shows only later.
-    ['both', '<presence/>', '<presence/>', ['3', '1', '2']],
-    ['only the phone', '<presence/>', '', ['1', '2', '3']],
-    ['only the desktop', '', '<presence/>', ['1', '2', '3']],
-    ['neither', '', '', ['1', '2', '3']],
-  ])('a desktop that logs in later gets each once, when %s sent presence', async (_who, ofPhone, ofDesktop, ids) => {
+    ['both', '<presence/>', '<presence/>'],
+    ['only the phone', '<presence/>', ''],
+    ['only the desktop', '', '<presence/>'],
+    ['neither', '', ''],
+  ])('a desktop that logs in later gets each once, when %s sent presence', async (_who, ofPhone, ofDesktop) => {
     const phone = await logIn('phone', ofPhone);
     phone.stall();
     await say(bare, '1', '2');
@@ -167,7 +167,7 @@ describe('who has received it is recorded', () => {
     await say(bare, '3');
     const desktop = await logIn('desktop', ofDesktop);
     await phone.die();
-    expect(await heard(desktop)).toEqual(ids);
+    expect(await heard(desktop)).toEqual(['1', '2', '3']);
   });
 
   test.each(['phone', 'next'])('what was set aside and has not left comes once to %s', async (resource) => {

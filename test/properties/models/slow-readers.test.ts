@@ -9,7 +9,7 @@ import { firstPresence } from '../../../properties/models/slow-readers/first-pre
 import { fullSocket } from '../../../properties/models/slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from '../../../properties/models/slow-readers/limits.ts';
 import { asideAndUnread, storedWhileFull } from '../../../properties/models/slow-readers/with-store.ts';
-import { backwards, without } from '../wrong-servers.ts';
+import { backwards, forgetsUnsent, without } from '../wrong-servers.ts';
 
 const ignoring = (inputs: RegExp): RunOptions => ({
   wrapCore: (core) => ({
@@ -27,9 +27,9 @@ describe.each([
   { model: fullSocket, wrong: ignoring(/congested/), fault: /^(held back|the end of)/ },
   { model: behindArchive, wrong: backwards(/^<message/), fault: / reads of / },
   { model: firstPresence, wrong: without(/^<presence .*<status>/), fault: /^the phone reads/ },
-  { model: deadSocket, wrong: ignoring(/unsent/), fault: / reads|^the reports/ },
+  { model: deadSocket, wrong: forgetsUnsent, fault: / reads|^the reports/ },
   { model: storedWhileFull, wrong: without(/Offline Storage/), fault: /^the phone reads/ },
-  { model: asideAndUnread, wrong: ignoring(/unsent/), fault: / reads, in any order/ },
+  { model: asideAndUnread, wrong: forgetsUnsent, fault: / reads, in any order/ },
   { model: accountLimit, wrong: without(/resource-constraint/), fault: /^stream errors/ },
   { model: serverLimit, wrong: neverPauses, fault: /^not read from/ },
   { model: slices, wrong: backwards(/^<message/), fault: /^the desk reads/ },

@@ -5,7 +5,7 @@ import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Enabled } from '../../accounts/push-services.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { Recent } from '../../recent.ts';
-import type { Notice } from '../../state/outbox.ts';
+import type { Notice } from '../../state/parcel.ts';
 import type { Publisher } from './publisher.ts';
 
 /** A device gets so many notifications at once, and from then on one in so many milliseconds. Calls don't count. */

@@ -5,10 +5,8 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { which } from '../../../../machines/which.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { PushNote } from '../../kernel/notes.ts';
-import type { Notice, OwedMessage } from '../../state/outbox.ts';
 import type { Resource } from '../../state/resources.ts';
 
 import type { Addressees, Push } from '../../kernel/wiring.ts';
@@ -23,11 +21,13 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { messageTypeOf } from '../../stanzas/stanza.ts';
 import { STORE_RETRY_MS } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
-import { NS } from '../../xml/namespaces.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { Publisher } from './publisher.ts';
 import { PushServices, withoutDevice } from '../../accounts/push-services.ts';
 import type { Change, Enabled } from '../../accounts/push-services.ts';
+import { choose } from '../../messages/choose.ts';
+import { sendersOf } from '../../messages/held.ts';
+import type { Notice, Parcel } from '../../state/parcel.ts';
 import { deviceOf, PushSession } from './push-session.ts';
 import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
 
@@ -92,8 +92,8 @@ export class Notifier implements Push {
     if (isOverflowed) resource.push?.advance({ type: 'queue.overflowed' });
   }
 
-  reached(account: BareJid, message: Element, { routes, isForAll, copies }: Addressees): Notice | undefined {
-    const isStored = routes.length === 0;
+  reached(account: BareJid, message: Element, { routes, isForAll, copies, isHeld }: Addressees): Notice | undefined {
+    const isStored = routes.length === 0 && isHeld !== true;
     if (this.services.cached(account)?.length === 0) {
       if (isStored) this.#skip(account, message, 'no-device');
       return undefined;
@@ -151,22 +151,25 @@ export class Notifier implements Push {
     const reach = reachOf(this.#kernel, message, to);
     const type = messageTypeOf(message);
     if (reach.reach === 'route') return { routes: [reach.route], isForAll: type === 'chat' };
-    return reach.reach === 'eligible' ? { routes: which(type, reach.routes), isForAll: true } : undefined;
+    // The store gets it only once the socket of an ended session is done, which may take a minute.
+    const isLate = reach.reach === 'store' && this.#kernel.accounts.get(to.bare)?.inbox.awaitsEnded(sendersOf(message));
+    if (isLate === true) return { routes: [], isForAll: true, isHeld: true };
+    return reach.reach === 'eligible' ? { routes: choose(type, reach.routes), isForAll: true } : undefined;
   }
 
   repeated(message: Element, notice: Notice | undefined): void {
     this.#repeated.set(message, notice ?? null);
   }
 
-  returned(resource: Resource, messages: readonly OwedMessage[]): void {
+  returned(resource: Resource, parcels: readonly Parcel[]): void {
     const { jid } = resource.account;
     if (this.services.cached(jid)?.length === 0) return;
-    const notices = messages.map(({ xml }) => this.#noticeOf(jid, parse(xml), [resource]));
+    const notices = parcels.map(({ xml, entry }) => this.#noticeOf(jid, parse(entry?.xml ?? xml), [resource]));
     // A call had its notification when it was written.
     const latest = notices.findLast((notice) => notice?.isCall === false);
     if (latest === undefined) return;
     // This notification stands for all of them, also when they are stored next.
-    for (const { notice } of messages) if (notice?.isCall === false) notice.settled.add(deviceOf(resource));
+    for (const { entry } of parcels) if (entry?.notice?.isCall === false) entry.notice.settled.add(deviceOf(resource));
     this.#send(resource, [latest]);
   }
 
@@ -242,10 +245,9 @@ export class Notifier implements Push {
   /** Messages may be on their way already when a client enables push. Those with a `<delay/>` are not new. */
   #trackEarlier(resource: Resource, push: PushSession): void {
     for (const parcel of resource.outbox?.written ?? []) {
-      const { xml, receipt } = parcel;
-      const isNew = xml.startsWith('<message') && !xml.includes(NS.delay) && !xml.includes(' type="groupchat"');
-      if (!isNew) continue;
-      const notice = receipt?.message?.notice ?? this.#noticeOf(resource.account.jid, parse(xml), [resource]);
+      const { xml, kind, entry, receipt } = parcel;
+      if (kind.name !== 'message' || kind.isDelayed || kind.isBroadcast) continue;
+      const notice = entry?.notice ?? this.#noticeOf(resource.account.jid, parse(xml), [resource]);
       if (notice !== undefined) parcel.receipt = push.track(notice, receipt);
     }
   }

@@ -4,7 +4,6 @@ import { Element, parse } from 'ltx';
 import type { BareJid, StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { FollowUpEvent } from '../../kernel/observer.ts';
-import type { Notice } from '../../state/outbox.ts';
 import { Recent } from '../../recent.ts';
 import { request } from '../../routing/questions.ts';
 import { conditionOf } from '../../stanzas/error.ts';
@@ -14,6 +13,7 @@ import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { without } from '../../accounts/push-services.ts';
 import type { Change, Enabled, Named } from '../../accounts/push-services.ts';
+import type { Notice } from '../../state/parcel.ts';
 import { summaryOf } from './push-summary.ts';
 
 /** Services whose refusals are counted at a time. */

@@ -7,27 +7,25 @@ import type { NotificationEvent } from '../../../../machines/notification.ts';
 import { resumptionTimeout } from '../../../../machines/session.ts';
 import type { TimerEvent } from '../../../../machines/step.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import type { Notice, Parcel, Receipt } from '../../state/outbox.ts';
 import type { Resource } from '../../state/resources.ts';
 import type { SessionPush } from '../../state/session-push.ts';
 import { discardWaiting } from '../../kernel/write.ts';
+import type { Notice, Parcel, Receipt } from '../../state/parcel.ts';
 import { isWorthwhile, noticeOfRequest } from './push-summary.ts';
 
 /** Characters that are queued for a session that has been detached for longer than one without push could be. */
 const MOST_QUEUED = 262_144;
 
 /** What goes to nobody else when a session ends (XEP-0198 §5). A client gets it anew when it enters its rooms. */
-const isDiscardable = (xml: string): boolean => /^<(presence|message[^>]* type="(groupchat|headline)")/.test(xml);
+const isDiscardable = ({ kind }: Parcel): boolean => kind.name === 'presence' || kind.isBroadcast;
 
 /** Whether a person waits for a queued message that no client has received. One from the store has no receipt of its
  *  own: it is still there for every other client. */
-const isOwed = ({ xml, receipt }: Parcel): boolean =>
-  receipt !== undefined
-  && receipt.isCumulative !== true
-  && receipt.message?.isReceived !== true
-  && xml.startsWith('<message')
-  && !isDiscardable(xml)
-  && isWorthwhile(parse(receipt.message?.xml ?? xml));
+const isOwed = ({ xml, kind, receipt, entry }: Parcel): boolean =>
+  (entry === undefined ? receipt !== undefined : entry.neededBy === 'any-client')
+  && kind.name === 'message'
+  && !kind.isBroadcast
+  && isWorthwhile(parse(entry?.xml ?? xml));
 
 /** A device, by the name that it has given itself (XEP-0388 §2.3) or else by its resourcepart. */
 export const deviceOf = ({ client, resourcepart }: Resource): string => client ?? resourcepart;
@@ -104,13 +102,11 @@ export class PushSession implements SessionPush {
   track(notice: Notice, receipt?: Receipt): Receipt {
     this.#held.delete(notice);
     const release = this.#expect(notice);
-    const tracked: Receipt = (isReceived) => {
+    return (isReceived) => {
       if (isReceived) notice.settled.add(deviceOf(this.#resource));
       release();
       receipt?.(isReceived);
     };
-    tracked.message = receipt?.message;
-    return tracked;
   }
 
   trackRequest(iq: Element, receipt: Receipt): Receipt {
@@ -137,8 +133,8 @@ export class PushSession implements SessionPush {
     };
   }
 
-  discards(xml: string): boolean {
-    return this.state.context.isOverflowed && isDiscardable(xml);
+  discards(parcel: Parcel): boolean {
+    return this.state.context.isOverflowed && isDiscardable(parcel);
   }
 
   limitQueue(): void {
@@ -146,7 +142,7 @@ export class PushSession implements SessionPush {
     const { outbox } = this.#resource;
     if (outbox?.resumption === undefined || this.state.context.isOverflowed) return;
     if (outbox.length <= Math.min(resumptionLimits.queue, this.#mostQueued)) return;
-    if (outbox.waiting.some(({ xml }) => isDiscardable(xml))) this.advance({ type: 'queue.overflowed' });
+    if (outbox.waiting.some(isDiscardable)) this.advance({ type: 'queue.overflowed' });
   }
 
   #notify(): void {

@@ -1,11 +1,11 @@
 /** Which messages cause a push notification, and what the push service learns of them. Not here: who is woken
  *  (push.ts). @module */
 import type { Element } from 'ltx';
-import type { Notice } from '../../state/outbox.ts';
 import { isText } from '../../messages/content.ts';
 import { messageNameOf } from '../../messages/report.ts';
 import { formElement, textIn } from '../../stanzas/forms.ts';
 import { childElements, ownChildren } from '../../stanzas/stanza.ts';
+import type { Notice } from '../../state/parcel.ts';
 import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 

@@ -1,0 +1,180 @@
+/** The ways of an accepted message to its recipient: through the inbox; past it, where it is for the moment; or to the
+ *  store, while the account is not in memory. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0016 §2.2. Not here: the
+ *  archive (accept.ts), the decision (deliver.ts). @module */
+import type { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { acquire, release } from '../accounts/account.ts';
+import { invariant } from '../invariant.ts';
+import { route } from '../kernel/destination.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import { kindOf } from '../stanzas/kind.ts';
+import { readdressed } from '../stanzas/stanza.ts';
+import type { Parcel } from '../state/parcel.ts';
+import { parcelAs, parcelOf } from '../state/parcel.ts';
+import type { Account, Entry, Resource } from '../state/resources.ts';
+import { unlessFailed } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import { serialize } from '../xml/writer.ts';
+import { isPrivate } from './carbons.ts';
+import { traitsOf } from './content.ts';
+import { decisionOf } from './decision.ts';
+import { decide, prepareRepeat, store } from './deliver.ts';
+import { admit, advanceEntry, sharedOf } from './entries.ts';
+import { aboutOf, bounceUnstored, refuse, settle } from './fate.ts';
+import { put, schedule, sendersOf } from './held.ts';
+import { takeTurns } from './inbox.ts';
+import { isRefusal, reachOf } from './reach.ts';
+import { addCopy, tracked } from './receipts.ts';
+import { deliveredTo, lostOn } from './report.ts';
+import { ensureSender, isSigned } from './returned.ts';
+
+/** Delivers a message in its turn, or does what the rules say instead; a task when it takes the store.
+ *  @param message its `from` is stamped
+ *  @param to an address of a local account
+ *  @param entry where it is in the inbox already
+ *  @param xml the message, where it is written already */
+export function deliverMessage(
+  kernel: Kernel,
+  message: Element,
+  to: Jid,
+  entry = admit(kernel, message, to, { shared: sharedOf(kernel, message, to) }),
+  xml?: string,
+): Task | undefined {
+  if (entry === undefined) return deliverToAbsent(kernel, message, to);
+  const { account } = entry;
+  if (account.inbox.hasLeftBehind && needsStore(kernel, entry, message) && account.inbox.stopAwaiting()) {
+    schedule(kernel, account);
+    takeTurns(kernel);
+  }
+  const task = decide(kernel, entry, message, xml);
+  // A task has yet to ask the store, and no later message may do so before.
+  if (task === undefined) takeTurns(kernel);
+  return task;
+}
+
+/** Whether a new message can't wait in memory for the socket of an ended session: a crash would lose it, or too many
+ *  wait. */
+function needsStore(kernel: Kernel, { account, traits, archived, to }: Entry, message: Element): boolean {
+  const mayWait =
+    archived !== undefined && kernel.notes !== undefined && account.inbox.size <= kernel.config.offlineLimit;
+  return traits.isStorable && !mayWait && reachOf(kernel, message, to).reach === 'store';
+}
+
+function deliverToAbsent(kernel: Kernel, message: Element, to: Jid): Task | undefined {
+  const reach = reachOf(kernel, message, to);
+  if (isRefusal(reach)) return refuse(kernel, message, to, reach);
+  invariant(reach.reach === 'store', 'an account with a session has an inbox');
+  kernel.onDecision?.(decisionOf(kernel, message, to, reach));
+  return store(kernel, message, to, undefined, () =>
+    whenScreenable(kernel, message, to, () => deliverMessage(kernel, message, to)),
+  );
+}
+
+/** Takes a message that no client has received, and that has never been in this inbox.
+ *  @param at when it was accepted, in milliseconds since the epoch */
+export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number): void {
+  const entry = admit(kernel, message, to, { at });
+  if (entry !== undefined) {
+    entry.xml = serialize(message);
+    advanceEntry(kernel, entry, { type: 'copy.lost' });
+    return takeTurns(kernel);
+  }
+  const task =
+    prepareRepeat(kernel, message, { to, at, traits: traitsOf(message), notice: undefined })
+    && deliverToAbsent(kernel, message, to);
+  if (task) kernel.run(task);
+}
+
+/** Delivers one of many copies. What is for the moment, and for a resource that waits for nothing, needs neither an
+ *  element of its own nor a place in the inbox; any other copy is a message like others.
+ *  @param message has no `to`, and needs no children where `whole` gives them
+ *  @param write writes it for an address */
+export function deliverCopy(
+  kernel: Kernel,
+  message: Element,
+  to: Jid,
+  write: (to: string) => string,
+  whole = (): Element => message,
+): Task | undefined {
+  const session = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
+  if (session === undefined || !isReady(session, message))
+    return deliverMessage(kernel, readdressed(whole(), { to: to.full ?? to.bare }), to);
+  const { account, isDetached, push } = session;
+  const kind = kindOf(message);
+  const settled = (isReceived: boolean): void =>
+    settle(kernel, message, to, isReceived ? deliveredTo(session, kind) : lostOn(kernel, session, message));
+  if (isDetached && kernel.extensions.hasMessageHooks) kernel.extensions.hasReached(account.jid, whole(), session);
+  const mayWake = push !== undefined && message.attrs.type !== 'headline';
+  const notice = mayWake
+    ? kernel.push?.reached(account.jid, whole(), { routes: [session], isForAll: false })
+    : undefined;
+  put(kernel, session, tracked(session, notice, parcelAs(kind, write(session.jid), kernel.onFate && settled)));
+  return undefined;
+}
+
+const isReady = ({ account, isDraining, isHeldBack }: Resource, message: Element): boolean =>
+  !isDraining
+  && !isHeldBack
+  && account.privacy === undefined
+  && !account.inbox.mayHaveStored
+  && (account.inbox.waiting.isEmpty || !account.inbox.isBehind(sendersOf(message)))
+  && (message.attrs.type === 'groupchat' || !isPrivate(message));
+
+/** Hands a message over to whoever answers for another domain. One that goes to another server has its fate when it
+ *  goes out (federation/), and one for a room or for an account of another home has it there. */
+export function forwardMessage(kernel: Kernel, message: Element, to: Jid): Task | undefined {
+  const service = kernel.services.get(to.domain);
+  if (service !== undefined && service.reportsFates !== true) {
+    settle(kernel, message, to, { fate: 'routed', reason: { code: 'to-service', domain: to.domain } });
+  }
+  return route(kernel, message, to);
+}
+
+/** The parcel of an error that is written straight to the sender of a stanza. It enters the inbox if it must be kept
+ *  (returned.ts): a client that never reads it may still learn from a failed resumption that the stanza was handled. */
+export function parcelOfError(kernel: Kernel, sender: Resource, error: Element): Parcel {
+  const parcel = parcelOf(error);
+  const to = sender.outbox !== undefined && isSigned(kernel, error) ? parseJid(sender.jid) : undefined;
+  if (to === undefined) return parcel;
+  ensureSender(kernel, error);
+  const entry = admit(kernel, error, to);
+  if (entry === undefined) return parcel;
+  entry.xml = serialize(error);
+  entry.about = aboutOf(kernel, error, to);
+  return addCopy(kernel, entry, sender, parcel, false);
+}
+
+/** Decides about a message once the account's privacy lists are at hand, and bounces it if they can't be loaded. */
+export function* whenScreenable(kernel: Kernel, message: Element, to: Jid, goOn: () => Task | undefined): Task {
+  const account = yield* unlessFailed(acquireInOrder(kernel, to.bare));
+  if (account === undefined) return bounceUnstored(kernel, message, to);
+  try {
+    yield* goOn() ?? [];
+  } finally {
+    release(kernel, account);
+  }
+}
+
+function* acquireInOrder(kernel: Kernel, jid: BareJid): Task<Account> {
+  // With a load for each message, a later load would find the work done and overtake an earlier one.
+  yield* kernel.until((done, failed) => {
+    const waiting = kernel.screening.get(jid) ?? [];
+    if (waiting.push((isLoaded) => (isLoaded ? done() : failed())) > 1) return;
+    const goOn = (isLoaded: boolean): void => {
+      kernel.screening.delete(jid);
+      for (const each of waiting) each(isLoaded);
+    };
+    kernel.screening.set(jid, waiting);
+    kernel.run(
+      acquire(kernel, jid),
+      (account) => {
+        goOn(true);
+        release(kernel, account);
+      },
+      () => goOn(false),
+    );
+  });
+  return yield* acquire(kernel, jid);
+}

@@ -1,0 +1,62 @@
+/** Which sessions get a message of an inbox: at first, and when the sessions change. It only asks, and changes nothing.
+ *  Spec: RFC 6121 §8.5.2.1.1, XEP-0198 §5; decisions 0036, 0045. Not here: whether any session does (reach.ts), the
+ *  ranks of presence (machines/which.ts). @module */
+import { parse } from 'ltx';
+import type { MessageType, NonEmpty } from '../../../machines/vocabulary.ts';
+import { which } from '../../../machines/which.ts';
+import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
+import { admits } from '../privacy/filter.ts';
+import type { Entry, Resource } from '../state/resources.ts';
+
+/** Chooses among eligible sessions by presence. A stalled one counts as detached. */
+export function choose(type: MessageType, eligible: NonEmpty<Resource>): readonly Resource[] {
+  const chosen = which(type, eligible);
+  if (eligible.length === 1 || !chosen.every(({ isAway }) => isAway)) return chosen;
+  const [first, ...rest] = eligible.filter(({ isAway }) => !isAway);
+  return first === undefined ? chosen : [...chosen, ...which(type, [first, ...rest])];
+}
+
+/** Whether a message waits for a chosen session. One that is away may stay held back for days, and is waited for only
+ *  while no other client could go on. */
+export const isWaitedFor = (session: Resource): boolean =>
+  session.isHeldBack && !(session.isAway && [...session.account.resources.values()].some(({ isAway }) => !isAway));
+
+/** Whether a session has no copy of a message, and has received none. */
+export const lacks = (session: Resource, entry: Entry): boolean =>
+  [entry, ...entry.siblings].every(
+    ({ copies, receivers }) =>
+      copies.every(({ route }) => route !== session) && !receivers.includes(session.resourcepart),
+  );
+
+/** The further sessions that are to get a message of which others have copies. */
+export function takersOf(host: ChoiceHost, entry: Entry): readonly Resource[] {
+  const { account, copies, position, neededBy } = entry;
+  // Outside its socket, the copy of a session that is ending is about to be received or lost.
+  const isEnding = copies.some(({ route, sequence }) => route.isDraining && sequence === undefined);
+  if (copies.length === 0 || neededBy === 'nobody' || isEnding) return [];
+  if (!entry.traits.isStorable && entry.archived === undefined) return [];
+  // While a client that reads has a copy, the message is not worth coming behind later ones.
+  const isStranded = copies.every(({ route }) => route.isAway || route.isHeldBack || route.isDraining);
+  const isInTime = ({ cursor }: Resource): boolean =>
+    isStranded || neededBy !== 'any-client' || (position > account.inbox.lastStored && !cursor.hasPassed(position));
+  return candidatesFor(host, entry).filter((route) => !route.isDetached && isInTime(route) && lacks(route, entry));
+}
+
+/** The sessions that the address of a message leads to now. */
+function candidatesFor(host: ChoiceHost, entry: Entry): readonly Resource[] {
+  const { account, copies, position, to, traits, archived } = entry;
+  const message = account.privacy && parse(entry.xml);
+  const open = [...account.resources.values()].filter(
+    (route) => !route.isDraining && (message === undefined || admits(host, route, message)),
+  );
+  const named = open.find(({ jid }) => jid === to.full);
+  // A stalled session is still connected, and keeps what names it (RFC 6121 §8.5.3.1).
+  if (named?.isDetached === false) return [named];
+  // Other messages would go to no other session if theirs ended (RFC 6121 §8.5.3.2.1).
+  const isForAny = to.resource === undefined || traits.routingType === 'chat' || archived !== undefined;
+  const [first, ...rest] = isForAny ? open.filter(({ hasOptedOut }) => !hasOptedOut) : [];
+  const chosen = first === undefined ? [] : choose('chat', [first, ...rest]);
+  if (named === undefined || !copies.some(({ route }) => route === named)) return chosen;
+  // A short loss of the network must not hand a conversation to a device that was there all along.
+  return chosen.filter(({ cursor }) => cursor.hasJoinedAfter(position));
+}

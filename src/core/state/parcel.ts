@@ -1,0 +1,87 @@
+/** The record of a stanza on its way to one session: data. The same object waits in the backlog, among the deferred
+ *  stanzas, and in the outbox or the socket's queue. Spec: XEP-0198 §4; decision 0045. @module */
+import type { Element } from 'ltx';
+import type { MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
+import type { StanzaKind } from '../stanzas/kind.ts';
+import { kindOf } from '../stanzas/kind.ts';
+import { serialize } from '../xml/writer.ts';
+
+/** Told once whether a stanza has been acknowledged, where the client does that, or else written. */
+export type Receipt = (isReceived: boolean) => void;
+
+/** What observers know a message by, beside its recipient. */
+export interface MessageHead {
+  readonly type: MessageType;
+  readonly id: string | undefined;
+  readonly from: string | undefined;
+}
+
+/** What a fate says of its message. */
+export interface About extends MessageHead {
+  readonly archived?: string;
+  readonly copies?: readonly string[];
+  readonly condition?: StanzaErrorCondition;
+}
+
+/** One message that is worth a notification. It goes along when the message is decided about again, so that no device
+ *  is notified of it twice. */
+export interface Notice {
+  /** Its message, for observers; absent for a request, and for the end of a session. */
+  readonly message?: MessageHead & { readonly to: string };
+  readonly isCall: boolean;
+  /** There is nothing for a person to read: only the app has to act. */
+  readonly isSilent: boolean;
+  /** Who has sent it, and how it begins; only where push services may learn that. */
+  readonly sender: string | undefined;
+  readonly text: string | undefined;
+  /** The devices that have acknowledged it or been notified, by name. */
+  readonly settled: Set<string>;
+}
+
+/** Who still needs a message of an inbox. */
+export type Need =
+  /** No client has received it. */
+  | 'any-client'
+  /** Only clients without available presence have (DESIGN D10). */
+  | 'available-client'
+  /** Only ended sessions have copies, so the store may yet get it. */
+  | 'next-session'
+  | 'nobody';
+
+/** What is known of a message of an inbox from its acceptance on. */
+export interface MessageTraits {
+  /** It would wait for a user who is away. */
+  readonly isStorable: boolean;
+  /** It goes to no other session when its own ends (XEP-0198 §5). */
+  readonly isForTheMoment: boolean;
+  readonly routingType: MessageType;
+}
+
+/** A message of an inbox, as the queues of a session see it. */
+export interface OwedMessage {
+  readonly xml: string;
+  readonly notice: Notice | undefined;
+  readonly neededBy: Need;
+}
+
+export interface Parcel {
+  xml: string;
+  readonly kind: StanzaKind;
+  /** Nothing more is done about a stanza without one. */
+  receipt: Receipt | undefined;
+  /** The message of which it is a copy. */
+  readonly entry?: OwedMessage;
+  /** Its number in the socket's queue, from its write until it is confirmed or lost. */
+  sequence?: number | undefined;
+  /** Those who wait for the acknowledgement of all that was written up to it. */
+  waiters?: Receipt[];
+  /** The client has answered a ping that came behind it. */
+  isRead?: true;
+}
+
+/** The parcel of an element. */
+export const parcelOf = (stanza: Element, receipt?: Receipt): Parcel =>
+  parcelAs(kindOf(stanza), serialize(stanza), receipt);
+
+/** The parcel of a stanza that is written already. */
+export const parcelAs = (kind: StanzaKind, xml: string, receipt?: Receipt): Parcel => ({ xml, kind, receipt });

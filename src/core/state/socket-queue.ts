@@ -1,0 +1,74 @@
+/** The messages that were written to a client without acknowledgements, until its transport confirms them: data.
+ *  Spec: RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (messages/receipts.ts). @module */
+import type { StreamId } from '../input.ts';
+import type { Parcel } from './parcel.ts';
+
+export class SocketQueue {
+  readonly stream: StreamId;
+  /** The transport reports its count by itself (`stream.confirmed`). Any other has to be asked. */
+  readonly confirms: boolean;
+  /** The core has asked for the count, and has no answer yet. */
+  isAsked = false;
+  readonly #parcels: Parcel[] = [];
+  #length = 0;
+  #written = 0;
+  #overdue = 0;
+  #isBlocked = false;
+
+  constructor(stream: StreamId, confirms: boolean) {
+    this.stream = stream;
+    this.confirms = confirms;
+  }
+
+  /** Those that are unconfirmed, oldest first. */
+  get parcels(): readonly Parcel[] {
+    return this.#parcels;
+  }
+
+  /** Their characters. */
+  get length(): number {
+    return this.#length;
+  }
+
+  /** How many messages were written in all. */
+  get written(): number {
+    return this.#written;
+  }
+
+  /** The transport can't get rid of a message that was written before another client came. */
+  get isStalled(): boolean {
+    return this.#isBlocked && (this.#parcels[0]?.sequence ?? Infinity) <= this.#overdue;
+  }
+
+  /** Numbers a message that is being written. */
+  push(parcel: Parcel): void {
+    this.#written += 1;
+    this.attach(parcel);
+  }
+
+  /** Has a parcel share the outcome of the last write, without being written. */
+  attach(parcel: Parcel): void {
+    parcel.sequence = this.#written;
+    this.#parcels.push(parcel);
+    this.#length += parcel.xml.length;
+  }
+
+  /** Another client of the account has come. */
+  markOverdue(): void {
+    this.#overdue = this.#written;
+  }
+
+  /** The client doesn't take the oldest message. That holds until the next confirmation. */
+  markBlocked(): void {
+    this.#isBlocked = this.#parcels.length > 0;
+  }
+
+  /** Takes out the parcels up to a number. */
+  take(upTo: number): readonly Parcel[] {
+    const end = this.#parcels.findIndex(({ sequence = 0 }) => sequence > upTo);
+    const taken = this.#parcels.splice(0, end === -1 ? Infinity : end);
+    for (const { xml } of taken) this.#length -= xml.length;
+    this.#isBlocked = false;
+    return taken;
+  }
+}

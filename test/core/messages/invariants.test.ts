@@ -1,0 +1,57 @@
+/** Each of the five invariants of an inbox is asserted (state/inbox.ts). @module */
+import { parse } from 'ltx';
+import { beforeEach, expect, test } from 'vitest';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Kernel } from '../../../src/core/kernel/kernel.ts';
+import { wait } from '../../../src/core/messages/deliver.ts';
+import { admit, advanceEntry } from '../../../src/core/messages/entries.ts';
+import { addCopy, sendCopies } from '../../../src/core/messages/receipts.ts';
+import { parseJid } from '../../../src/core/stanzas/jid.ts';
+import { parcelOf } from '../../../src/core/state/parcel.ts';
+import type { Entry, Resource } from '../../../src/core/state/resources.ts';
+import { InProcess } from '../../world/in-process.ts';
+
+const juliet = 'juliet@localhost' as BareJid;
+const message = parse('<message from="romeo@localhost/orchard" type="chat"><body>x</body></message>');
+
+let host: Kernel;
+let phone: Resource;
+beforeEach(async () => {
+  const service = (given: unknown) => {
+    host = given as Kernel;
+    return { domain: 'probe.localhost', receive() {} };
+  };
+  const world = new InProcess({ features: [{ name: 'probe', service }] });
+  await world.account('juliet');
+  await world.connect('juliet', 'phone');
+  phone = host.accounts.get(juliet)!.resources.get('phone')!;
+});
+
+const enter = (position?: number) => admit(host, message, parseJid(juliet)!, { position })!;
+const copy = (entry: Entry) => addCopy(host, entry, phone, parcelOf(message), false);
+
+test('1: no message enters between two others', () => {
+  expect(() => enter(0.5)).toThrow('position');
+});
+
+test('2: a message leaves once', () => {
+  const entry = enter();
+  advanceEntry(host, entry, { type: 'message.refused' });
+  expect(() => copy(entry)).toThrow('leaves its inbox once');
+});
+
+test('3: a session has one copy', () => {
+  const { entry } = copy(enter());
+  expect(() => copy(entry)).toThrow('one copy');
+});
+
+test('4: no message is sent or stored while an earlier one of its sender waits', () => {
+  wait(host, enter(), message);
+  expect(() => copy(enter())).toThrow('sent in order');
+  expect(() => advanceEntry(host, enter(), { type: 'store.asked' })).toThrow('stored in order');
+});
+
+test('5: no copy overtakes a stored message', () => {
+  phone.account.inbox.noteStored();
+  expect(() => sendCopies(host, [copy(enter())])).toThrow('stored messages first');
+});

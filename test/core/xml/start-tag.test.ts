@@ -1,0 +1,13 @@
+/** A value or a text can't pass for a part of the start tag. @module */
+import { expect, test } from 'vitest';
+import { elementNameOf, elementTypeOf } from '../../../src/core/xml/start-tag.ts';
+
+test.each([
+  ['<presence id="1" type="unavailable"/>', 'presence', 'unavailable'],
+  [`<presence xmlns='jabber:client' type="unavailable"/>`, 'presence', 'unavailable'],
+  [`<presence id=" type='unavailable'"/>`, 'presence', undefined],
+  ['<message><body> type="error"</body><x type="form"/></message>', 'message', undefined],
+  ['</stream:stream>', '', undefined],
+])('%s', (xml, name, type) => {
+  expect([elementNameOf(xml), elementTypeOf(xml)]).toEqual([name, type]);
+});

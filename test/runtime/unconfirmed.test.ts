@@ -1,0 +1,137 @@
+/** A client without acknowledgements stops reading, and its user logs in again: what has not left the process comes at
+ *  once, and in order. The whole server runs over simulated sockets. Spec: RFC 6120 §10.1; decision 0045. @module */
+import { describe, expect, test } from 'vitest';
+import { JULIET } from '../../properties/models/cast.ts';
+import { ModelRun } from '../../properties/models/run.ts';
+import { Stage } from '../../properties/models/stage.ts';
+import type { Session } from '../../properties/simulator/client/session.ts';
+import type { Profile, Settings } from '../../properties/simulator/generator/settings.ts';
+
+const OLD = `${JULIET}/old`;
+
+class Scene extends Stage {
+  readonly sent: string[] = [];
+
+  /** Juliet logs in, and then closes her tab or stops reading behind a full socket. */
+  async stalled(transport: Profile['transport'], presence = 0): Promise<Session> {
+    await this.logIn(2);
+    const old = await this.logIn(OLD, { transport, presence });
+    if (transport === 'bosh') old.stream.cut('reset');
+    else this.stall(old, 5_000);
+    await this.settle();
+    return old;
+  }
+
+  /** Twenty of these are more than may wait in a connection, so the core holds the rest back. */
+  async chat(to: string, count: number, hint = ''): Promise<void> {
+    for (let n = 0; n < count; n += 1)
+      this.sent.push(this.write(to, 'chat', `<body>${'x'.repeat(4_000)}</body>${hint}`));
+    await this.settle();
+  }
+
+  idsOf(session: Session): (string | undefined)[] {
+    return this.stanzas(session, 'message').map(({ attrs }) => attrs.id);
+  }
+}
+
+/** Each step takes a second, so no deadline of a connection runs out. */
+async function play(acts: (scene: Scene) => Promise<void>, config: Settings['config'] = {}): Promise<void> {
+  const run = new ModelRun(1);
+  try {
+    await acts(await new Scene(run, 1_000).start({ bufferBytes: 4_096, config: { 'bosh.enabled': true, ...config } }));
+  } finally {
+    await run.end();
+  }
+}
+
+describe.each(['tls', 'websocket', 'bosh'] as const)('over %s', (transport) => {
+  test.each([
+    { what: 'one message', count: 1 },
+    { what: 'a backlog' },
+    { what: 'messages for a higher priority', priority: 5 },
+    { what: 'a backlog without sending presence', presence: null },
+    { what: 'a backlog under the same resource', name: 'old' },
+    { what: 'messages for its own full JID, without presence', name: 'old', to: OLD, presence: null },
+  ])('a new client gets $what', ({ count = 20, to = JULIET, priority, presence = 0, name = 'new' }) =>
+    play(async (scene) => {
+      await scene.stalled(transport, priority);
+      await scene.chat(to, count);
+      await scene.chat(to, 2);
+      const next = await scene.logIn(`${JULIET}/${name}`, { transport, presence });
+      const atLogin = scene.idsOf(next);
+      if (presence !== null) expect(atLogin).toEqual(scene.sent);
+      await scene.chat(to, 1);
+      await scene.chat(JULIET, 1);
+      expect([...atLogin, ...scene.idsOf(next)]).toEqual(scene.sent);
+      await scene.world.loop.pass(200_000);
+      expect([scene.idsOf(next), scene.census.held]).toEqual([[], 0]);
+    }),
+  );
+
+  test('messages for the old full JID wait until its session ends, and hold up no others', () =>
+    play(async (scene) => {
+      await scene.stalled(transport);
+      await scene.chat(OLD, 20);
+      await scene.chat(OLD, 2);
+      const next = await scene.logIn(`${JULIET}/new`, { transport, presence: 0 });
+      await scene.chat(JULIET, 1);
+      expect(scene.idsOf(next)).toEqual(scene.sent.slice(-1));
+      await scene.world.loop.pass(200_000);
+      expect(scene.idsOf(next)).toEqual(scene.sent.slice(0, -1));
+    }));
+});
+
+test('a BOSH client that vanishes without closing its request holds nothing either', () =>
+  play(async (scene) => {
+    await scene.logIn(2);
+    (await scene.logIn(OLD, { transport: 'bosh', presence: 5 })).stream.cut('silence');
+    await scene.chat(JULIET, 1);
+    expect(scene.idsOf(await scene.logIn(`${JULIET}/new`, { presence: 0 }))).toEqual(scene.sent);
+  }));
+
+describe('behind the socket of an ended session', () => {
+  async function end(scene: Scene): Promise<Session> {
+    const old = await scene.stalled('tls');
+    await scene.chat(JULIET, 2);
+    await scene.act('she closes her stream', () => old.stream.close());
+    await scene.chat(JULIET, 2);
+    return old;
+  }
+  const atNextLogin = async (scene: Scene) => scene.idsOf(await scene.logIn(`${JULIET}/new`, { presence: 0 }));
+
+  test('later messages wait, and a new client gets all in order', () =>
+    play(async (scene) => {
+      await end(scene);
+      expect(await atNextLogin(scene)).toEqual(scene.sent);
+    }));
+
+  test('all are stored in order when the socket dies', () =>
+    play(async (scene) => {
+      await scene.leave(await end(scene), 'cut');
+      expect(await scene.storedCount(JULIET)).toBe(4);
+      expect(await atNextLogin(scene)).toEqual(scene.sent);
+    }));
+
+  test('none comes twice when the client reads on', () =>
+    play(async (scene) => {
+      const old = await end(scene);
+      await scene.act('she reads on', () => scene.readOn(old));
+      expect([...scene.idsOf(old), ...(await atNextLogin(scene))]).toEqual(scene.sent);
+    }));
+
+  test.each([
+    { why: 'a crash would lose a message', hint: '<no-permanent-store xmlns="urn:xmpp:hints"/>', limit: 100 },
+    { why: 'more than offline.limit wait', hint: '', limit: 4 },
+  ])('nothing waits any longer once $why', ({ hint, limit }) =>
+    play(
+      async (scene) => {
+        await end(scene);
+        expect(await scene.storedCount(JULIET)).toBe(0);
+        await scene.chat(JULIET, 1, hint);
+        expect(await scene.storedCount(JULIET)).toBe(3);
+        expect(await atNextLogin(scene)).toEqual(['m3', 'm4', 'm5', 'm1', 'm2']);
+      },
+      { 'offline.limit': limit },
+    ),
+  );
+});
