@@ -8,6 +8,12 @@ const hint = (name: string): string => `<${name} xmlns="${NS.hints}"/>`;
 const lasting = { wakes: false, isStored: true, isArchived: true, isCopied: true };
 const passing = { wakes: false, isStored: false, isArchived: false, isCopied: true };
 
+/** What a search of serialized stanzas would take for markup. */
+export const quotedMarkup = {
+  id: ` ${NS.delay} ${NS.archive} type='error'`,
+  body: `${NS.delay} ${NS.archive} ${NS.chatStates} type="groupchat" Offline Storage `,
+};
+
 /** The contents of messages. `isStored`: it waits for an absent user (XEP-0160 §3, XEP-0334). `isArchived`: XEP-0313
  *  §6.1.1. `isCopied`: XEP-0280 §6.1. `wakes`: a person would want a notification of it. */
 export const contents = {

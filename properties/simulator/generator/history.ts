@@ -137,6 +137,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
     })
     .map(withTelephones)
     .map(withDiscreetPush)
+    .map(withQuotedMarkup)
     .map(withSavedSessions)
     .map(withFewPages)
     .map(withBosh);
@@ -162,6 +163,11 @@ function withTelephones({ settings: drawn, acts }: History): History {
 /** Only in one history of five, since a notification without a text doesn't name its cause. */
 function withDiscreetPush({ settings: drawn, acts }: History): History {
   return { settings: drawn.seed % 5 === 0 ? { ...drawn, isPushDiscreet: true } : drawn, acts };
+}
+
+/** Only in three histories of eleven, since such ids make a dialogue hard to read. */
+function withQuotedMarkup({ settings: drawn, acts }: History): History {
+  return { settings: drawn.seed % 11 < 3 ? { ...drawn, quotesMarkup: true } : drawn, acts };
 }
 
 /** A third of the histories with a restart save their sessions: a key that is drawn by itself would seldom meet one. */

@@ -41,6 +41,8 @@ export interface Settings extends LineOptions, DiskOptions {
   /** The subscriptions at the beginning. `any`: each roster has its own idea of each contact, as after a loss. */
   readonly contacts: 'none' | 'both' | 'any';
   readonly timerLatenessMs: number;
+  /** The ids and bodies of messages quote namespaces and attributes, which must change nothing. */
+  readonly quotesMarkup?: boolean;
   /** How servers know each other: by certificates, by dialback, or differently each time. */
   readonly links: 'certified' | 'dialback' | 'mixed';
   /** Push is as most have it: the service learns neither sender nor text, and wants a secret with each request. */

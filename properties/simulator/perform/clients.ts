@@ -5,7 +5,7 @@ import type { Device } from '../client/device.ts';
 import { FOREIGN_DOMAIN, ForeignServer, manners } from '../client/foreign-server.ts';
 import { Granted, OWN_DOMAIN, endings, stages } from '../client/scripted-peers.ts';
 import type { Message, Session } from '../client/session.ts';
-import { contents, ping, requests, roomCommands } from '../client/stanzas.ts';
+import { contents, ping, quotedMarkup, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content } from '../client/stanzas.ts';
 import { StreamEnded } from '../client/stream.ts';
 import { siteOf } from '../failures.ts';
@@ -37,21 +37,23 @@ function change(world: World, by: number, act: (session: Session) => void): void
   });
 }
 
-/** @param id names the act that sends it, so that it is the same in a history with other presence */
+/** @param name that of the act that sends it, so that its `id` is the same in a history with other presence */
 export function messageOf(
   world: World,
-  id: string,
+  name: string,
   from: Session,
   to: string,
   type: string,
   content: Content = 'text',
 ): Message {
   const target = !to.includes('@rooms.') ? 'account' : to.includes('/') ? 'occupant' : 'room';
+  const quoted = world.settings.quotesMarkup === true ? quotedMarkup : { id: '', body: '' };
+  const id = name + quoted.id;
   // A client may name itself (RFC 6120 §8.1.2.1).
-  const sender = id.endsWith('7') ? ` from="${from.account}"` : '';
+  const sender = name.endsWith('7') ? ` from="${from.account}"` : '';
   // A push notification repeats the text, and so names its message.
-  const children = contents[content].xml.replace('<body>', `<body>${id} `);
-  const hasOriginId = siteOf(to) !== siteOf(from.account) && /[02468]$/.test(id);
+  const children = contents[content].xml.replace('<body>', `<body>${id} ${quoted.body}`);
+  const hasOriginId = siteOf(to) !== siteOf(from.account) && /[02468]$/.test(name);
   const originId = hasOriginId ? `<origin-id xmlns="${NS.stanzaIds}" id="${id}"/>` : '';
   const xml = `<message${sender} to="${to}" type="${type}" id="${id}">${children}${originId}</message>`;
   return { id, to, type, content, target, hasOriginId, xml, from, sentAt: world.loop.now };

@@ -6,7 +6,7 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Custody } from '../../specification/custody.ts';
 import type { Message, Session } from '../client/session.ts';
-import { contents } from '../client/stanzas.ts';
+import { contents, quotedMarkup } from '../client/stanzas.ts';
 import { EPOCH } from '../environment/server.ts';
 import { DISTURBING, siteOf } from '../failures.ts';
 import type { Fault } from '../obligations.ts';
@@ -25,9 +25,10 @@ const payloads = new Map(
 
 function alterationOf({ id, from, to, type, content, target }: Message, reading: Reading): Fault {
   const { message: read, session, how } = reading;
+  const prefix = `${id} ${id.endsWith(quotedMarkup.id) ? quotedMarkup.body : ''}`;
   const lacking = payloads.get(content)?.find((sent) => {
     const same = read.getChildren(sent.name, sent.attrs.xmlns);
-    return same.length !== 1 || same[0]?.getText().replace(`${id} `, '') !== sent.getText();
+    return same.length !== 1 || same[0]?.getText().replace(prefix, '') !== sent.getText();
   });
   if (lacking !== undefined) return `without its one <${lacking.name}/>`;
   const { from: sender = '', to: recipient = '', type: readType = 'normal' } = read.attrs;
