@@ -39,9 +39,10 @@ export class ServerList {
   /** Adds an item, or replaces the one with its id. */
   async write(item: Omit<ItemRecord, 'publisher'>): Promise<void> {
     const target = { ...this.#place, most: this.#most };
+    const record = { options: { access_model: ['whitelist'] } };
     // The store keeps the order of both, and one that closes finishes what it was asked for.
     await Promise.all([
-      this.#store.perform({ op: 'node.write', ...target, record: { options: { access_model: ['whitelist'] } } }),
+      this.#store.perform({ op: 'node.write', ...target, record, most: unbounded }),
       this.#store.perform({ op: 'item.write', ...target, item: { ...item, publisher: target.owner } }),
     ]);
   }
