@@ -43,6 +43,8 @@ const secured =
     await answering(...answers)(new TLSSocket(socket, { isServer: true, ...options }).on('error', () => {}));
   };
 const good = trusted.issue(['mantua.test']);
+const dialbackError = (condition: string): Script =>
+  secured(good, features(), result('error', `<error><${condition} xmlns='urn:x'/></error>`));
 const strict = { dialback: false };
 
 test.each<[string, string, Script | undefined, object?]>([
@@ -66,12 +68,11 @@ test.each<[string, string, Script | undefined, object?]>([
   ['certificate-name', 'for another name', secured(trusted.issue(['padua.test']), features()), strict],
   ['own-certificate-refused', 'does not accept', secured(good, features(external), `<failure xmlns='${NS.sasl}'/>`)],
   ['dialback-refused', 'refused the dialback key', secured(good, features(), result('invalid'))],
-  [
-    'dialback-failed',
-    'check the dialback key (remote-server-not-found)',
-    secured(good, features(), result('error', "<error><remote-server-not-found xmlns='urn:x'/></error>")),
-  ],
-])('%s', async (cause, words, script, s2s = {}) => {
+  ['dialback-failed', 'check the dialback key (remote-server-not-found)', dialbackError('remote-server-not-found')],
+  ['dialback-failed', 'does not allow links', dialbackError('not-allowed')],
+  ['dialback-failed', 'with an error (resource-constraint)', dialbackError('resource-constraint')],
+  ['own-certificate-refused', 'dialback is not available (not-authorized)', dialbackError('not-authorized')],
+])('%s: %s', async (cause, words, script, s2s = {}) => {
   const sockets: Socket[] = [];
   const peer = createServer((socket) => {
     sockets.push(socket.on('error', () => {}));

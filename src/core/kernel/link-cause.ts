@@ -15,12 +15,24 @@ const sentences = {
   'certificate-name': 'its certificate is for another name',
   'own-certificate-refused': 'it does not accept the certificate of this server, and dialback is not available',
   'dialback-refused': 'it has refused the dialback key of this server',
-  'dialback-failed': 'it could not reach this server to check the dialback key',
+  'dialback-failed': 'it has answered the dialback key of this server with an error',
   'stream-error': 'it has ended the stream with an error',
   closed: 'it has closed the connection before the link was up',
   silent: 'it has stopped answering before the link was up',
   stopping: 'this server is stopping',
 };
+
+const unreached = 'it could not reach this server to check the dialback key';
+
+/** What `dialback-failed` means, by its condition (XEP-0220 §2.5). */
+const dialbackErrors: ReadonlyMap<string | undefined, string> = new Map([
+  ['remote-connection-failed', unreached],
+  ['remote-server-not-found', unreached],
+  ['remote-server-timeout', unreached],
+  ['item-not-found', 'the server at its address does not serve this domain'],
+  ['not-allowed', 'it does not allow links from this server'],
+  ['forbidden', sentences['dialback-refused']],
+]);
 
 /** Why a link failed. Later releases may add codes. */
 export interface LinkCause {
@@ -30,5 +42,7 @@ export interface LinkCause {
 }
 
 /** The whole sentence, such as "No link to example.org: its certificate has expired." */
-export const linkFailureText = (domain: string, { code, condition }: LinkCause): string =>
-  `No link to ${domain}: ${sentences[code]}${condition === undefined ? '' : ` (${condition})`}.`;
+export function linkFailureText(domain: string, { code, condition }: LinkCause): string {
+  const sentence = (code === 'dialback-failed' ? dialbackErrors.get(condition) : undefined) ?? sentences[code];
+  return `No link to ${domain}: ${sentence}${condition === undefined ? '' : ` (${condition})`}.`;
+}

@@ -15,6 +15,15 @@ function conditionIn(error: Element | undefined): Pick<LinkCause, 'condition'> {
   return name !== undefined && /^[a-z-]{1,32}$/.test(name) ? { condition: name } : {};
 }
 
+/** The conditions of a server that wants a certificate in place of a key (XEP-0220 §2.5), or knows no dialback. */
+const withoutDialback: readonly (string | undefined)[] = ['not-authorized', 'feature-not-implemented'];
+
+function dialbackCause(result: Element): LinkCause {
+  const error = conditionIn(result.getChild('error'));
+  if (result.attrs.type === 'invalid') return { code: 'dialback-refused', ...error };
+  return { code: withoutDialback.includes(error.condition) ? 'own-certificate-refused' : 'dialback-failed', ...error };
+}
+
 /** Of one stream that this server has opened. */
 export class Diagnosis {
   readonly #federation: FederationConfig;
@@ -45,8 +54,7 @@ export class Diagnosis {
     if (xmlns === NS.tls) this.#isSecuring = true;
     if (isStreamError(element)) this.#known ??= { code: 'stream-error', ...conditionIn(element) };
     if (xmlns === NS.dialback && element.name === 'result' && type !== 'valid') {
-      const error = element.getChild('error');
-      this.#known ??= { code: type === 'invalid' ? 'dialback-refused' : 'dialback-failed', ...conditionIn(error) };
+      this.#known ??= dialbackCause(element);
     }
   }
 
