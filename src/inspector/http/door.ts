@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { ServerResponse, STATUS_CODES } from '../../node-http.ts';
 import type { Feed } from './feed.ts';
-import { isNear, isOfOneHost, isOwn, safeHeaders } from './gate.ts';
+import { forwardingPage, isNear, isOfOneHost, isOwn, safeHeaders } from './gate.ts';
 import type { Gate } from './gate.ts';
 import { eventLine, webSocketLine } from './line.ts';
 import { isLoopback } from './loopback.ts';
@@ -145,7 +145,9 @@ export class Door {
   #exchange(request: IncomingMessage, response: ServerResponse, token: string): void {
     const cookie = this.#gate.cookieFor(token, portOf(request), this.#path);
     if (cookie === undefined) return refuse(response, 401, 'This token is from an earlier start. Open the address that the server printed last.');
-    response.writeHead(303, { 'Set-Cookie': cookie, Location: this.#path }).end();
+    response.setHeader('Set-Cookie', cookie);
+    if (request.headers['sec-fetch-site'] !== 'cross-site') response.writeHead(303, { Location: this.#path }).end();
+    else response.writeHead(200, forwardingPage.headers).end(forwardingPage.body);
   }
 
   async #show({ pathname, searchParams }: URL, response: ServerResponse, isHead: boolean): Promise<void> {

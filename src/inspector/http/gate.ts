@@ -15,6 +15,19 @@ export const safeHeaders: Readonly<Record<string, string>> = {
   'Cache-Control': 'no-store',
 };
 
+const reload = 'location.replace("./" + location.hash)';
+const reloadHash = createHash('sha256').update(reload).digest('base64');
+
+/** Takes the place of the redirect after a click on another site's page. Firefox counts a redirect as part of that
+ *  site's request, and withholds the cookie; the request of this page is the inspector's own. */
+export const forwardingPage = {
+  headers: {
+    'Content-Type': 'text/html; charset=utf-8',
+    'Content-Security-Policy': `default-src 'none'; script-src 'sha256-${reloadHash}'; frame-ancestors 'none'`,
+  },
+  body: `<!doctype html><title>Waystate</title><script>${reload}</script><a href="./">Continue</a>\n`,
+};
+
 export class Gate {
   /** For the address that is printed. */
   readonly token = randomBytes(32).toString('base64url');

@@ -33,6 +33,13 @@ describe('inspector: who may look', () => {
     expect((await ask(address, { path: '/', headers: { cookie } })).status).toBe(200);
   });
 
+  test("a click on another site's page gets no redirect, after which Firefox would withhold the cookie", async () => {
+    const crossSite = { 'sec-fetch-site': 'cross-site' };
+    const { status, headers } = await ask(address, { path: `/${new URL(address).search}`, headers: crossSite });
+    expect([status, headers['set-cookie']]).toEqual([200, [expect.stringContaining('SameSite=Strict')]]);
+    expect((await ask(address, { path: '/?token=x', headers: crossSite })).status).toBe(401);
+  });
+
   test.each([
     ['nothing', {}], ['a cookie of another start', { cookie: `waystate-inspector-1=${'A'.repeat(43)}` }], ['an empty one', { cookie: '=; waystate-inspector=' }],
   ])('with %s there is nothing to see', async (_title, headers) => {
