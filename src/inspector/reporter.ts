@@ -4,6 +4,7 @@
 import type { AnyActorLogic, AnyActorRef, InspectionEvent } from 'xstate';
 import { transitionId } from '../machine-formats/model.ts';
 import { bounded } from './data/bounded.ts';
+import { SentEvents } from './data/sent-events.ts';
 import { definitionOf, fieldsOf, isMachine, outlineOf } from './own/definition.ts';
 
 /** Where a reporter connects. */
@@ -56,8 +57,8 @@ class Connection {
   readonly #actors = new Map<string, WeakRef<Actor>>();
   /** The transitions of the step that each actor is in. */
   readonly #transitions = new WeakMap<object, string[]>();
-  /** The session id of the actor that has sent an event. */
-  readonly #senders = new WeakMap<object, string | undefined>();
+  /** Each sender is named by its session id. */
+  readonly #sent = new SentEvents<string | undefined>();
   #socket: WebSocket;
   /** The messages of the time before the first attempt to connect has ended. */
   #early: string[] | undefined = [];
@@ -88,7 +89,7 @@ class Connection {
       if (this.#actors.size > this.#pruneAt) this.#prune();
       this.#send(() => announcementOf(actor));
     } else if (event.type === '@xstate.event') {
-      this.#senders.set(event.event, event.sourceRef?.sessionId);
+      this.#sent.add(actor, event.event, event.sourceRef?.sessionId);
       // XState reports no snapshot of a step that throws.
       queueMicrotask(() => harmless(() => statusOf(actor) === 'error' && this.#step(actor, event.event)));
     } else if (event.type === '@xstate.microstep') {
@@ -101,11 +102,13 @@ class Connection {
     if (!this.#actors.has(sessionId)) return;
     const transitions = isMachine(actor.logic) ? (this.#transitions.get(actor) ?? []) : undefined;
     this.#transitions.delete(actor);
+    const sent = this.#sent.take(actor, event);
     const step = () => ({
       type: '@xstate.snapshot',
       sessionId,
       event: bounded(event),
-      sourceId: this.#senders.get(event),
+      sourceId: sent?.sender,
+      order: sent?.order,
       snapshot: snapshotOf(actor),
       transitions,
     });

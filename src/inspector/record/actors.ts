@@ -6,6 +6,7 @@ import type { ActorRefLike, AnyActorLogic, AnyActorRef, InspectionEvent } from '
 import { catalogue } from '../../../machines/catalogue.ts';
 import { transitionId } from '../../machine-formats/model.ts';
 import { bounded, shortName } from '../data/bounded.ts';
+import { SentEvents } from '../data/sent-events.ts';
 import { statePath } from '../data/sheets.ts';
 import { definitionOf, isMachine, outlineOf } from '../own/definition.ts';
 import { Registry, tooManyMachines } from '../own/registry.ts';
@@ -57,8 +58,7 @@ export class Actors implements Source {
   #running = new WeakMap<ActorRefLike, Running>();
   /** The transitions of each actor's last step that took any. */
   #taken = new WeakMap<ActorRefLike, readonly string[]>();
-  /** The actor that has sent an event. */
-  readonly #senders = new WeakMap<object, Inner | undefined>();
+  readonly #sent = new SentEvents<Inner | undefined>();
   /** A machine can't change while its program runs, so none gives up its name. */
   readonly #registry = new Registry(() => true);
   /** The names that the registry gave, by the machine's config. */
@@ -159,7 +159,7 @@ export class Actors implements Source {
     const actor = event.actorRef as Inner;
     const running = this.#running.get(actor) ?? { path: pathOf(actor.getSnapshot()), effects: [], transitions: [] };
     this.#running.set(actor, running);
-    if (event.type === '@xstate.event') this.#senders.set(event.event, event.sourceRef as Inner | undefined);
+    if (event.type === '@xstate.event') this.#sent.add(actor, event.event, event.sourceRef as Inner | undefined);
     // Of a step that fails there is no word: what has come of the event is looked at when all of it is over.
     if (event.type === '@xstate.event') return queueMicrotask(() => harmless(() => this.#noteFailure(actor, event.event)));
     if (event.type === '@xstate.action') {
@@ -190,10 +190,10 @@ export class Actors implements Source {
     const to = pathOf(snapshot);
     const begins = event.type === 'xstate.init';
     const ignored = isMachine(actor.logic) && !hasMoved && !begins && to === path && (snapshot as { readonly status: string }).status === 'active';
-    const source = this.#senders.get(event);
+    const { sender, order } = this.#sent.take(actor, event) ?? {};
     const step = { event: bounded(event) as { type: string }, from: path, effects, ignored };
     const told = this.#told(this.#rootOf(actor), actor, to, snapshot);
-    return { ...told, step: { ...step, sender: source && this.#slotOf(source) } };
+    return { ...told, step: { ...step, sender: sender && this.#slotOf(sender), order } };
   }
 
   #told({ id, name }: Guest, actor: Inner, to: string, snapshot: unknown = actor.getSnapshot()): Told {

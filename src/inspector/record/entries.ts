@@ -50,7 +50,7 @@ export class Entries {
   }
 
   /** Keeps a step of a machine. */
-  keepStep(subject: Subject, part: string, { machine, event, from, to, effects, ignored, sender }: Step): void {
+  keepStep(subject: Subject, part: string, { machine, event, from, to, effects, ignored, sender, order }: Step): void {
     const hide = subject.kind === 'actor' ? withoutSecrets : redacted;
     this.#keep(subject, (n) => ({
       n,
@@ -62,6 +62,7 @@ export class Entries {
       to,
       ignored,
       ...(sender !== undefined && { sender }),
+      ...(order !== undefined && { order }),
       // Most events and effects have only a name, which needs no redaction.
       event: isBare(event) ? event : (hide(event, this.#redaction) as Transition['event']),
       effects: effects.every(isBare) ? effects : (hide(effects, this.#redaction) as Transition['effects']),

@@ -24,6 +24,8 @@ export interface Said {
   readonly snapshot?: unknown;
   /** The rest comes from `waystate/reporter` only. The machine's `id` and its `Outline`, as JSON text. */
   readonly outline?: unknown;
+  /** The place of the event among all that the program has sent. */
+  readonly order?: unknown;
   readonly isStarted?: unknown;
   /** The ids of the transitions that a step took. */
   readonly transitions?: unknown;

@@ -185,7 +185,7 @@ export class Reported implements Source {
     if (path !== notStarted && isLast(said.snapshot)) this.#end(program, sessionId, actor);
     // Without the transitions it is unknown whether an event that changed no state was ignored.
     const ignored = reported?.length === 0 && from === path && !actor.isOver;
-    const step = { event, from, effects: [], ignored, sender: program.senders.senderOf(sessionId, said) };
+    const step = { event, from, effects: [], ignored, ...program.senders.originOf(sessionId, said) };
     this.#tell?.(() => ({ ...this.#told(actor), ...(isStep && { step }) }));
   }
 

@@ -26,7 +26,7 @@ export interface Told {
   readonly part: string;
   readonly to: string;
   readonly isEnd: boolean;
-  readonly step?: Pick<TransitionEntry, 'event' | 'from' | 'effects' | 'ignored' | 'sender'>;
+  readonly step?: Pick<TransitionEntry, 'event' | 'from' | 'effects' | 'ignored' | 'sender' | 'order'>;
 }
 
 /** What the page is told of a guest that is open, since it knows nothing of it. */

@@ -23,6 +23,8 @@ export interface TransitionEntry {
   readonly ignored: boolean;
   /** Of an actor's step: the machine and part of the actor that has sent the event. */
   readonly sender?: string | undefined;
+  /** Of an actor's step: the place of its event among all that its program has sent. */
+  readonly order?: number | undefined;
 }
 
 /** A stanza of a session that somebody has opened, redacted. */

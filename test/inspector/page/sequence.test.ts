@@ -26,6 +26,18 @@ async function juliet(text: string): Promise<{ readonly arrows: readonly Arrow[]
 }
 
 describe('sequence: who tells whom', () => {
+  test.each([true, false])('an arrow to any machine has both of its lifelines (in a session: %s)', (isSession) => {
+    for (const { name: machine, transitions } of sheets.values()) {
+      const entries = transitions.map(({ event, source, effects }, n) => ({
+        n, turn: n, at: 0, machine, part: '', event: { type: event }, from: source, to: source, ignored: false,
+        effects: effects.map((type) => ({ type })), spec: [],
+      }));
+      const { arrows, lifelines } = arrowsOf(entries, { sheets, isSession });
+      const ends = [machine, ...arrows.flatMap(({ from, to }) => [from, to])];
+      expect(lifelines.map(({ id }) => id)).toEqual(expect.arrayContaining(ends));
+    }
+  });
+
   test('the end of a stream goes from machine to machine as the wires say (machines/wires.ts)', async () => {
     const { arrows, lifelines } = await juliet('juliet/balcony closes');
     const turn = arrows.findLast(({ text }) => text === 'stream.ended')?.turn;

@@ -25,6 +25,7 @@ import { openingOf, stanzaWords } from './stanza.js';
 /** @typedef {ReadonlyMap<string, MachineSheet>} Sheets */
 
 const always = ['stream', 'session', 'presence', 'route'];
+/** These come next, if they take part, and then any other machine. */
 const sometimes = ['farewell', 'roster', 'iq', 'directed-presence', 'delivery'];
 /** A head has little room. @type {Readonly<Record<string, string>>} */
 const shortNames = { 'directed-presence': 'directed' };
@@ -45,7 +46,6 @@ const byPeers = /^(room\.|roster\.changed|resource\.replaced|session\.replaced|i
 export function arrowsOf(entries, { sheets, name = '', isSession = true, messages = [] }) {
   /** @type {Arrow[]} */
   const arrows = [];
-  const machines = new Set(isSession ? always : []);
   let turn = -1;
   let isGiven = false;
   let orders = ordersOf(sheets);
@@ -62,7 +62,6 @@ export function arrowsOf(entries, { sheets, name = '', isSession = true, message
       continue;
     }
     const { n, at, machine, part, event } = entry;
-    machines.add(machine);
     const asked = orders.claim(machine, event.type);
     const from = asked ?? (byItself.test(event.type) ? machine : machine === 'stream' ? (byPeers.test(event.type) ? 'peers' : 'client') : byPeers.test(event.type) && !isGiven ? 'peers' : isSession ? 'stream' : 'peers');
     arrows.push({ n, turn, at, from, to: machine, ...stepArrow(entry, part) });
@@ -71,11 +70,11 @@ export function arrowsOf(entries, { sheets, name = '', isSession = true, message
       if (toPeers.has(effect.type)) arrows.push({ n: n + (index + 1) / 100, turn, at, from: machine, to: 'peers', text: effect.type, kind: 'effect', machine, detail: { facts: factsOf(paramsOf(effect)) } });
     }
   }
-  const known = isSession ? [...always, ...sometimes.filter((each) => machines.has(each))] : [...machines];
-  return {
-    lifelines: [...(isSession ? [{ id: 'client', name: 'client' }] : []), ...known.map((machine) => ({ id: machine, name: shortNames[machine] ?? machine, machine })), { id: 'peers', name: 'peers' }],
-    arrows,
-  };
+  const ends = new Set(arrows.flatMap(({ from, to }) => [from, to]));
+  const first = isSession ? ['client', ...always, ...sometimes.filter((each) => ends.has(each))] : [];
+  const lifelines = [...new Set([...first, ...ends])].filter((id) => id !== 'peers')
+    .map((id) => ({ id, name: shortNames[id] ?? id, ...(id !== 'client' && { machine: id }) }));
+  return { lifelines: [...lifelines, { id: 'peers', name: 'peers' }], arrows };
 }
 
 /** What machines have ordered of each other in one turn, and who has not been served yet.

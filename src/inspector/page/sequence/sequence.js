@@ -62,7 +62,7 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
   /** @param {Diagram} diagram */
   function show(diagram) {
     const kept = rows[current]?.arrow.n;
-    const last = rows.at(-1)?.arrow.n ?? -1;
+    const last = rows.reduce((highest, { arrow }) => Math.max(highest, arrow.n), -1);
     rows = rowsOf(diagram.arrows);
     unseen += isFollowing ? 0 : rows.filter(({ arrow }) => arrow.n > last).length;
     current = kept === undefined ? -1 : rows.findIndex(({ arrow }) => arrow.n === kept);
