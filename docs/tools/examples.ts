@@ -14,19 +14,27 @@ import { articleTrace } from './article.ts';
 
 const directory = join(import.meta.dirname, '..', '..', 'src', 'inspector', 'page', 'traces');
 
+/** The shortest way loses the room's welcome. This one is what users meet: the goodbye is lost. */
+const leavingARoom = [
+  'a1 connects', 'a1: available', 'a1: join 1', "room 1 takes a1's join", "server takes room 1's welcome to a1",
+  'a1: unavailable', "room 1 takes a1's unavailable", "server takes room 1's goodbye to a1",
+];
+
 /** Every example, by file name. */
 export async function examples(): Promise<ReadonlyMap<string, string>> {
   return new Map([
     ['article.jsonl', encodeTrace(await articleTrace())],
     ['openfire-no-route.jsonl', encodeTrace(controlTrace('openfire-route-on-initial-presence', 'A server that makes the route only when presence comes: a message to somebody who is connected is put away'))],
-    ['openfire-route-removed.jsonl', encodeTrace(controlTrace('openfire-4.6.0-route-removed-on-unavailable, in a room', 'A server that removes the route when presence goes: what the room says never arrives'))],
+    ['openfire-route-removed.jsonl', encodeTrace(controlTrace('openfire-4.6.0-route-removed-on-unavailable, in a room',
+      'A server that removes the route when presence goes: the goodbye of a remote room never arrives', leavingARoom))],
   ]);
 }
 
-/** The shortest way in which a wrong server is found out. */
-function controlTrace(name: string, title: string): Trace {
+/** A way in which a wrong server is found out; the shortest unless one is given. */
+function controlTrace(name: string, title: string, given?: readonly string[]): Trace {
   const control = negativeControls.find((each) => each.name === name);
-  const way = control && explore(new Composed(control.scope, control.variant), { until: control.refutes }).broken.get(control.refutes);
+  const way = given
+    ?? (control && explore(new Composed(control.scope, control.variant), { until: control.refutes }).broken.get(control.refutes));
   if (control === undefined || way === undefined) throw new Error(`${name} is no negative control, or is not refuted any more`);
   const trace = traceOf(composedCheck, control.name, way, { variant: name, broken: control.refutes });
   return { ...trace, header: { ...trace.header, title } };

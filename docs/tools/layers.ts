@@ -35,7 +35,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/cluster/network', 'src/cluster/node', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/judges', 'src/core', 'machines'],
   ['src/monitors', 'src/judges', 'src/core', 'machines'],
-  ['src/inspector', 'src/core', 'src/cluster/node/admin-queries.ts', 'src/cluster/node/status.ts',
+  ['src/inspector', 'src/core', 'src/judges', 'src/cluster/node/admin-queries.ts', 'src/cluster/node/status.ts',
     'src/stores/memory/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts',
     'src/machine-formats/model.ts', 'src/machine-formats/diagram'],
   ['src/console', 'src/inspector/http', 'src/runtime', 'src/core', 'machines', 'src/node-http.ts', 'src/version.ts'],

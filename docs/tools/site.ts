@@ -2,6 +2,7 @@
  *  `dist-site/`. What TypeDoc has written to `docs/reference/api` goes with it. @module */
 import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join, relative, sep } from 'node:path';
+import { bundleForSite } from '../../src/inspector/http/bundle.ts';
 import { entriesOf, entriesOfExports, exportsIn } from './site/entries.ts';
 import { escape, highlight } from './site/highlight.ts';
 import { framed } from './site/layout.ts';
@@ -19,8 +20,8 @@ const apiAddress = 'reference/api';
  *  @returns the addresses of the pages, API pages apart
  *  @throws Error when a page links to something that is not there
  *  @example
- *  buildSite('dist-site'); // ['index.html', 'start.html', …] */
-export function buildSite(out: string, api = join(root, 'docs/reference/api')): readonly string[] {
+ *  await buildSite('dist-site'); // ['index.html', 'start.html', …] */
+export async function buildSite(out: string, api = join(root, 'docs/reference/api')): Promise<readonly string[]> {
   const all = sources();
   const hasApi = existsSync(join(api, listOfExports));
   const write = (address: string, text: string): void => {
@@ -45,6 +46,7 @@ export function buildSite(out: string, api = join(root, 'docs/reference/api')): 
   }
   write('search-index.js', `globalThis.searchIndex = ${JSON.stringify([...entriesOf(rendered), ...entriesOfExports(exports)])};\n`);
   for (const name of ['site.css', 'ranking.js', 'search.js']) copyFileSync(join(root, 'docs/tools/site', name), join(out, name));
+  write('inspector.html', await bundleForSite());
   if (hasApi) copyApi(api, join(out, apiAddress));
   return [...all.map(({ address }) => address), ...[...files].map(placeOf).filter((place) => place.endsWith('.html'))];
 }
@@ -67,5 +69,5 @@ function shown(file: string): string {
 
 if (process.argv[1] === import.meta.filename) {
   const out = join(root, 'dist-site');
-  console.log(`${buildSite(out).length} pages in ${out}`);
+  console.log(`${(await buildSite(out)).length} pages in ${out}`);
 }

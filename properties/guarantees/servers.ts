@@ -2,6 +2,7 @@
  *  send and read stanzas. Nothing fails, and nothing is judged here. @module */
 import type { Scheduler } from 'fast-check';
 import type { Element } from 'ltx';
+import { withOpenfireRoutes } from '../../src/inspector/play/guarantees/openfire.ts';
 import { bounds } from '../simulator/bounds.ts';
 import { Device } from '../simulator/client/device.ts';
 import type { Session } from '../simulator/client/session.ts';
@@ -9,7 +10,6 @@ import type { Heard } from '../simulator/client/stream.ts';
 import type { CoreWrapper } from '../simulator/environment/server.ts';
 import { plainProfile, plainSettings } from '../simulator/generator/settings.ts';
 import { World } from '../simulator/world.ts';
-import { withOpenfireRoutes } from './openfire.ts';
 
 export interface ServersOptions {
   /** Decides the order of packets, of the store's answers, and of the acts of different clients. */

@@ -6,7 +6,7 @@ import { build } from 'vite';
 
 const root = join(import.meta.dirname, '..', '..');
 /** The modules that the page loads by name. */
-const entries = ['src/inspector/play/machines', 'src/inspector/play/server', 'src/stores/memory/memory'];
+const entries = ['src/inspector/play/machines', 'src/inspector/play/server', 'src/inspector/play/guarantees/compare'];
 
 // Otherwise the bundle would have XState's development build when a test asks for it.
 process.env['NODE_ENV'] = 'production';

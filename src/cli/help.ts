@@ -92,7 +92,7 @@ To find its machines, the command may run a file and all that it imports. Where 
 fails, it reads the source. For code that you don't trust, give --no-run.
 
 Examples:
-  waystate inspect                                      Waystate's machines, and example traces
+  waystate inspect                                      the two guarantees, machines and traces
   waystate inspect src/machines.ts                      your machines; reloads when they change
   waystate inspect . --no-run                           all machines of a project
   waystate inspect src/machines.ts --svg diagrams       one SVG file for each

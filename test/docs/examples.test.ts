@@ -37,7 +37,7 @@ test('the article\'s case has what it is to show, and is short (DESIGN D1, D3, D
 });
 
 test.each<[string, (step: TraceStep) => TraceStep, number, RegExp | undefined]>([
-  ['another queue is found out', (step) => (step.queues === undefined ? step : { ...step, queues: [] }), 1, /^Step 4 .* differs in the queues:\n {2}recorded {2}nothing/],
+  ['another queue is found out', (step) => (step.queues === undefined ? step : { ...step, queues: [] }), 1, /^Step 3 .* differs in the queues:\n {2}recorded {2}nothing/],
   ['another beginning is found out', (step) => (step.begun === undefined ? step : { ...step, begun: [] }), 1, /^Step 1 .* differs in the new machines:\n {2}recorded {2}nothing/],
   ['an older trace, which says neither, plays as it did', ({ begun: _, queues: __, ...step }) => step, 0, undefined],
 ])('%s', async (_what, change, code, complaint) => {

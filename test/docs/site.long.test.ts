@@ -17,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), 'waystate-site-'));
 const out = join(folder, 'site');
 // By TypeDoc as it is now, whatever it has written before.
 execFileSync(process.execPath, [join(root, 'node_modules/typedoc/bin/typedoc'), '--out', join(folder, 'api'), '--logLevel', 'Warn', '--skipErrorChecking'], { cwd: root });
-const pages = buildSite(out, join(folder, 'api'));
+const pages = await buildSite(out, join(folder, 'api'));
 const api = readdirSync(join(out, 'reference/api'), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.html')).map((name) => `reference/api/${name}`);
 const addresses = [...pages, ...api];
 afterAll(() => { rmSync(folder, { recursive: true, force: true }); });
@@ -117,6 +117,23 @@ describe('site: search', () => {
 const pictures = process.env['WAYSTATE_SCREENSHOTS'];
 
 describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a browser (skipped: Debian\'s chromium is not installed)', () => {
+  test('the inspector plays a case from a file, and shows a machine and a trace', async () => {
+    await using browser = await launch();
+    const page = await browser.newPage();
+    const complaints: string[] = [];
+    page.on('pageerror', (error) => complaints.push(error.message));
+    await page.goto(pathToFileURL(join(out, 'index.html')).href);
+    await page.getByRole('link', { name: 'Try the inspector' }).click();
+    await page.getByRole('radio', { name: 'Openfire' }).press('Space');
+    await page.getByLabel('What Juliet has read').getByText('Lost: You have left the room').waitFor();
+    await page.getByRole('link', { name: 'route', exact: true }).click();
+    await page.locator('.diagram [data-state="draining"]').first().waitFor();
+    await page.getByRole('link', { name: 'Traces' }).click();
+    await page.getByRole('link', { name: 'the route is removed' }).click();
+    await page.getByRole('img', { name: 'route: open' }).waitFor();
+    expect(complaints).toEqual([]);
+  });
+
   test('from a file: "drain" is found by keyboard and opened; the pages fit 390 px', async () => {
     const browser = await launch();
     try {

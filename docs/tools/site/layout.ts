@@ -48,6 +48,7 @@ export function framed({ address, title, body, headings, all, hasApi }: Frame): 
 <a class="skip" href="#content">To the text</a>
 <header class="top">
 <a class="brand" href="${to('index.html')}">Waystate <span>documentation</span></a>
+<a href="${to('inspector.html')}">Try the inspector</a>
 <search><input type="search" placeholder="Search (press /)" aria-label="Search the documentation" aria-controls="found" autocomplete="off"><ol id="found" hidden></ol></search>
 </header>
 <div class="columns">

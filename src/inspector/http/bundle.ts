@@ -3,10 +3,12 @@
  *  neighbours to import from; style sheets and answers are inline. Not here: the page. @module */
 import { posix } from 'node:path';
 import { decodeTrace } from '../../core/traces/trace.ts';
+import { playCode } from './code.ts';
 import { pageFiles } from './files.ts';
 import type { PageFile } from './files.ts';
 import { citationsOf, fileOf } from '../page/shared/citation.js';
 import { sheets } from '../data/sheets.ts';
+import { exampleNames, exampleTrace } from '../views/traces.ts';
 
 /** Nothing is loaded from anywhere, and nothing can be sent. */
 const policy = "default-src 'none'; script-src 'unsafe-inline' data:; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
@@ -26,6 +28,15 @@ export function bundleOf(trace: string): string {
  *  (page/shared/share.js). */
 export const bundleWithout = (): string => fileWith('TRACE', new Set(sheets.keys()));
 
+/** The page for the site of the documentation: with the examples, and the code that Guarantees and Play run. */
+export async function bundleForSite(): Promise<string> {
+  const files = new Map([...pageFiles({ live: 'none' }), ...(await playCode())]);
+  const answers: Record<string, string> = { '/machines.json': JSON.stringify([...sheets.values()]) };
+  for (const [path, { body }] of files) if (/\.(json|svg|ts|md)$/.test(path)) answers[path] = body.toString();
+  for (const name of await exampleNames()) answers[`/traces/example%3A${name}`] = (await exampleTrace(name)) ?? '';
+  return oneFile('site', files, answers);
+}
+
 /** @param machines those whose drawings and sections are in it
  *  @param cited further sections that are */
 function fileWith(trace: string, machines: ReadonlySet<string>, cited: readonly string[] = []): string {
@@ -36,15 +47,22 @@ function fileWith(trace: string, machines: ReadonlySet<string>, cited: readonly 
     '/traces/given': trace, '/machines.json': JSON.stringify([...sheets.values()]), ...Object.fromEntries(drawings.map((path) => [path, textOf(path)])),
     ...sectionsOf([...cited, ...[...machines].flatMap(citedBy)], textOf),
   };
+  return oneFile('trace', files, answers);
+}
+
+/** @param answers what the page would ask its server for, by path */
+function oneFile(kind: 'trace' | 'site', files: ReadonlyMap<string, PageFile>, answers: object): string {
+  const textOf = (path: string): string => files.get(path)?.body.toString() ?? '';
+  const first = kind === 'trace' ? "location.hash ||= '#/traces/given'; " : '';
   const scripts = [
     `<script type="application/json" id="answers">${jsonText(answers)}</script>`,
     `<script type="importmap">${jsonText({ imports: Object.fromEntries([...files].filter(([path]) => path.endsWith('.js')).map(([path, file]) => [nameOf(path), moduleUrl(path, file)])) })}</script>`,
-    `<script type="module">location.hash ||= '#/traces/given'; import('${nameOf('/app.js')}');</script>`,
+    `<script type="module">${first}import('${nameOf('/app.js')}');</script>`,
   ];
   const [head = '', body = ''] = textOf('/').split('</head>');
   const inlined = head
     .replace('<meta charset="utf-8">', () => `<meta charset="utf-8">\n  <meta http-equiv="Content-Security-Policy" content="${policy}">`)
-    .replace('data-live="none"', 'data-live="none" data-shared')
+    .replace('data-live="none"', `data-live="none" data-shared="${kind}"`)
     .replace(/<link rel="stylesheet" href="([^"]+)">/g, (_, path: string) => styleOf(`/${path}`, textOf(`/${path}`)))
     .replace(/ *<script [^>]*><\/script>\n/, '');
   const drawing = styleOf('/machines/machines.css', textOf('/machines/machines.css'));
@@ -75,7 +93,7 @@ const nameOf = (path: string): string => `page${path}`;
 function moduleUrl(path: string, { body }: PageFile): string {
   const named = (_: string, before: string, name: string): string =>
     `${before}'${nameOf(posix.join(posix.dirname(path), name))}'`;
-  const text = body.toString().replace(/\b(from |import\()'(\.\.?\/[\w./-]+\.js)'/g, named);
+  const text = body.toString().replace(/\b(from ?|import\(?)['"](\.\.?\/[\w./-]+\.js)['"]/g, named);
   return `data:text/javascript;base64,${Buffer.from(text).toString('base64')}`;
 }
 

@@ -8,6 +8,7 @@ import { onListKey } from './shared/keys.js';
 
 /** By the first part of the address. @type {Readonly<Record<string, () => Promise<View>>>} */
 const views = {
+  guarantees: async () => (await import('./views/guarantees/guarantees.js')).showGuarantees,
   live: async () => (await import('./views/live/live.js')).showLive,
   cluster: async () => (await import('./views/cluster.js')).showCluster,
   why: async () => (await import('./views/why.js')).showWhy,
@@ -20,6 +21,9 @@ const views = {
 
 /** Whether there is a server to look at; its first line tells the page. */
 const hasLive = document.documentElement.dataset['live'] !== 'none';
+const hasOwn = document.documentElement.dataset['own'] !== undefined;
+/** A trace that was shared as one file has no code to play with. */
+const isTrace = document.documentElement.dataset['shared'] === 'trace';
 const main = /** @type {HTMLElement} */ (document.getElementById('main'));
 const status = /** @type {HTMLElement} */ (document.getElementById('status'));
 let name = '';
@@ -36,7 +40,7 @@ const tell = (text, tone = '') => {
 
 async function show() {
   const [, wanted = '', ...rest] = location.hash.split('/');
-  const next = Object.hasOwn(views, wanted) ? wanted : hasLive ? 'live' : 'machines';
+  const next = Object.hasOwn(views, wanted) ? wanted : hasLive ? 'live' : hasOwn || isTrace ? 'machines' : 'guarantees';
   const part = decodeURIComponent(rest.join('/'));
   if (next === name && shown.follow !== undefined) return shown.follow(part);
   turn += 1;
@@ -55,10 +59,15 @@ async function show() {
 }
 
 addEventListener('hashchange', show);
+// As an address, the link's target would leave the view.
+document.querySelector('.skip')?.addEventListener('click', (event) => {
+  event.preventDefault();
+  main.focus();
+});
 addEventListener('keydown', (event) => onListKey(event, main));
 // A section that is cited opens at the side, whatever the view.
 addEventListener('cite', async (event) => (await import('./shared/sections.js')).openSection(/** @type {CustomEvent<Citation>} */ (event).detail));
 addEventListener('error', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.message}`)));
 addEventListener('unhandledrejection', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.reason}`)));
-if (document.documentElement.dataset['own'] !== undefined) import('./shared/own.js').then(({ ownList }) => ownList());
+if (hasOwn) import('./shared/own.js').then(({ ownList }) => ownList());
 show();

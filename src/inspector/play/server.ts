@@ -3,7 +3,7 @@
  *  the browser. Not here: how it is shown (page/views/play/play-server.js), the store, which is given. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { defaultConfig } from '../../core/config.ts';
+import { defaultConfig, defaultFederation } from '../../core/config.ts';
 import type { CoreConfig } from '../../core/config.ts';
 import type { Effect } from '../../core/effect.ts';
 import { standardFeatures } from '../../core/features/all.ts';
@@ -27,11 +27,20 @@ import type { Act, Client, Line, Turn } from './acts.ts';
 import type { Taken } from './play.ts';
 import { clientsOf, scenarioOf } from './scenario-text.ts';
 
+export { memoryStore } from '../../stores/memory/memory.ts';
 export { parse };
 
-const domain = 'localhost';
-/** The room that everybody can enter. */
-export const room = `verona@rooms.${domain}`;
+/** The room that everybody can enter, on a server that stands alone. */
+export const room = 'verona@rooms.localhost';
+
+/** Where a server stands. */
+export interface Site {
+  readonly domain: string;
+  /** The room that its clients enter. */
+  readonly room: string;
+  /** Carries out the effects on streams to other servers. Without it there are no other servers. */
+  readonly network?: { perform(domain: string, effect: Effect): void };
+}
 
 interface SimulatedClient {
   stream: StreamId;
@@ -47,14 +56,15 @@ interface SimulatedClient {
   readonly lines: Line[];
 }
 
-const config: CoreConfig = {
+const configOf = ({ domain, network }: Site): CoreConfig => ({
   domain,
   ...defaultConfig,
   rooms: { domain: `rooms.${domain}` },
   secret: 'a sandbox on a page has nothing to hide',
-};
-const limits = { maxStanzaBytes: 262_144, maxDepth: 64, maxAttributes: 64 };
-const header =
+  ...(network && { federation: defaultFederation }),
+});
+export const readerLimits = { maxStanzaBytes: 262_144, maxDepth: 64, maxAttributes: 64 };
+const headerTo = (domain: string): string =>
   '<stream:stream xmlns="jabber:client" '
   + `xmlns:stream="http://etherx.jabber.org/streams" to="${domain}" version="1.0">`;
 const keys = { salt: '', iterations: 4096, storedKey: '', serverKey: '' };
@@ -64,6 +74,7 @@ export class PlayServer {
   /** The simulated time, in milliseconds since the epoch. */
   now: number;
   readonly #store: Store;
+  readonly #site: Site;
   readonly #core: Core;
   readonly #steps: TraceStep[] = [];
   readonly #fates = new Fates({ fates: 1_000, id: 200 });
@@ -77,10 +88,16 @@ export class PlayServer {
   /** @param store an empty one
    *  @param now the time at which the clock stands
    *  @param watched gives the core that is used in place of the one that it is given */
-  constructor(store: Store, now: number, watched: (core: Core) => Core = (core) => core) {
+  constructor(
+    store: Store,
+    now: number,
+    watched: (core: Core) => Core = (core) => core,
+    site: Site = { domain: 'localhost', room },
+  ) {
+    this.#site = site;
     this.#store = store;
     this.now = now;
-    const core = createCore(config, standardFeatures);
+    const core = createCore(configOf(site), standardFeatures);
     core.observe({
       onDecision: (decision) => this.#fates.decided(decision),
       onFate: (fate) => this.#fates.keep(fate, this.now),
@@ -126,16 +143,22 @@ export class PlayServer {
         .filter(({ n }) => n > fates)
         .map((entry) => {
           const { from, to, fate } = headOf(entry);
-          return { from: from || domain, to, fate, why: reasonsOf(entry) };
+          return { from: from || this.#site.domain, to, fate, why: reasonsOf(entry) };
         }),
     };
     this.turns.push(turn);
     return turn;
   }
 
+  /** Takes an input from another server, and waits for all its consequences. */
+  take(input: Input): Promise<void> {
+    this.#feed(input);
+    return this.#settle();
+  }
+
   /** The history so far, as a trace (docs/reference/trace.md). */
   trace(): string {
-    const made = sessionHeader({ config, features: standardFeatures, keepBodies: true });
+    const made = sessionHeader({ config: configOf(this.#site), features: standardFeatures, keepBodies: true });
     return encodeTrace({
       header: { ...made, title: `Played by hand: ${clientsOf(this.turns).join(', ') || 'nobody'}` },
       steps: this.#steps,
@@ -185,7 +208,7 @@ export class PlayServer {
 
   async #connect(who: string, mayReturn: boolean): Promise<void> {
     const [name = '', resource = ''] = who.split('/');
-    const account = parseBare(`${name}@${domain}`);
+    const account = parseBare(`${name}@${this.#site.domain}`);
     if (account === undefined || !/^[\w.-]+\/[\w.-]+$/.test(who))
       throw new Error(`${who} is no name of a client. Write one such as juliet/balcony.`);
     if (this.#parties.get(who)?.isHere) throw new Error(`${who} is connected already.`);
@@ -209,7 +232,7 @@ export class PlayServer {
     this.#streams += 1;
     const party: SimulatedClient = {
       stream: `s${this.#streams}`,
-      reader: new StreamReader(limits),
+      reader: new StreamReader(readerLimits),
       isHere: true,
       session: undefined,
       handled: 0,
@@ -224,9 +247,9 @@ export class PlayServer {
       channel: { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] },
     });
     for (const text of [
-      header,
+      headerTo(this.#site.domain),
       `<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN">${btoa(`\0${name}\0secret`)}</auth>`,
-      header,
+      headerTo(this.#site.domain),
     ]) {
       this.#hear(party, text);
       await this.#settle();
@@ -252,12 +275,12 @@ export class PlayServer {
     const from = party.lines.length;
     await this.#say(
       party,
-      `<presence to="${room}/${who.split('/')[0]}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`,
+      `<presence to="${this.#site.room}/${who.split('/')[0]}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`,
     );
     if (!party.lines.slice(from).some(({ xml }) => xml.includes('code="201"'))) return;
     await this.#say(
       party,
-      `<iq type="set" id="room" to="${room}"><query xmlns="http://jabber.org/protocol/muc#owner">`
+      `<iq type="set" id="room" to="${this.#site.room}"><query xmlns="http://jabber.org/protocol/muc#owner">`
         + '<x xmlns="jabber:x:data" type="submit"/></query></iq>',
     );
   }
@@ -310,6 +333,7 @@ export class PlayServer {
   #perform(effect: Effect): void {
     const party =
       'stream' in effect ? [...this.#parties.values()].find(({ stream }) => stream === effect.stream) : undefined;
+    if (party === undefined) this.#site.network?.perform(this.#site.domain, effect);
     switch (effect.type) {
       case 'send':
         return party && this.#receive(party, effect.xml);
@@ -323,10 +347,10 @@ export class PlayServer {
         if (party !== undefined) Object.assign(party, { isHere: false, session: undefined });
         return;
       case 'restart':
-        if (party !== undefined) party.reader = new StreamReader(limits);
+        if (party !== undefined) party.reader = new StreamReader(readerLimits);
         return;
       case 'authenticate': {
-        const account = parseBare(`${atob(effect.data ?? '').split('\0')[1] ?? ''}@${domain}`);
+        const account = parseBare(`${atob(effect.data ?? '').split('\0')[1] ?? ''}@${this.#site.domain}`);
         if (account !== undefined)
           this.#answers.push(Promise.resolve({ type: 'sasl.succeeded', stream: effect.stream, account }));
         return;

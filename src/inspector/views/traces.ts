@@ -11,6 +11,10 @@ export type TraceSources = Readonly<Record<string, TraceSource>>;
 
 const folder = join(import.meta.dirname, '..', 'page', 'traces');
 
+/** The names that {@link exampleTrace} knows. */
+export const exampleNames = async (): Promise<readonly string[]> =>
+  (await readdir(folder)).map((file) => file.replace(/\.jsonl$/, ''));
+
 /** The examples that the page offers; a name is looked for among the files, and no path is made of it. */
 export const exampleTrace: TraceSource = async (name) => {
   const file = (await readdir(folder)).find((each) => each === `${name}.jsonl`);

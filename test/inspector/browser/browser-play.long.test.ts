@@ -1,4 +1,4 @@
-/** The view Play in a real browser: one machine, several together, a whole server. @module */
+/** The view Play in a real browser: one machine, and a whole server. @module */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -13,6 +13,7 @@ import { sheets } from '../../../src/inspector/data/sheets.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
 import type { Inspector } from '../../../src/inspector/server.ts';
 import { browsing, isInstalled } from './browsing.ts';
+import { inSight } from './in-sight.ts';
 
 /** Of an embedding program: a guard and a context that only its own code knows. */
 const lamp = setup({
@@ -45,6 +46,8 @@ describe.runIf(isInstalled)(
     const { open, picture, complaints, origins } = browsing();
     beforeAll(async () => {
       inspector = await startInspector({ machines: { lamp } });
+      // A checkout bundles the code at the first request, which no click should wait for.
+      await playCode();
     });
     afterAll(() => inspector.stop());
 
@@ -109,17 +112,19 @@ describe.runIf(isInstalled)(
       expect(complaints).toEqual([]);
     });
 
-    test('an event to one machine leads to events of the others, in their order', async () => {
+    test('the former address of the joined machines leads to the three diagrams', async () => {
       const page = await opened('#/play/together');
-      await page.locator('.play-card.m-stream').getByRole('button', { name: 'stream.lost' }).click();
-      expect(await taken(page).locator('.taken > p:not(.foot) b').allTextContents()).toEqual([
-        'stream',
-        'session',
-        'presence',
-        'route',
-        'stream',
-      ]);
+      await page.getByRole('img', { name: 'route: open' }).waitFor();
       expect(complaints).toEqual([]);
+    });
+
+    test("a client that becomes unavailable in a room has the room's answer in sight", async () => {
+      const page = await opened('#/play/server', { viewport: { width: 1440, height: 1000 } });
+      for (const name of ['Available', 'Enter the room', 'Unavailable']) {
+        await page.getByLabel('What juliet/balcony can do').getByRole('button', { name, exact: true }).click();
+      }
+      const answer = page.locator('.heard.is-new', { hasText: /type="unavailable".*code="110"/ });
+      await expect.poll(() => inSight(answer)).toHaveLength(1);
     });
 
     test('a user without presence gets a message: the finding, and why it is so (RFC 6121 §8.5.2.1)', async () => {
@@ -251,9 +256,6 @@ describe.runIf(isInstalled)(
       await go(page, '#/play/stream');
       await click(page, 'header.received');
       await fits('stream');
-      await go(page, '#/play/together');
-      await page.locator('.play-card.m-stream').getByRole('button', { name: 'stream.ended' }).click();
-      await fits('together');
       await go(page, '#/play/server');
       await click(page, 'Show delivery without presence');
       await page.locator('.play-turn').first().getByText('It has sent no presence').waitFor();

@@ -51,6 +51,10 @@ describe.runIf(isInstalled)('a tour of the inspector', () => {
     juliet.send('</stream:stream>');
     await page.getByRole('heading', { name: 'Why the route was closed' }).waitFor();
     await page.getByText('verona@rooms.localhost has confirmed that the occupant has left.').waitFor();
+    for (const name of ['session: ended', 'presence: ended', 'route: closed']) {
+      await page.locator('.opened').getByRole('img', { name }).waitFor();
+    }
+    await page.locator('.opened h1').scrollIntoViewIfNeeded();
     await picture(page, 'session');
     await page.getByRole('button', { name: 'Sequence' }).click();
     await page.locator('.sequence').scrollIntoViewIfNeeded();
@@ -60,7 +64,7 @@ describe.runIf(isInstalled)('a tour of the inspector', () => {
   });
 
   test('what Openfire did, and what a machine does with an event', async () => {
-    const page = await open(server.inspector ?? '', { viewport: { width: 1200, height: 780 } });
+    const page = await open(server.inspector ?? '', { viewport: { width: 1440, height: 830 } });
     await page.getByRole('link', { name: 'The route removed on unavailable' }).click();
     await page.locator('.failure', { hasText: 'fails' }).waitFor();
     await page.locator('.step-list').getByText('a1: unavailable').click();

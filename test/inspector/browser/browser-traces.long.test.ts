@@ -50,6 +50,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
 
   test('without a server the page offers traces and machines, and says so where the server would be', async () => {
     const page = await web.open(inspector.address);
+    await page.getByRole('link', { name: 'Machines', exact: true }).click();
     await page.locator('.machines .diagram svg').waitFor();
     await page.getByRole('link', { name: 'Traces', exact: true }).click();
     await page.getByRole('heading', { name: 'Traces', exact: true }).waitFor();
@@ -89,12 +90,12 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     const page = await web.open(`${inspector.address}#/traces`);
     await page.getByText('Openfire 4.6.0: the route is removed').click();
     await page.getByText('A room\'s goodbye that arrives for a route is put out.').first().waitFor();
-    await page.getByRole('link', { name: 'Go to step 6' }).click();
-    await page.locator('.breach', { hasText: '(T2.c echo) fails here, in step 6' }).waitFor();
+    await page.getByRole('link', { name: 'Go to step 8' }).click();
+    await page.locator('.breach', { hasText: '(T2.c echo) fails here, in step 8' }).waitFor();
     await page.getByText('empty again').waitFor();
     await web.picture(page, 'trace-counterexample');
     await page.keyboard.press('ArrowLeft');
-    await page.locator('.queue', { hasText: 'remote server → server' }).getByText('room 1\'s welcome to a1').waitFor();
+    await page.locator('.queue', { hasText: 'remote server → server' }).getByText('room 1\'s goodbye to a1').waitFor();
     await page.goBack();
     await page.goto(`${new URL(inspector.address).origin}/#/traces/example%3Aopenfire-no-route/3`);
     await page.locator('.breach', { hasText: '(T1.a) fails here' }).waitFor();
@@ -111,10 +112,11 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
       globalThis.setTimeout = (act, ms) => (ms === 200 ? ((due = act), 0) : later(act, ms));
       document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'End', bubbles: true }));
       globalThis.setTimeout = later;
-      location.hash = '#/traces/example:openfire-route-removed/3';
+      location.hash = '#/traces/example:openfire-route-removed/6';
       due();
     })()`);
     await page.locator('.breach', { hasText: '(T2.a) fails here' }).waitFor();
+    await page.locator('.resource .wire.has-fired', { hasText: 'closes it' }).waitFor();
     expect(web.complaints).toEqual([]);
   });
 
@@ -269,8 +271,8 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await page.goto(`${new URL(inspector.address).origin}/#/traces/given/31`);
     await happens(page, 'juliet closes its stream');
     await fits('article');
-    await page.goto(`${new URL(inspector.address).origin}/#/traces/example:openfire-route-removed/3`);
-    await page.locator('.breach').waitFor();
+    await page.goto(`${new URL(inspector.address).origin}/#/traces/example:openfire-route-removed/6`);
+    await page.locator('.breach', { hasText: 'T2.a' }).waitFor();
     await fits('counterexample');
     expect(web.complaints).toEqual([]);
   });

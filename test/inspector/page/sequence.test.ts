@@ -38,6 +38,15 @@ describe('sequence: who tells whom', () => {
     }
   });
 
+  test('a goodbye stands above the closing of the route', async () => {
+    const { arrows } = await juliet([
+      'juliet/balcony sends', '  <presence/>', 'juliet/balcony receives', '  <presence/>',
+      'juliet/balcony closes', 'juliet/balcony receives', '  <presence type="unavailable"/>',
+    ].join('\n'));
+    const last = ['stream → client: presence unavailable', 'session → route: drain.begun [closed]'];
+    expect(arrows.map(told).filter((text) => last.includes(text))).toEqual(last);
+  });
+
   test('the end of a stream goes from machine to machine as the wires say (machines/wires.ts)', async () => {
     const { arrows, lifelines } = await juliet('juliet/balcony closes');
     const turn = arrows.findLast(({ text }) => text === 'stream.ended')?.turn;

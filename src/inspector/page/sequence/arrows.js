@@ -49,7 +49,7 @@ export function arrowsOf(entries, { sheets, name = '', isSession = true, message
   let turn = -1;
   let isGiven = false;
   let orders = ordersOf(sheets);
-  for (const entry of entries) {
+  for (const entry of [...Map.groupBy(entries, (each) => each.turn).values()].flatMap(goodbyesFirst)) {
     if (entry.turn !== turn) {
       ({ turn } = entry);
       isGiven = false;
@@ -75,6 +75,18 @@ export function arrowsOf(entries, { sheets, name = '', isSession = true, message
   const lifelines = [...new Set([...first, ...ends])].filter((id) => id !== 'peers')
     .map((id) => ({ id, name: shortNames[id] ?? id, ...(id !== 'client' && { machine: id }) }));
   return { lifelines: [...lifelines, { id: 'peers', name: 'peers' }], arrows };
+}
+
+/** The stanzas of a turn are recorded after its transitions. But a route closes because its goodbyes are out, so they
+ *  belong above that transition, unless it sends them itself.
+ *  @param {readonly CitedEntry[]} entries of one turn */
+function goodbyesFirst(entries) {
+  const closing = entries.findIndex((entry) => 'machine' in entry && entry.machine === 'route' && entry.to === 'closed'
+    && entry.effects.every(({ type }) => type !== 'speakForRooms'));
+  if (closing < 0) return entries;
+  const before = entries.filter((entry, index) => index < closing
+    || ('xml' in entry && entry.way === 'out' && entry.xml.startsWith('<presence')));
+  return [...before, ...entries.filter((entry) => !before.includes(entry))];
 }
 
 /** What machines have ordered of each other in one turn, and who has not been served yet.

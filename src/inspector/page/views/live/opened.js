@@ -1,10 +1,11 @@
 /** Whoever is open: what its machines have done and what that made the server do, its messages and why they went where
- *  they went, and where its machines are. The steps come first: they are what one opens it for. Not here: its steps (steps.js). @module */
+ *  they went, and where its machines are. Not here: its steps (steps.js). @module */
 import { cardOf } from '../../shared/card.js';
 import { closingPart } from './closing.js';
 import { age, empty, h, keptOf, keyed, setText } from '../../shared/dom.js';
 import { inboxPart } from '../../shared/inbox.js';
 import { messageItem } from './messages.js';
+import { resourceDiagrams, resourceMachines } from '../../resource/diagrams.js';
 import { machines } from '../../shared/sheets.js';
 import { stepsView } from './steps.js';
 
@@ -29,15 +30,20 @@ export function openedView({ close }) {
   let waiting;
   /** @type {CitedEntry[]} */
   let entries = [];
+  /** @type {ReturnType<typeof resourceDiagrams> | undefined} */
+  let diagrams;
   let missed = 0;
   let last = 0;
   machines().catch(() => new Map()).then((all) => {
     sheets = all;
+    if (all.size > 0) diagrams = resourceDiagrams(all);
+    resource.append(diagrams?.element ?? '');
     draw();
   });
 
   const title = h('h1', { tabindex: '-1' });
   const about = h('p.hint', {});
+  const resource = h('div', { hidden: true });
   const cardsTitle = h('h2', {}, 'Machines');
   const cards = h('div.cards', {});
   const closing = closingPart();
@@ -48,7 +54,7 @@ export function openedView({ close }) {
   const steps = stepsView();
   const element = h('section.opened', { 'aria-label': 'Open', hidden: true },
     h('header', {}, title, h('button', { type: 'button', click: close, title: 'Escape' }, 'Close')), about,
-    closing.element, inbox.element, steps.element, messagesTitle, messages, cardsTitle, cards, contexts);
+    resource, closing.element, inbox.element, steps.element, messagesTitle, messages, cardsTitle, cards, contexts);
 
   return {
     element,
@@ -67,6 +73,7 @@ export function openedView({ close }) {
       steps.clear(key);
       setText(title, '');
       setText(about, '');
+      resource.hidden = true;
       closing.show(undefined);
       inbox.show(undefined);
     },
@@ -106,6 +113,10 @@ export function openedView({ close }) {
     const next = isActor ? steps.element : contexts;
     if (cards.nextElementSibling !== next) next.before(cardsTitle, cards);
     const theirs = new Map(described?.machines.map((machine) => [machine.name, machine]));
+    resource.hidden = !resourceMachines.every((name) => Object.hasOwn(row.states, name) && !theirs.has(name));
+    // How a program has joined its own actors is not known.
+    const isTied = isActor ? undefined : false;
+    if (!resource.hidden) diagrams?.show({ states: row.states, moves: lastMovesIn(entries, row.states), isTied });
     keyed(cards, Object.entries(row.states), ([slot]) => slot, ([slot]) => {
       const [machine = ''] = slot.split(' ', 1);
       return cardOf(slot, theirs.get(machine) ?? all.get(machine), described === undefined || all.has(machine));
@@ -125,6 +136,16 @@ export function openedView({ close }) {
     keyed(messages, own, ({ n }) => String(n), messageItem);
     steps.show({ entries, missed, name: row.name, messages: own, sheets: all });
   }
+}
+
+/** The transitions of the last step that has concerned session, presence or route.
+ *  @param {readonly CitedEntry[]} entries
+ *  @param {Readonly<Record<string, string>>} states */
+function lastMovesIn(entries, states) {
+  const moves = entries.filter((entry) => 'machine' in entry);
+  const last = moves.findLast(({ machine, ignored }) => !ignored && resourceMachines.includes(machine));
+  // Under load steps are dropped, and the last that was kept may not lead to the present states.
+  return last !== undefined && states[last.machine] === last.to ? moves.filter(({ turn }) => turn === last.turn) : [];
 }
 
 /** What an actor keeps in mind, folded.

@@ -1,22 +1,26 @@
 /** The code that is played with: the machines and the core themselves, as the server's page has them under `code/`.
  *  Not here: how they become modules for a browser (src/inspector/http/code.ts). @module */
 
-/** Loads a module.
+/** Loads a module. In a page that is one file, the import map has it (src/inspector/http/bundle.ts).
  *  @param {string} path
  *  @returns {Promise<unknown>} */
-const load = (path) => import(new URL(`../../code/${path}.js`, import.meta.url).href);
+const load = (path) =>
+  import(
+    import.meta.url.startsWith('data:')
+      ? `page/code/${path}.js`
+      : new URL(`../../code/${path}.js`, import.meta.url).href
+  );
 
 /** Machines to play with. */
 export const machinesCode = () =>
   /** @type {Promise<typeof import('../../../play/machines.ts')>} */ (load('src/inspector/play/machines'));
 
+/** Two servers, under both rules. */
+export const guaranteesCode = () =>
+  /** @type {Promise<typeof import('../../../play/guarantees/compare.ts')>} */ (
+    load('src/inspector/play/guarantees/compare')
+  );
+
 /** A whole server to play with, and a store for it. */
-export async function serverCode() {
-  const [code, stores] = await Promise.all([load('src/inspector/play/server'), load('src/stores/memory/memory')]);
-  return {
-    .../** @type {typeof import('../../../play/server.ts')} */ (code),
-    /** An empty store. */
-    memoryStore: /** @type {{ readonly memoryStore: () => import('../../../../core/store/store.ts').Store }} */ (stores)
-      .memoryStore,
-  };
-}
+export const serverCode = () =>
+  /** @type {Promise<typeof import('../../../play/server.ts')>} */ (load('src/inspector/play/server'));

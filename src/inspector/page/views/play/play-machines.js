@@ -1,5 +1,5 @@
-/** Machines that are played by hand: one, with its diagram, or all that the wires join, side by side. Not here: what
- *  they do (src/inspector/play/play.ts). @module */
+/** One machine that is played by hand, with its diagram. Not here: what it does
+ *  (src/inspector/play/play.ts). @module */
 import { h, hueOf, setText, cites } from '../../shared/dom.js';
 import { machinesCode } from './play-code.js';
 import { eventList } from './play-events.js';
@@ -103,59 +103,6 @@ function boardOf(play, address, machine, test) {
     events.update();
     history.update();
     diagram.showActive(state.path(), play.now.taken.at(-1)?.transitions ?? []);
-  }
-}
-
-/** The machines of one client that the wires join.
- *  @returns {Promise<Board>} */
-export async function machinesTogether() {
-  const code = await machinesCode();
-  const play = new code.Play(
-    code.joined.flatMap((name) => code.playables.find((each) => each.name === name) ?? []),
-    code.binding,
-  );
-  const cards = code.joined.map((name) => {
-    const state = stateView(play, name);
-    const events = eventList(play, name, (event) => {
-      play.send(name, event);
-      update();
-    });
-    const element = h(
-      'section',
-      { class: `play-card ${hueOf(name)}`, 'aria-label': name },
-      h('h2', {}, h('a', { href: `#/play/${name}` }, name)),
-      state.element,
-      events.element,
-    );
-    return { name, state, events, element };
-  });
-  const all = h('input', { type: 'checkbox', change: () => element.classList.toggle('has-all', all.checked) });
-  const history = historyView(play, update, () => code.testOf(play), 'together');
-  const element = h(
-    'div.play-together',
-    {},
-    h(
-      'p.lead',
-      {},
-      'These are the machines of one client that has just bound its resource. Send an event to one of them. '
-        + 'An effect of one machine can be an event of another: the list shows in which order they follow.',
-    ),
-    h('label.hint', {}, all, ' Show also the events that mean nothing now'),
-    h('div.play-board', {}, h('div.play-cards', {}, ...cards.map((card) => card.element)), history.element),
-  );
-  update();
-  return { element };
-
-  function update() {
-    const moved = new Set(
-      play.way.length === 0 ? [] : play.now.taken.filter(({ ignored }) => !ignored).map(({ machine }) => machine),
-    );
-    for (const { name, state, events, element } of cards) {
-      state.update();
-      events.update();
-      element.classList.toggle('has-moved', moved.has(name));
-    }
-    history.update();
   }
 }
 

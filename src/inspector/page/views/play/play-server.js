@@ -143,6 +143,7 @@ export async function wholeServer() {
       note.hidden = about === '';
       server = new code.PlayServer(code.memoryStore(), start);
       views = new Map();
+      clients.replaceChildren();
       for (const each of acts) await server.act(each);
     });
   }
@@ -179,13 +180,14 @@ export async function wholeServer() {
     for (const client of all) {
       const view = views.get(client.who) ?? clientView(client.who, { act, room: code.room, parse: code.parse });
       views.set(client.who, view);
+      // A log can be scrolled only in the page, and loses its position when it is put there again.
+      if (view.element.parentNode === null) clients.append(view.element);
       view.update(
         client,
         all.map(({ who }) => who),
         number,
       );
     }
-    clients.replaceChildren(...[...views.values()].map(({ element }) => element));
     inboxes.replaceChildren(...server.inboxes.map(inboxItem));
     turns.replaceChildren(...server.turns.map((turn) => turnItem(turn, turn.number === number)).reverse());
     save.update(number > 0);

@@ -1,5 +1,5 @@
-/** The view Play: events that somebody sends by hand, to one machine, to several that are joined, or to a whole server.
- *  All of it runs on the page. The address says which: `#/play/route`, `#/play/together`, `#/play/server`. Not here:
+/** The view Play: events that somebody sends by hand, to one machine or to a whole server.
+ *  All of it runs on the page. The address says which: `#/play/route`, `#/play/server`. Not here:
  *  the code that is played with, which is loaded only now (src/inspector/http/code.ts). @module */
 import { h } from '../../shared/dom.js';
 
@@ -7,7 +7,6 @@ import { h } from '../../shared/dom.js';
 
 const boards = /** @type {const} */ ([
   ['', 'One machine'],
-  ['together', 'Machines together'],
   ['server', 'The whole server'],
 ]);
 
@@ -30,7 +29,12 @@ export function showPlay(main, part) {
         {},
         'Send events by hand, and see what the machines do. All of it happens on this page: no server hears of it.',
       ),
-      h('nav.pages', { 'aria-label': 'What to play with' }, ...links),
+      h(
+        'nav.pages',
+        { 'aria-label': 'What to play with' },
+        ...links,
+        h('a', { href: '#/guarantees/room/waystate/0' }, 'Two servers and a remote room'),
+      ),
       place,
     ),
   );
@@ -45,6 +49,8 @@ export function showPlay(main, part) {
 
   /** @param {string} next */
   async function follow(next) {
+    // Earlier releases had the machines of one client at this address.
+    if (next === 'together') return location.replace('#/guarantees');
     close();
     const mine = turn;
     const current = boards.findIndex(([name]) => name !== '' && name === next);
@@ -64,6 +70,5 @@ export function showPlay(main, part) {
  *  @returns {Promise<Board>} */
 async function boardOf(name) {
   if (name === 'server') return (await import('./play-server.js')).wholeServer();
-  const { oneMachine, machinesTogether } = await import('./play-machines.js');
-  return name === 'together' ? machinesTogether() : oneMachine(name);
+  return (await import('./play-machines.js')).oneMachine(name);
 }

@@ -180,6 +180,10 @@ export function pathOf(value) {
   return Object.entries(value).map(([name, inner]) => (typeof inner === 'object' && inner !== null && Object.keys(inner).length === 0 ? name : `${name}.${pathOf(inner)}`)).join(' & ');
 }
 
+/** A transition with its states as paths.
+ *  @param {TraceStep['transitions'][number]} transition */
+export const moveOf = (transition) => ({ ...transition, from: pathOf(transition.from), to: pathOf(transition.to) });
+
 /** The index of the last number that is not above another; -1 when there is none.
  *  @param {readonly number[]} numbers ascending
  *  @param {number} number */

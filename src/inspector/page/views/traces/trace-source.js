@@ -25,7 +25,7 @@ export const examples = [
     title: 'Openfire 4.6.0: the route is removed',
     question:
       'What goes wrong when unavailable presence removes a route '
-      + "(OF-2012)? The shortest way to a room's answer that never arrives.",
+      + '(OF-2012)? A user leaves a room of another server, and its goodbye never arrives.',
   },
 ];
 

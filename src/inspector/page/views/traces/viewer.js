@@ -4,6 +4,7 @@ import { castOf } from './cast.js';
 import { cites, h, setText } from '../../shared/dom.js';
 import { titled } from '../../shared/names.js';
 import { momentOf } from './moment.js';
+import { resourceOf } from './resource.js';
 import { canShare, shareButton } from '../../shared/share.js';
 import { stepList } from './steplist.js';
 
@@ -25,7 +26,8 @@ export function viewerOf(story, { sheets, linkOf, compare }) {
   let addressing;
   const failure = story.broken.at(-1);
 
-  const list = stepList(story, { linkOf, filtered: () => cast.show(current, list.owner()) });
+  const list = stepList(story, { linkOf, filtered: showMachines });
+  const resource = resourceOf(story, sheets);
   const cast = castOf(story, sheets, { choose: (owner) => list.choose(owner) });
   const moment = h('section.moment', { 'aria-label': 'This step' });
   const sequence = sequenceOf(story, sheets);
@@ -38,8 +40,13 @@ export function viewerOf(story, { sheets, linkOf, compare }) {
   const controls = h('div.controls', { role: 'group', 'aria-label': 'Controls' },
     button('First step', 'Home', '|◀', () => go(list.first())), button('Step back', '←', '◀', () => move(-1)), play,
     button('Step forward', '→', '▶', () => move(1)), button('Last step', 'End', '▶|', () => go(list.last())), speed, scrub, where);
-  const element = h('div.viewer', {}, heading(), controls, h('div.trace-body', {}, list.element, h('div.trace-now', {}, moment, sequence.element, cast.element)));
+  const now = h('div.trace-now', {}, resource.element, moment, sequence.element, cast.element);
+  const element = h('div.viewer', {}, heading(), controls, h('div.trace-body', {}, list.element, now));
   document.addEventListener('keydown', press);
+
+  function showMachines() {
+    for (const part of [resource, cast]) part.show(current, list.owner());
+  }
 
   function heading() {
     const { kind = '', title = '', theorem, fault, again } = story.header ?? {};
@@ -67,7 +74,7 @@ export function viewerOf(story, { sheets, linkOf, compare }) {
     setText(where, `${number} of ${story.length}`);
     moment.replaceChildren(...momentOf(story, number, sheets).filter((each) => each !== false && each !== undefined));
     list.go(number);
-    cast.show(number, list.owner());
+    showMachines();
     sequence.show(number);
     // A browser takes only so many changes of the address.
     clearTimeout(addressing);

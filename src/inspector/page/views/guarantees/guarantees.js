@@ -1,0 +1,142 @@
+/** The view Guarantees: two users on two servers, played step by step under Waystate's rule and Openfire's. The address
+ *  has the case, the rule and the step: `#/guarantees/room/openfire/3`. Not here: the servers
+ *  (src/inspector/play/guarantees). @module */
+import { resourceDiagrams } from '../../resource/diagrams.js';
+import { h } from '../../shared/dom.js';
+import { machines } from '../../shared/sheets.js';
+import { guaranteesCode } from '../play/play-code.js';
+import { moveOf } from '../traces/story.js';
+import { choice, stepBar } from './controls.js';
+import { rulesPanel } from './rules.js';
+import { usersPanel } from './users.js';
+
+/** @import { MachineSheet } from '../../../data/sheets.ts' */
+/** @import { Case, Step, User } from '../../../play/guarantees/cases.ts' */
+/** @import { Comparison, Rule } from '../../../play/guarantees/compare.ts' */
+/** @import { View } from '../../shared/view.js' */
+
+/** The view opens at the end of this case, where the two rules have different results. */
+const FIRST_CASE = 'room';
+/** Each action plays all steps again. */
+const MOST_STEPS = 100;
+
+/** @type {View} */
+export function showGuarantees(main, part) {
+  document.title = 'Guarantees · Waystate inspector';
+  const place = h('p.hint', {}, 'Starting two servers on this page…');
+  const lead = 'A route is a server’s way to a client. If it depends on presence, users miss what is sent to them.';
+  main.append(
+    h('div.guarantees', {}, h('header', {}, h('h1', {}, 'Unavailable is not unreachable'), h('p', {}, lead)), place),
+  );
+  const leaving = new AbortController();
+  const ready = Promise.all([guaranteesCode(), machines()]).then(async ([code, sheets]) => {
+    const screen = screenOf(code, sheets, leaving.signal);
+    await screen.open(part);
+    place.replaceWith(...screen.parts);
+    return screen;
+  });
+  return { follow: (next) => void ready.then(({ open }) => open(next)), leave: () => leaving.abort() };
+}
+
+/** @param {Awaited<ReturnType<typeof guaranteesCode>>} code
+ *  @param {ReadonlyMap<string, MachineSheet>} sheets
+ *  @param {AbortSignal} signal aborted when the view is left */
+function screenOf(code, sheets, signal) {
+  /** One of the cases, or a copy with the visitor's own steps. @type {Case} */
+  let played;
+  /** @type {Comparison} */
+  let comparison;
+  /** @type {{ rule: Rule, at: number, whose: User }} */
+  const view = { rule: 'waystate', at: 0, whose: 'Juliet' };
+
+  const cases = choice(
+    'Case',
+    code.cases.map(({ id, title }) => [id, title]),
+    (id) => open(`${id}/${view.rule}/0`).then(remember),
+  );
+  const steps = stepBar((at) => change({ at }), signal);
+  const rules = rulesPanel(code, (rule) => change({ rule }));
+  const owners = choice(
+    'Whose machines',
+    code.userNames.map((user) => [user, `${user}’s machines`]),
+    (whose) => change({ whose }),
+  );
+  const diagrams = resourceDiagrams(sheets);
+  const users = usersPanel(code, act);
+  const limit = h(
+    'p.fault',
+    { role: 'alert', hidden: true },
+    `A case has at most ${MOST_STEPS} steps. Go back, or choose a case.`,
+  );
+  const trace = h('button.link', { type: 'button', click: openAsTrace }, 'Open as a trace');
+  const left = h('section', { 'aria-label': 'Machines' }, h('header', {}, owners.element, trace), diagrams.element);
+  const stage = h('div.guarantees-stage', {}, left, users.element);
+  const hint = h(
+    'p.hint',
+    {},
+    'Two real servers run on this page. Step with ← and →, or take over with the users’ buttons.',
+  );
+  left.append(hint);
+  return { open, parts: [cases.element, steps.element, limit, rules.element, stage] };
+
+  /** @param {string} part of the address */
+  async function open(part) {
+    const [id, rule, at = ''] = part.split('/');
+    const [found] = [id, FIRST_CASE].flatMap((wanted) => code.cases.filter((each) => each.id === wanted));
+    played = /** @type {Case} */ (found);
+    comparison = await code.compare(played);
+    view.rule = rule === 'openfire' ? rule : 'waystate';
+    view.at = Math.min(played.steps.length, /^\d+$/.test(at) ? Number(at) : Infinity);
+    view.whose = 'Juliet';
+    show();
+  }
+
+  /** Takes a step in place of those that would follow, unless it is the next one anyway.
+   *  @param {Step} step */
+  async function act(step) {
+    if (view.at === MOST_STEPS) return;
+    if (played.steps[view.at]?.join() !== step.join()) {
+      played = { ...played, steps: [...played.steps.slice(0, view.at), step] };
+      comparison = await code.compare(played);
+    }
+    const [user, action] = step;
+    const isConcerned =
+      action === 'deliver' ? comparison.openfire[view.at + 1]?.[user].missed.length !== 0 : action !== 'write';
+    change({ at: view.at + 1, ...(isConcerned && { whose: user }) });
+  }
+
+  /** @param {Partial<typeof view>} changes */
+  function change(changes) {
+    Object.assign(view, changes);
+    show();
+    remember();
+  }
+
+  /** The visitor's own steps have no address. */
+  function remember() {
+    history.replaceState(
+      null,
+      '',
+      `#/guarantees/${played.id}/${view.rule}/${code.cases.includes(played) ? view.at : 0}`,
+    );
+  }
+
+  function show() {
+    const { rule, at, whose } = view;
+    const frames = comparison[rule].slice(0, at + 1);
+    const { states = {}, transitions = [] } = frames[at]?.[whose] ?? {};
+    cases.show(code.cases.includes(played) ? played.id : undefined);
+    steps.show(comparison, rule, at);
+    rules.show(comparison, view);
+    owners.show(whose);
+    diagrams.show({ states, moves: transitions.map(moveOf), isTied: rule === 'openfire' });
+    users.show(frames);
+    limit.hidden = at < MOST_STEPS;
+    trace.hidden = rule !== 'waystate';
+  }
+
+  async function openAsTrace() {
+    const { openTrace } = await import('../traces/traces.js');
+    openTrace(new File([comparison.traceOf(view.whose)], `${played.id}.jsonl`));
+  }
+}

@@ -1,0 +1,105 @@
+/** The switch between the two rules. Each side says what the current step comes to under its rule, in sentences that
+ *  are made from the machines' states and from what the clients have read. @module */
+import { h } from '../../shared/dom.js';
+
+/** @import { User } from '../../../play/guarantees/cases.ts' */
+/** @import { Comparison, Frame, Rule, UserFrame } from '../../../play/guarantees/compare.ts' */
+/** @typedef {typeof import('../../../play/guarantees/compare.ts')} Code */
+
+const rules = /** @type {const} */ ([
+  ['waystate', 'Waystate', 'The cure: the route follows the session, and waits for rooms.'],
+  ['openfire', 'Openfire’s rule', 'The bug: the route follows presence. This is a model of that rule.'],
+]);
+
+const guarantees = /** @type {const} */ ([
+  ['delivery', 'Presence never decides whether you get a message.'],
+  ['goodbye', 'Your route closes only after you have been told that you left.'],
+]);
+
+/** @param {Code} code
+ *  @param {(rule: Rule) => void} choose */
+export function rulesPanel(code, choose) {
+  const sides = rules.map(([rule, title, about]) => {
+    const input = h('input', { type: 'radio', name: 'rule', change: () => choose(rule) });
+    const result = h('div', {});
+    // A click leaves the focus where it is, so that the arrow keys go on stepping.
+    const click = (/** @type {MouseEvent} */ event) => {
+      if (event.target === input) return;
+      event.preventDefault();
+      choose(rule);
+    };
+    const label = h('label', { click }, input, h('b', {}, title), ' ', h('small', {}, about));
+    return { rule, input, result, element: h('section', { 'aria-label': title }, label, result) };
+  });
+  return {
+    element: h(
+      'div.guarantees-rules',
+      { role: 'radiogroup', 'aria-label': 'Rule' },
+      ...sides.map(({ element }) => element),
+    ),
+    /** @param {Comparison} comparison
+     *  @param {{ readonly rule: Rule, readonly at: number, readonly whose: User }} view */
+    show(comparison, { rule: chosen, at, whose }) {
+      for (const { rule, input, result } of sides) {
+        const frames = comparison[rule].slice(0, at + 1);
+        input.checked = rule === chosen;
+        result.setAttribute('aria-live', rule === chosen ? 'polite' : 'off');
+        const sentences = [
+          routeSentence(whose, /** @type {Frame} */ (frames[at])[whose]),
+          ...newsOf(code, frames, whose),
+        ];
+        result.replaceChildren(h('p', {}, ...sentences), h('ul', {}, ...verdictsOf(frames)));
+      }
+    },
+  };
+}
+
+/** @param {User} user
+ *  @param {UserFrame} frame */
+function routeSentence(user, { states: { session, presence, route }, isShownInRoom }) {
+  if (session === undefined) return `${user} is not logged in.`;
+  if (route === 'draining') return `${user}’s session is over, but the route waits for the room’s answer.`;
+  if (session === 'ended') return `${user}’s route ${isShownInRoom ? 'has not waited for the room' : 'is closed'}.`;
+  if (presence === 'available') return `${user} is available, and has a route.`;
+  return `${user} is not available, ${route === 'open' ? 'but the route is open' : 'so there is no route'}.`;
+}
+
+/** What a user has read or missed in the last frame, or else what a loss has left behind.
+ *  @param {Code} code
+ *  @param {readonly Frame[]} frames
+ *  @param {User} user */
+function newsOf({ meaningOf }, frames, user) {
+  const own = frames.slice(1).map((frame) => frame[user]);
+  const { read = [], missed = [] } = own.at(-1) ?? {};
+  const quoted = (/** @type {readonly string[]} */ stanzas) =>
+    stanzas
+      .map(meaningOf)
+      .filter(Boolean)
+      .slice(-2)
+      .map((text) => `“${text}”`)
+      .join(', then ');
+  const loss = missed.findLast(({ xml }) => meaningOf(xml) !== '');
+  if (loss !== undefined) {
+    const fate = loss.fate === 'lost' ? 'is lost' : `is held back until ${user} sends presence`;
+    return [h('strong.fault', {}, ` ${quoted([loss.xml])} ${fate}.`)];
+  }
+  const untold = own.findLastIndex(({ broken }) => broken.includes('goodbye'));
+  const isMisled =
+    untold >= 0
+    && own.slice(untold).every(({ isShownInRoom, possible }) => isShownInRoom && !possible.includes('leave'));
+  if (isMisled) return [h('strong.fault', {}, ` ${user} has left the room, and is never told.`)];
+  return quoted(read) === '' ? [] : [h('strong', {}, ` ${user} reads ${quoted(read)}.`)];
+}
+
+/** @param {readonly Frame[]} frames */
+const verdictsOf = (frames) =>
+  guarantees.map(([name, statement]) => {
+    const at = frames.findIndex(({ Juliet, Romeo }) => [...Juliet.broken, ...Romeo.broken].includes(name));
+    return h(
+      at < 0 ? 'li' : 'li.is-broken',
+      {},
+      h('b', {}, at < 0 ? '✓ Kept so far' : `✕ Broken in step ${at}`),
+      ' ',
+      statement,
+    );
+  });
