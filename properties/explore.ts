@@ -69,7 +69,7 @@ function keep(check: Check, scope: string, way: readonly string[], broken: strin
   mkdirSync(values.traces, { recursive: true });
   const file = `${values.traces}/${check.name} ${broken}.jsonl`.replaceAll(' ', '-');
   writeFileSync(file, encodeTrace(traceOf(check, scope, way, { broken })));
-  return `  again: npm run waystate -- replay ${file}`;
+  return `  see it: npm run waystate -- inspect ${file}\n  again: npm run waystate -- replay ${file}`;
 }
 
 function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckScope): void {

@@ -209,7 +209,8 @@ function playCore(job: CoreJob, counts: Counts): Finding[] {
   const text =
     `FAILED  ${name}\n  ${statement}\n`
     + `  ${formula}   (${spec.join(', ')})\n  bounds: ${bounds}${core ? `; the core is "${core}"` : ''}\n\n`
-    + `  ${failure.fault}\n${failure.dialogue}\n  trace: ${file}\n  again: ${again}`;
+    + `  ${failure.fault}\n${failure.dialogue}\n`
+    + `  see it: npm run waystate -- inspect ${quoted(file)}\n  again: ${again}`;
   return [{ name: `${seed}`, cause: name, text }];
 }
 
@@ -229,7 +230,7 @@ async function playCluster({ seed: first, runs, isUnreduced }: ClusterJob, count
 async function report(job: ReportJob): Promise<Finding[]> {
   const { found, mismatch, name } = job.finding;
   if (mismatch !== undefined && !job.isUnreduced) {
-    const text = await reportOfModel(modelNamed(mismatch.model), mismatch.seed, mismatch, job.isFull);
+    const text = await reportOfModel(modelNamed(mismatch.model), mismatch.seed, mismatch, job);
     return [{ ...job.finding, text }];
   }
   const theorem = [...statements, comesToRest].find((each) => each.name === found?.theorem);

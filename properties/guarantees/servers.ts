@@ -9,6 +9,8 @@ import type { Session } from '../simulator/client/session.ts';
 import type { Heard } from '../simulator/client/stream.ts';
 import type { CoreWrapper } from '../simulator/environment/server.ts';
 import { plainProfile, plainSettings } from '../simulator/generator/settings.ts';
+import { startRecording } from '../simulator/trace.ts';
+import type { Recording } from '../simulator/trace.ts';
 import { World } from '../simulator/world.ts';
 
 export interface ServersOptions {
@@ -99,6 +101,9 @@ export class Client {
   }
 }
 
+/** What the servers did under each scheduler, which fast-check gives back with a counterexample. */
+export const recordings = new WeakMap<Scheduler, Recording>();
+
 const tampered =
   (tamper: NonNullable<ServersOptions['tamper']>): CoreWrapper =>
   (core) => ({
@@ -127,7 +132,9 @@ export async function startServers(
   const wrapCore = tamper ? tampered(tamper) : process.env['WAYSTATE_OPENFIRE'] ? withOpenfireRoutes : undefined;
   // The batched store keeps the order of its requests by itself, so the scheduler may delay any of its answers.
   const settings = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
-  const world = new World(settings, { ...(wrapCore && { wrapCore }) });
+  const recording = startRecording(settings.servers, wrapCore);
+  if (scheduler !== undefined) recordings.set(scheduler, recording);
+  const world = new World(settings, { wrapCore: recording.wrapCore });
   world.hasDefaultRooms = true;
   for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
   await world.loop.rest(bounds.restMs.value);

@@ -1,6 +1,9 @@
 /** Gives fast-check the seed and the number of histories that a command has chosen (vitest.ts), and prints a
  *  counterexample with one round in each line. `npm test` has a fixed seed. @module */
 import fc from 'fast-check';
+import { expect } from 'vitest';
+import { saveTrace } from '../simulator/finding.ts';
+import { recordings } from './servers.ts';
 
 const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '20' } = process.env;
 
@@ -13,7 +16,7 @@ fc.configureGlobal({
   reporter(details) {
     const { failed, counterexample, errorInstance, numRuns, numShrinks, seed } = details;
     if (!failed) return;
-    const [rounds] = (counterexample ?? []) as [object[][]?];
+    const [rounds, scheduler] = (counterexample ?? []) as [object[][]?, fc.Scheduler?];
     const isRounds = Array.isArray(rounds) && rounds.every((round) => Array.isArray(round));
     if (!isRounds) throw new Error(fc.defaultReportMessage(details), { cause: errorInstance });
     const lines = rounds.map(
@@ -21,6 +24,11 @@ fc.configureGlobal({
     );
     const title = `History ${numRuns} of seed ${seed} fails. Shrunk ${numShrinks} times:`;
     const error = errorInstance as Error;
-    throw Object.assign(error, { message: [title, ...lines, `  ${error.message}`].join('\n') });
+    const statement = expect.getState().currentTestName ?? '';
+    const failure = { theorem: { name: 'A guarantee', statement }, fault: error.message };
+    const trace = scheduler && recordings.get(scheduler)?.finish(rounds, failure);
+    const file = `traces/guarantee-${/^\w*/.exec(statement.toLowerCase())?.[0]}-${seed}.jsonl`;
+    const command = trace === undefined ? [] : [saveTrace(file, trace)];
+    throw Object.assign(error, { message: [title, ...lines, `  ${error.message}`, ...command].join('\n') });
   },
 });

@@ -1,8 +1,11 @@
 /** Plays a history of a model, and reduces and tells one that fails. @module */
+import { join } from 'node:path';
 import { list, shrinkAsync } from '../shrink.ts';
 import { MAX_COLUMNS, MAX_LINES } from '../simulator/dialogue.ts';
 import { Livelock } from '../simulator/environment/event-loop.ts';
-import { quoted, wrapped } from '../simulator/finding.ts';
+import { quoted, saveTrace, wrapped } from '../simulator/finding.ts';
+import type { ReportOptions } from '../simulator/finding.ts';
+import { startRecording } from '../simulator/trace.ts';
 import type { Model } from './model.ts';
 import { Mismatch, ModelRun } from './run.ts';
 import type { RunOptions } from './run.ts';
@@ -30,9 +33,13 @@ export async function checkModel(model: Model, seed: number, options?: RunOption
   }
 }
 
-/** Drops each step without which the history still fails, and tells the rest.
- *  @param isFull nothing is left out or cut off */
-export async function reportOfModel(model: Model, seed: number, found: ModelFailure, isFull = false): Promise<string> {
+/** Drops each step without which the history still fails, and tells the rest. */
+export async function reportOfModel(
+  model: Model,
+  seed: number,
+  found: ModelFailure,
+  { isFull, traces }: ReportOptions,
+): Promise<string> {
   const steps: readonly number[] = Array.from({ length: found.step }, (_, index) => index + 1);
   const allBut = (kept: readonly number[]): Set<number> => new Set(steps.filter((step) => !kept.includes(step)));
   const needed = await shrinkAsync(steps, list(), async (kept) => {
@@ -42,12 +49,15 @@ export async function reportOfModel(model: Model, seed: number, found: ModelFail
   });
   const dropped = allBut(needed);
   const lines: string[] = [];
-  const { fault } = (await checkModel(model, seed, { dropped, onLine: (line) => lines.push(line) })) ?? found;
+  const { wrapCore, finish } = startRecording(2);
+  const { fault } = (await checkModel(model, seed, { dropped, wrapCore, onLine: (line) => lines.push(line) })) ?? found;
   const { number, name, statement, spec } = model;
+  const file = join(traces, `${name.replaceAll(/\W+/g, '-')}-${seed}.jsonl`);
   return [
     `FAILED  ${number} ${name}, in history ${seed}\n${wrapped(`${statement} (${spec.join(', ')})`)}`,
     (isFull ? lines : fitted(lines)).join('\n'),
     wrapped(fault),
+    saveTrace(file, finish(seed, { theorem: model, fault })),
     `  again: npm run properties -- --only ${quoted(name)} --seed ${seed} --runs 1 --full`,
   ].join('\n\n');
 }

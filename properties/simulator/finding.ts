@@ -1,8 +1,9 @@
 /** A history that fails, as a campaign collects it and as a person reads it: reduced, as a dialogue, and as a trace.
  *  Not here: the campaign (../campaign). @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
+import type { Trace } from '../../src/core/traces/trace.ts';
 import { shrink } from './check.ts';
 import type { Counterexample } from './check.ts';
 import { dialogueOf } from './dialogue.ts';
@@ -23,6 +24,13 @@ export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path 
 /** Breaks a text into indented lines of at most 120 columns. */
 export const wrapped = (text: string): string => `  ${text.replaceAll(/(?=.{119})(.{1,118}) /g, '$1\n  ')}`;
 
+/** @returns the line with the command that opens the trace in the inspector */
+export function saveTrace(file: string, trace: Trace): string {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, encodeTrace(trace));
+  return `  see it: npm run waystate -- inspect ${quoted(file)}`;
+}
+
 /** Reduces a history, and saves its trace.
  *  @param name names the history and its trace file
  *  @returns what to print */
@@ -31,12 +39,10 @@ export async function reportOf(found: Counterexample, name: string, options: Rep
   const failure = options.isUnreduced ? found : await shrink(found);
   const file = join(options.traces, `simulation-${name}.jsonl`);
   const again = `npm run simulate -- --history ${quoted(file)}`;
-  mkdirSync(options.traces, { recursive: true });
-  writeFileSync(file, encodeTrace(await traceOf(failure.history, { failure, again })));
   return [
     `FAILED  ${number} ${title}, in history ${name}\n${wrapped(`${statement} (${spec.join(', ')})`)}`,
     await dialogueOf(failure.history, failure, options),
     wrapped(failure.fault),
-    `  see it: npm run waystate -- inspect ${quoted(file)}\n  again: ${again}`,
+    `${saveTrace(file, await traceOf(failure.history, { failure, again }))}\n  again: ${again}`,
   ].join('\n\n');
 }

@@ -28,8 +28,20 @@ export interface TraceOptions extends Wrappers {
 }
 
 export async function traceOf(history: History, options: TraceOptions = {}): Promise<Trace> {
-  const { failure, again, wrapCore: inner = (core) => core } = options;
-  const { servers } = history.settings;
+  const { failure, again } = options;
+  const { wrapCore, finish } = startRecording(history.settings.servers, options.wrapCore);
+  await play(history, { ...options, wrapCore, theorems: theorems.filter((theorem) => theorem === failure?.theorem) });
+  return finish(history, failure, again);
+}
+
+export interface Recording {
+  readonly wrapCore: CoreWrapper;
+  /** The trace so far, whose last step is marked with the failure. */
+  readonly finish: (history: unknown, failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>>, again?: string) => Trace;
+}
+
+/** Records the cores of a world that has at most so many servers. */
+export function startRecording(servers: number, inner: CoreWrapper = (core) => core): Recording {
   const steps: TraceStep[] = [];
   const cores: Record<string, TraceHeader['replay']> = {};
   const restarts: Record<string, TraceHeader['replay'][]> = {};
@@ -46,7 +58,7 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
     } else cores[domain] = replay;
     return recordedWithInputs(inner(core, config, settings), add);
   };
-  await play(history, { ...options, wrapCore, theorems: theorems.filter((theorem) => theorem === failure?.theorem) });
+  const finish: Recording['finish'] = (history, failure, again) => {
   const header: TraceHeader = {
     waystate: 'trace',
     version: TRACE_VERSION,
@@ -57,7 +69,7 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
   };
   const last = steps.at(-1);
   if (failure === undefined || last === undefined) return { header, steps };
-  const { name, statement, spec } = failure.theorem;
+  const { name, statement, spec = [] } = failure.theorem;
   return {
     header: {
       ...header,
@@ -67,6 +79,8 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
     },
     steps: steps.with(-1, { ...last, broken: [name] }),
   };
+};
+ return { wrapCore, finish };
 }
 
 /** A recorded core whose steps have their inputs unredacted. */

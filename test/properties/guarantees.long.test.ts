@@ -1,11 +1,20 @@
 /** The two properties refute the two behaviours of Openfire, and fast-check shrinks each to its plainest case.
  *  @module */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { GUARANTEE_HISTORIES, runGuarantees } from '../../properties/guarantees/vitest.ts';
+import { decodeTrace } from '../../src/core/traces/trace.ts';
 
 test('a route that lasts only as long as presence loses a message, and the goodbye of a remote room', () => {
   const { isHolding, output } = runGuarantees(1, GUARANTEE_HISTORIES, true);
   const stepsIn = (report: string) => [...report.matchAll(/(?<=(?:round \d+:|;) \S+\.test\/\w+ )\w+/g)].flat().sort();
   expect(isHolding).toBe(false);
   expect(output.split('Shrunk').slice(1).map(stepsIn)).toEqual([['message'], ['available', 'join', 'unavailable']]);
+  const files = [...output.matchAll(/see it: npm run waystate -- inspect (\S+)/g)].map(([, file = '']) => file);
+  const routes = files.map((file) =>
+    decodeTrace(readFileSync(file, 'utf8')).steps.flatMap(({ transitions }) =>
+      transitions.filter(({ machine }) => machine === 'route').map(({ to }) => to),
+    ),
+  );
+  expect(routes).toEqual([[], ['open', 'closed']]);
 });

@@ -140,7 +140,7 @@ describe('replay: from the command line', () => {
     );
     for (const words of [theorem.name, theorem.statement, theorem.formula]) expect(output).toContain(words);
     const command = /again: (npm run waystate -- replay .+)$/m.exec(output)?.[1] ?? '';
-    expect(command).toContain(/trace: (.+)$/m.exec(output)?.[1]);
+    expect(command).toContain(/see it: npm run waystate -- inspect (.+)$/m.exec(output)?.[1]);
     // Rejects when the command ends with anything but 0.
     const { stdout } = await promisify(execFile)('sh', ['-c', command], { cwd: root });
     expect(stdout.trim().split('\n').at(-1)).toBe(`The replay matches the trace: all ${trace.steps.length} steps. The fault is still there.`);
