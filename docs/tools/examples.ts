@@ -34,7 +34,8 @@ export async function examples(): Promise<ReadonlyMap<string, string>> {
 function controlTrace(name: string, title: string, given?: readonly string[]): Trace {
   const control = negativeControls.find((each) => each.name === name);
   const way = given
-    ?? (control && explore(new Composed(control.scope, control.variant), { until: control.refutes }).broken.get(control.refutes));
+    ?? (control && explore(new Composed(control.scope, control.variant), { until: control.refutes })
+      .broken.get(control.refutes));
   if (control === undefined || way === undefined) throw new Error(`${name} is no negative control, or is not refuted any more`);
   const trace = traceOf(composedCheck, control.name, way, { variant: name, broken: control.refutes });
   return { ...trace, header: { ...trace.header, title } };

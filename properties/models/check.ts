@@ -52,12 +52,14 @@ export async function reportOfModel(
   const { wrapCore, finish } = startRecording(2);
   const { fault } = (await checkModel(model, seed, { dropped, wrapCore, onLine: (line) => lines.push(line) })) ?? found;
   const { number, name, statement, spec } = model;
+  const trace = finish(seed, { theorem: model, fault });
   const file = join(traces, `${name.replaceAll(/\W+/g, '-')}-${seed}.jsonl`);
   return [
     `FAILED  ${number} ${name}, in history ${seed}\n${wrapped(`${statement} (${spec.join(', ')})`)}`,
     (isFull ? lines : fitted(lines)).join('\n'),
     wrapped(fault),
-    saveTrace(file, finish(seed, { theorem: model, fault })),
+    // The models of a cluster make their own cores, which are not recorded.
+    ...(trace.steps.length > 0 ? [saveTrace(file, trace)] : []),
     `  again: npm run properties -- --only ${quoted(name)} --seed ${seed} --runs 1 --full`,
   ].join('\n\n');
 }

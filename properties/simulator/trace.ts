@@ -37,7 +37,11 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
 export interface Recording {
   readonly wrapCore: CoreWrapper;
   /** The trace so far, whose last step is marked with the failure. */
-  readonly finish: (history: unknown, failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>>, again?: string) => Trace;
+  readonly finish: (
+    history: unknown,
+    failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>>,
+    again?: string,
+  ) => Trace;
 }
 
 /** Records the cores of a world that has at most so many servers. */
@@ -59,28 +63,28 @@ export function startRecording(servers: number, inner: CoreWrapper = (core) => c
     return recordedWithInputs(inner(core, config, settings), add);
   };
   const finish: Recording['finish'] = (history, failure, again) => {
-  const header: TraceHeader = {
-    waystate: 'trace',
-    version: TRACE_VERSION,
-    kind: 'simulation',
-    title: 'A history of the whole server',
-    replay: { servers, history, cores, restarts },
-    ...(again !== undefined && { again }),
+    const header: TraceHeader = {
+      waystate: 'trace',
+      version: TRACE_VERSION,
+      kind: 'simulation',
+      title: 'A history of the whole server',
+      replay: { servers, history, cores, restarts },
+      ...(again !== undefined && { again }),
+    };
+    const last = steps.at(-1);
+    if (failure === undefined || last === undefined) return { header, steps };
+    const { name, statement, spec = [] } = failure.theorem;
+    return {
+      header: {
+        ...header,
+        title: `A history that breaks: ${name}`,
+        theorem: { name, statement, spec },
+        fault: failure.fault,
+      },
+      steps: steps.with(-1, { ...last, broken: [name] }),
+    };
   };
-  const last = steps.at(-1);
-  if (failure === undefined || last === undefined) return { header, steps };
-  const { name, statement, spec = [] } = failure.theorem;
-  return {
-    header: {
-      ...header,
-      title: `A history that breaks: ${name}`,
-      theorem: { name, statement, spec },
-      fault: failure.fault,
-    },
-    steps: steps.with(-1, { ...last, broken: [name] }),
-  };
-};
- return { wrapCore, finish };
+  return { wrapCore, finish };
 }
 
 /** A recorded core whose steps have their inputs unredacted. */

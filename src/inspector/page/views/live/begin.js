@@ -6,7 +6,8 @@ const questions = [
   ['Why is a message to somebody without presence delivered?', ['Watch it happen', '#/traces/example:article/18'], ['The whole example', '#/traces/example:article']],
   ['What happens to a route when a client closes its stream?', ['Watch a route drain', '#/traces/example:article/31'], ['The route\'s machine', '#/machines/route'], ['Closed routes', '#/live/find/session/route:closed']],
   ['What went wrong in Openfire?', ['The bug and its cure', '#/guarantees'],
-    ['No route before presence', '#/traces/example:openfire-no-route'], ['The route removed on unavailable', '#/traces/example:openfire-route-removed']],
+    ['No route before presence', '#/traces/example:openfire-no-route'],
+    ['The route removed on unavailable', '#/traces/example:openfire-route-removed']],
 ];
 
 /** How a program shows its actors here. */
