@@ -13,13 +13,15 @@ import { startProxy } from './hub/proxy.ts';
 import { table } from './report.ts';
 
 const count = (fallback: string) => ({ type: 'string', default: fallback }) as const;
-const { values } = parseArgs({ options: { cuts: count('1000'), restarts: count('20'), messages: count('20000') } });
+const { values } = parseArgs({
+  options: { cuts: count('1000'), restarts: count('20'), messages: count('20000'), rounds: count('7') },
+});
 function option(name: keyof typeof values): number {
   if (!(Number(values[name]) >= 1)) throw new Error(`--${name} must be a number, at least 1`);
   return Math.floor(Number(values[name]));
 }
-const [cuts, restarts, messages] = [option('cuts'), option('restarts'), option('messages')];
-const [USERS, IDLE, RETRY_MS, ROUNDS] = [20, 500, 10, 7];
+const [cuts, restarts, messages, rounds] = [option('cuts'), option('restarts'), option('messages'), option('rounds')];
+const [USERS, IDLE, RETRY_MS] = [20, 500, 10];
 
 interface Client {
   send(to: string, text: string): void;
@@ -161,11 +163,11 @@ for (const [name, kind, connect] of kinds) {
   subjects.push({ name, server, connect, heap: await memory(server, connect), times: [] as number[] });
 }
 // In turns, so that a change of the machine's speed concerns all.
-for (let round = 0; round < ROUNDS; round += 1)
+for (let round = 0; round < rounds; round += 1)
   for (const { server, connect, times } of subjects) times.push(await cpu(server, connect, `c${round}-`));
 const rows: string[][] = [];
 for (const { name, server, connect, heap, times } of subjects) {
-  const median = times.sort((a, b) => a - b)[Math.floor(ROUNDS / 2)]!;
+  const median = times.sort((a, b) => a - b)[Math.floor(rounds / 2)]!;
   rows.push([name, ...(await faults(server, connect)), `${median.toFixed(1)} µs`, heap]);
   console.error(`measured: ${rows.at(-1)!.join(' | ')}`);
   server.stop();

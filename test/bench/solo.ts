@@ -12,7 +12,7 @@ const solo: Readonly<Record<string, string>> = {
   crowd: '[--members N] [--rounds N] [--previous]',
   files: '',
   growth: '[--curves LIST] [--most SIZE] [--seconds S] [--profile]',
-  hub: '[--cuts N] [--restarts N] [--messages N]',
+  hub: '[--cuts N] [--restarts N] [--messages N] [--rounds N]',
   import: '[--messages N] [--users N] [--formats LIST]',
   inspector: '[--rounds N] [--turns N] [--seconds S] [--profile DIR]',
   lifecycle: '[--turns N] [--clients N]',
