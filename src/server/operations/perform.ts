@@ -3,6 +3,7 @@
 import { faultsOf, type Fault } from '../../config/schema-check.ts';
 import type { Caller } from '../../console/host.ts';
 import { outageOf, unlessOutage } from '../monitoring/store-outage.ts';
+import { existingAccountIn } from './addresses.ts';
 import { operationsByName } from './all.ts';
 import { BackendError } from './backend-error.ts';
 import type { OperatedServer, Operation } from './operation.ts';
@@ -42,7 +43,9 @@ async function runAndAudit(
   try {
     output = await operation.run({ ...server, ...caller }, input as never);
   } catch (error) {
-    if (error instanceof BackendError) throw error;
+    if (error instanceof BackendError && error.condition !== 'internal-server-error') throw error;
+    const refusal = (await missingAccountOf(server, name, input)) ?? error;
+    if (refusal instanceof BackendError) throw refusal;
     server.log.error({ err: error, by: caller.by, operation: name }, 'an operation has failed');
     const cause = (await server.store.problem?.()) ?? 'The log of the server has the cause.';
     throw new BackendError('internal-server-error', `${name} has failed. ${cause}`);
@@ -53,6 +56,18 @@ async function runAndAudit(
     server.audit.record(caller, { action: audit.action, targets, ...(details && { details }) });
   }
   return output;
+}
+
+/** The refusal of an operation whose account was removed while it ran, since the store then rejects its writes. */
+async function missingAccountOf(
+  server: OperatedServer,
+  name: string,
+  input: unknown,
+): Promise<BackendError | undefined> {
+  const { account } = input as { readonly account?: string };
+  if (account === undefined || name === 'accounts.add' || name === 'accounts.remove') return undefined;
+  const found = await existingAccountIn(server, account).catch((error: unknown) => error);
+  return found instanceof BackendError ? found : undefined;
 }
 
 /** Why an input is invalid, in a sentence; undefined for a valid one. */
