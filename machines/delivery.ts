@@ -16,8 +16,6 @@ export type DeliveryEvent =
   | { readonly type: 'page.outdated' }
   /** The client has acknowledged the page; if it doesn't acknowledge, the page has left the process. */
   | { readonly type: 'page.confirmed' }
-  /** The client has unacknowledged stanzas, and would be asked for them only after the usual delay. */
-  | { readonly type: 'ack.delayed' }
   /** No page follows: all were written, the store has failed, or the resource takes no more stored messages. */
   | { readonly type: 'reading.ended' }
   /** The socket of a client that doesn't acknowledge takes no more: it is full, or dead. */
@@ -25,6 +23,12 @@ export type DeliveryEvent =
   /** The socket has taken all that was written. `isBehind`: the resource is due to get stored messages. */
   | { readonly type: 'socket.drained'; readonly isBehind: boolean }
   | { readonly type: 'route.closed' };
+
+/** All events of the machine. Later releases may add some here, so a `switch` needs a `default`. */
+export type AnyDeliveryEvent =
+  | DeliveryEvent
+  /** The client has unacknowledged stanzas, and would be asked for them only after the usual delay. */
+  | { readonly type: 'ack.delayed' };
 
 /** What is kept while stored messages go out. */
 export interface DeliveryContext {
@@ -57,7 +61,7 @@ const whileStoredGoOut = {
  *  phone.send({ type: 'socket.drained', isBehind: false });
  *  phone.getSnapshot().value; // 'live' */
 export const deliveryMachine = setup({
-  types: { context: {} as DeliveryContext, events: {} as DeliveryEvent, meta: {} as Cite },
+  types: { context: {} as DeliveryContext, events: {} as AnyDeliveryEvent, meta: {} as Cite },
   actions: {
     /** Ask the store for the next page of messages. */
     readPage: () => {},

@@ -19,8 +19,6 @@ export type InboxEvent =
   | { readonly type: 'store.refused' }
   /** A session is given the message, or a carbon of it. */
   | { readonly type: 'copy.sent' }
-  /** A copy is in the transport of a client that doesn't acknowledge. */
-  | { readonly type: 'copy.written' }
   /** The client has acknowledged its copy; if it doesn't acknowledge, its transport has confirmed the copy. */
   | { readonly type: 'copy.received' }
   /** The same by a client without available presence, which takes nothing away from the others. */
@@ -33,6 +31,12 @@ export type InboxEvent =
   | { readonly type: 'receipt.restored' }
   /** A client that has seen the message has become available. */
   | { readonly type: 'client.available' };
+
+/** All events of the machine. Later releases may add some here, so a `switch` needs a `default`. */
+export type AnyInboxEvent =
+  | InboxEvent
+  /** A copy is in the transport of a client that doesn't acknowledge. */
+  | { readonly type: 'copy.written' };
 
 /** What is kept of the copies. */
 export interface InboxContext {
@@ -85,7 +89,7 @@ const whileUnreceived = {
  *  for (const type of ['copy.sent', 'copy.sent', 'copy.lost', 'copy.received'] as const) message.send({ type });
  *  message.getSnapshot().value; // 'received' */
 export const inboxMachine = setup({
-  types: { context: {} as InboxContext, events: {} as InboxEvent, meta: {} as Cite },
+  types: { context: {} as InboxContext, events: {} as AnyInboxEvent, meta: {} as Cite },
   actions: {
     /** Give the message another turn, at its position. */
     requeue: () => {},

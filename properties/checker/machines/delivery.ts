@@ -1,6 +1,6 @@
 /** The delivery to one resource, alone: T3 and T4 for what is held back. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7,
  *  D8. Not here: the held stanzas themselves, which the schedules of the core follow. @module */
-import type { DeliveryEvent } from '../../../machines/delivery.ts';
+import type { AnyDeliveryEvent } from '../../../machines/delivery.ts';
 import { checkAlone, nothing } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
@@ -25,7 +25,7 @@ const statements = {
 const isReading = ({ isAsked, isUnconfirmed }: Memory<Field>): boolean => isAsked + isUnconfirmed > 0;
 const isPending = (memory: Memory<Field>): boolean => isReading(memory) || memory.isFull === 1;
 
-const occurs = (label: string, event: DeliveryEvent, may?: Occurrence<Field>['may']): Occurrence<Field> => ({
+const occurs = (label: string, event: AnyDeliveryEvent, may?: Occurrence<Field>['may']): Occurrence<Field> => ({
   label,
   event,
   ...(may && { may }),
@@ -64,7 +64,7 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
   },
   due(occurrence, before) {
     if (before.isClosed === 1) return { statement: 'delivery closes once', oneOf: nothing };
-    const event = occurrence.event as DeliveryEvent;
+    const event = occurrence.event as AnyDeliveryEvent;
     switch (event.type) {
       case 'messages.stored':
         return { statement: 'T4 stored first', oneOf: isPending(before) ? nothing : read };

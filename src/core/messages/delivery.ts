@@ -3,7 +3,7 @@
  *  (offline.ts), what is held (held.ts), full and dead sockets (congested.ts). @module */
 import { parse } from 'ltx';
 import { stepDelivery } from '../../../machines/delivery.ts';
-import type { DeliveryEvent } from '../../../machines/delivery.ts';
+import type { AnyDeliveryEvent } from '../../../machines/delivery.ts';
 import { release } from '../accounts/account.ts';
 import { textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
@@ -20,7 +20,7 @@ import { schedule } from './held.ts';
 import { followUp } from './report.ts';
 
 /** Advances the delivery to a resource by one event and carries out what follows. */
-export function advanceDelivery(host: InboxHost, resource: Resource, event: DeliveryEvent): void {
+export function advanceDelivery(host: InboxHost, resource: Resource, event: AnyDeliveryEvent): void {
   // The full JID may belong to another session by now, to which observers would attribute the step.
   if (resource.delivery.value === 'closed') return;
   const { state, effects } = host.transit('delivery', resource.jid, stepDelivery, resource.delivery, event);

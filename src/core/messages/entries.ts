@@ -2,7 +2,7 @@
  *  for a decision only gives the message a turn. Spec: RFC 6120 §10.1, XEP-0045 §7.5, DESIGN D10, D11. Not here: the
  *  turns (inbox.ts), the invariants (state/inbox.ts). @module */
 import type { Element } from 'ltx';
-import type { InboxEvent } from '../../../machines/inbox.ts';
+import type { AnyInboxEvent } from '../../../machines/inbox.ts';
 import { stepInbox } from '../../../machines/inbox.ts';
 import { letGo } from '../accounts/account.ts';
 import { numberIn } from '../archive/marked.ts';
@@ -53,7 +53,7 @@ const stepEntry = memoized(stepInbox);
 /** Advances a message by one event.
  *  @param copy the one that the event is about
  *  @returns the effects; those of `turn.begun` are left to the caller */
-export function advanceEntry(host: InboxHost, entry: Entry, event: InboxEvent, copy?: Copy): InboxStep['effects'] {
+export function advanceEntry(host: InboxHost, entry: Entry, event: AnyInboxEvent, copy?: Copy): InboxStep['effects'] {
   const { account } = entry;
   const { inbox } = account;
   entry.name ??= `${account.jid} ${entry.position}`;

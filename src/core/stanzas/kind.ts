@@ -1,6 +1,5 @@
 /** What the queues of a session need to know of a stanza. It is read from the element once and goes along with the
- *  text, in which a user's words could pass for markup. Spec: XEP-0085, XEP-0203, XEP-0352 §5; decision 0045.
- *  @module */
+ *  text, in which a user's words could pass for markup. Spec: XEP-0203, XEP-0352 §5; decision 0045. @module */
 import type { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
 

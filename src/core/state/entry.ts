@@ -1,7 +1,7 @@
 /** One message of an inbox, with its machine (machines/inbox.ts) and its copies. Spec: DESIGN D10, D11. `R` is the
  *  resource. Not here: the order of the messages, and the invariants (inbox.ts). @module */
 import { stepInbox } from '../../../machines/inbox.ts';
-import type { InboxEvent } from '../../../machines/inbox.ts';
+import type { AnyInboxEvent } from '../../../machines/inbox.ts';
 import type { Step } from '../../../machines/step.ts';
 import { invariant } from '../invariant.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -141,7 +141,7 @@ export class EntryOf<R extends Recipient> implements OwedMessage {
   }
 
   /** Takes over a step of the machine. Only the inbox calls it. */
-  follow({ type }: InboxEvent, { state, ignored }: InboxStep, copy: CopyOf<R> | undefined): void {
+  follow({ type }: AnyInboxEvent, { state, ignored }: InboxStep, copy: CopyOf<R> | undefined): void {
     invariant(!ignored, 'a message of an inbox has an answer to each of its events');
     this.#state = state;
     if (copy !== undefined && type === 'copy.sent') {

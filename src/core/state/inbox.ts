@@ -13,7 +13,7 @@
  *  All five are asserted, also in production: the last in messages/receipts.ts, the others here and in entry.ts. Spec:
  *  RFC 6120 §10.1, DESIGN D8, D10, D11; decisions 0036, 0045. `R` is the resource, which refers to its account's inbox
  *  in turn. @module */
-import type { InboxEvent } from '../../../machines/inbox.ts';
+import type { AnyInboxEvent } from '../../../machines/inbox.ts';
 import { invariant } from '../invariant.ts';
 import { BacklogOf } from './backlog.ts';
 import type { BacklogView, HeldOf, HeldStanzaOf } from './backlog.ts';
@@ -90,7 +90,7 @@ export class InboxOf<R extends Recipient> {
 
   /** Applies a step of an entry's machine. This is the only way out of the inbox.
    *  @param copy the one that the event is about */
-  apply(entry: EntryOf<R>, event: InboxEvent, step: InboxStep, copy?: CopyOf<R>): void {
+  apply(entry: EntryOf<R>, event: AnyInboxEvent, step: InboxStep, copy?: CopyOf<R>): void {
     invariant(!entry.hasLeft && entry.account === this.#account, 'a message leaves its inbox once');
     if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
     entry.follow(event, step, copy);
