@@ -28,7 +28,7 @@ test('check-hub.ts: every theorem holds for the hub', async () => {
   expect(await project.run(process.execPath, 'check-hub.ts')).toEqual(allHold);
 });
 
-test("check-hub.ts: every theorem holds for the README's snippet, hub-attach.ts", async () => {
+test("check-hub.ts: every theorem holds for hub-attach.ts", async () => {
   project.write('hub-attach.ts', readFileSync(join(root, 'docs/examples/hub-attach.ts'), 'utf8'));
   const accept = `
     import { EventEmitter } from 'node:events';
