@@ -32,7 +32,7 @@ export const statements = {
   'T2.a': 'Presence never closes a route.',
   'T2.b': 'A live resource that becomes unavailable is told so before its route closes.',
   'T2.c': 'A route stays until each of its rooms has said goodbye, or until the time is over and the server has said it for them, or until the transport is dead.',
-  'T2.c echo': 'A room\'s goodbye that arrives for a route is put out.',
+  'T2.c echo': 'A room\'s answer that arrives for a route is put out.',
   'T2.d': 'Nothing is put out after the closing tag.',
   'T2.e': 'No route drains for ever.',
   'T2.f': 'A goodbye settles only what is owed to the session that was in the room.',

@@ -1,10 +1,7 @@
-/** Machines that somebody advances by hand, one or several together: what each event does, what follows from it in the
- *  others by the table of wires, and the way back. Runs in the browser. Not here: how it is shown
- *  (page/views/play/play-machines.js), a whole server (server.ts). @module */
+/** A machine that somebody advances by hand: what each event does, and the way back. Runs in the browser.
+ *  Not here: how it is shown (page/views/play/play-machines.js), a whole server (server.ts). @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
-import { dispatch } from '../../../machines/resource/composition.ts';
-import type { Host } from '../../../machines/resource/composition.ts';
 import type { Step, Stepper } from '../../../machines/step.ts';
 import { sheets, statePath, takenOf } from '../data/sheets.ts';
 import { guardsOf } from './refusals.ts';
@@ -52,10 +49,6 @@ export interface Taken {
   readonly label?: string;
   /** Why the machine has failed in this step. */
   readonly failure?: string;
-  /** The machine and its effect that this event was; undefined for what the visitor has sent. */
-  readonly by?: { readonly machine: string; readonly effect: string };
-  /** How many machines the event came through. */
-  readonly depth: number;
 }
 
 type Snapshot = Stepper<AnyStateMachine>['initial'];
@@ -80,36 +73,16 @@ export const playables: readonly Playable[] = catalogue.map(({ name, step, alpha
   alphabet: alphabet as readonly Sent[],
 }));
 
-/** The machines that the wires join, in the order of a resource's life. */
-export const joined: readonly string[] = ['stream', 'session', 'presence', 'route', 'farewell'];
-
-/** How a client comes to have a session, presence and a route. */
-export const binding: readonly Sent[] = [
-  { type: 'header.received', secure: true },
-  { type: 'auth.requested', mechanism: 'PLAIN', permitted: true },
-  { type: 'sasl.succeeded' },
-  { type: 'header.received', secure: true },
-  { type: 'bind.requested' },
-  { type: 'bind.succeeded' },
-];
-
 export class Play {
   readonly machines: ReadonlyMap<string, Playable>;
-  readonly #isWired: boolean;
   /** The moments so far; the first is the beginning. */
   #moments: Moment[];
   /** The moments that were undone. */
   #undone: Moment[] = [];
 
-  /** @param before events that the first machine takes before the visitor's first */
-  constructor(machines: readonly Playable[], before: readonly Sent[] = []) {
+  constructor(machines: readonly Playable[]) {
     this.machines = new Map(machines.map((machine) => [machine.name, machine]));
-    this.#isWired = machines.length > 1;
     this.#moments = [beginningOf(machines)];
-    const [first] = machines;
-    if (first === undefined || before.length === 0) return;
-    for (const event of before) this.send(first.name, event);
-    this.#moments = [{ ...this.now, taken: this.#moments.flatMap(({ taken }) => taken) }];
   }
 
   get now(): Moment {
@@ -119,11 +92,6 @@ export class Play {
   /** The transitions of each of the visitor's events. */
   get way(): readonly Moment[] {
     return this.#moments.slice(1);
-  }
-
-  /** The transitions before the visitor's first event. */
-  get before(): readonly Taken[] {
-    return this.#moments[0]?.taken ?? [];
   }
 
   get canGoOn(): boolean {
@@ -145,44 +113,28 @@ export class Play {
 
   /** Whether an event means nothing in the state that its machine is in. */
   isIgnored(machine: string, event: Sent): boolean {
-    return this.#take(machine, event, this.now, 0).taken.ignored;
+    return this.#take(machine, event).taken.ignored;
   }
 
   /** The guards that refuse an event in the state that its machine is in; none if it is taken, or means nothing. */
   refusedBy(machine: string, event: Sent): readonly string[] {
-    return this.#take(machine, event, this.now, 0).taken.refusedBy ?? [];
+    return this.#take(machine, event).taken.refusedBy ?? [];
   }
 
   /** The ids of the transitions that an event would take. */
   wouldTake(machine: string, event: Sent): readonly string[] {
-    return this.#take(machine, event, this.now, 0).taken.transitions ?? [];
+    return this.#take(machine, event).taken.transitions ?? [];
   }
 
-  /** Sends an event, and lets everything follow that follows from it.
+  /** Sends an event.
    *  @throws Error when there is no such machine */
   send(machine: string, event: Sent): Moment {
-    const states = new Map(this.now.states);
-    const taken: Taken[] = [];
-    let timers: ReadonlySet<string> = this.now.timers;
-    const follow = (to: string, next: Sent, depth: number, by?: Taken['by']): void => {
-      const done = this.#take(to, next, { states, timers }, depth, by);
-      states.set(to, done.state);
-      taken.push(done.taken);
-      timers = timersAfter(
-        next.type.startsWith('xstate.snapshot.')
-          ? timers
-          : new Set([...timers].filter((each) => each !== senderOf(to, next))),
-        to,
-        done.taken.effects,
-      );
-      const send: Host['send'] = (wire, effect) => {
-        if (states.has(wire.to)) follow(wire.to, wire.event, depth + 1, { machine: to, effect });
-      };
-      if (this.#isWired) dispatch({ send }, { to, event: next }, done.taken.effects);
-    };
-    follow(machine, event, 0);
+    const { state, taken } = this.#take(machine, event);
+    const running = new Set(this.now.timers);
+    if (!event.type.startsWith('xstate.snapshot.')) running.delete(senderOf(machine, event) ?? '');
+    const timers = timersAfter(running, machine, taken.effects);
     this.#undone = [];
-    this.#moments.push({ states, timers, taken });
+    this.#moments.push({ states: new Map(this.now.states).set(machine, state), timers, taken: [taken] });
     return this.now;
   }
 
@@ -199,26 +151,20 @@ export class Play {
 
   restart(): void {
     // Where a user's machine begins depends on what its guards answer now.
-    this.#moments = this.#isWired ? this.#moments.slice(0, 1) : [beginningOf([...this.machines.values()])];
+    this.#moments = [beginningOf([...this.machines.values()])];
     this.#undone = [];
   }
 
-  #at(machine: string, { states }: Pick<Moment, 'states'> = this.now): readonly [Playable, Snapshot] {
-    const [playable, state] = [this.machines.get(machine), states.get(machine)];
+  #at(machine: string): readonly [Playable, Snapshot] {
+    const [playable, state] = [this.machines.get(machine), this.now.states.get(machine)];
     if (playable === undefined || state === undefined) throw new Error(`There is no machine ${machine} here.`);
     return [playable, state];
   }
 
-  #take(
-    machine: string,
-    event: Sent,
-    moment: Pick<Moment, 'states' | 'timers'>,
-    depth: number,
-    by?: Taken['by'],
-  ): { readonly state: Snapshot; readonly taken: Taken } {
-    const [{ step, states, labels }, before] = this.#at(machine, moment);
+  #take(machine: string, event: Sent): { readonly state: Snapshot; readonly taken: Taken } {
+    const [{ step, states, labels }, before] = this.#at(machine);
     const sender = senderOf(machine, event);
-    const canArrive = before.status === 'active' && (sender === undefined || moment.timers.has(sender));
+    const canArrive = before.status === 'active' && (sender === undefined || this.now.timers.has(sender));
     const result: OwnStep = canArrive ? step(before, event as never) : { state: before, effects: [], ignored: true };
     const { state, effects, ignored, failure } = result;
     const label = labels?.get(event.type);
@@ -249,8 +195,6 @@ export class Play {
         ...(ignored && canArrive && { refusedBy: guardsOf(before, event) }),
         ...(label !== undefined && { label }),
         ...(failure !== undefined && { failure }),
-        depth,
-        ...(by && { by }),
       },
     };
   }

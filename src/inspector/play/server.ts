@@ -438,5 +438,5 @@ function takenBy({ machine, of, event, from, to, effects, ignored }: TraceStep['
         after,
         effects.map(({ type }) => type),
       );
-  return { machine, of, event, from: before, to: after, effects, ignored, context: undefined, transition, depth: 0 };
+  return { machine, of, event, from: before, to: after, effects, ignored, context: undefined, transition };
 }

@@ -6,7 +6,7 @@ import type { Play, Taken } from './play.ts';
 /** The text of the test.
  *  @param play in which something has happened */
 export function testOf(play: Play): string {
-  const taken = [...play.before, ...play.way.flatMap((moment) => moment.taken)];
+  const taken = play.way.flatMap((moment) => moment.taken);
   const machines = [...play.machines.keys()].filter((name) => taken.some(({ machine }) => machine === name));
   const begun = new Set<string>();
   return [
@@ -26,12 +26,11 @@ const titleOf = (play: Play): string =>
     .join(', ')
     .slice(0, 100);
 
-function linesOf({ machine, event, effects, ignored, to, by }: Taken, begun: Set<string>): readonly string[] {
+function linesOf({ machine, event, effects, ignored, to }: Taken, begun: Set<string>): readonly string[] {
   const name = camelCase(machine);
   const isFirst = !begun.has(name);
   begun.add(name);
   return [
-    ...(by === undefined ? [] : [`  // The effect ${by.effect} of the ${by.machine} is this event.`]),
     `  ${isFirst ? 'let ' : ''}${name} = `
       + `${stepName(machine)}(${isFirst ? `${stepName(machine)}.initial` : `${name}.state`}, ${literal(event)});`,
     ...(ignored

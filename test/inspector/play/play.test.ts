@@ -5,7 +5,7 @@ import * as machines from '../../../machines/index.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
 import { replaySession } from '../../../src/core/traces/session-trace.ts';
 import type { Act } from '../../../src/inspector/play/acts.ts';
-import { binding, joined, Play, playables, testOf } from '../../../src/inspector/play/machines.ts';
+import { Play, playables, testOf } from '../../../src/inspector/play/machines.ts';
 import { PlayServer } from '../../../src/inspector/play/server.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { readScenario, runScenario } from '../../scenarios/scenario.ts';
@@ -62,19 +62,17 @@ const ways: readonly (readonly [string, readonly Act[]])[] = [
 ];
 
 describe('machines that are played by hand', () => {
-  const together = (): Play =>
-    new Play(
-      joined.flatMap((name) => playables.find((each) => each.name === name) ?? []),
-      binding,
-    );
+  const detached = (): Play => {
+    const play = new Play(playables.filter(({ name }) => name === 'session'));
+    play.send('session', { type: 'resumption.enabled' });
+    play.send('session', { type: 'stream.lost' });
+    return play;
+  };
 
   test('the test that is kept of it comes true', () => {
-    const play = together();
-    play.send('farewell', { type: 'directed.available' });
-    play.send('session', { type: 'resumption.enabled' });
-    play.send('stream', { type: 'stream.lost' });
+    const play = detached();
     play.send('session', { type: 'xstate.after.resumptionTimeout.session.detached' });
-    play.send('route', { type: 'drain.begun' });
+    play.send('session', { type: 'stream.lost' });
     const [, imports = '', body = ''] =
       /import \{ ([^}]*) \} from 'waystate\/machines';([\s\S]*)/.exec(testOf(play)) ?? [];
     const names = imports.split(', ');
@@ -89,13 +87,11 @@ describe('machines that are played by hand', () => {
       run,
       ...names.map((name) => machines[name as keyof typeof machines]),
     );
-    expect(checks).toBeGreaterThan(20);
+    expect(checks).toBe(7);
   });
 
-  test('a step back leads to where all machines stood, with their timers', () => {
-    const play = together();
-    play.send('session', { type: 'resumption.enabled' });
-    play.send('stream', { type: 'stream.lost' });
+  test('a step back leads to where the machine stood, with its timers', () => {
+    const play = detached();
     const { states, timers } = play.now;
     expect([...timers]).toEqual(['session xstate.after.resumptionTimeout.session.detached']);
     play.send('session', { type: 'session.abandoned' });

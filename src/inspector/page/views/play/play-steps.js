@@ -14,12 +14,11 @@ export const stepItem = (number, taken) =>
 /** One transition.
  *  @param {Taken} taken */
 export function takenItem(taken) {
-  const { machine, of, event, from, to, effects, ignored, transition, context, by, depth, refusedBy = [] } = taken;
+  const { machine, of, event, from, to, effects, ignored, transition, context, refusedBy = [] } = taken;
   const { type, ...facts } = event;
   return h(
     'li',
-    { class: `taken ${hueOf(machine)} depth-${Math.min(depth, 4)}${ignored ? ' ignored' : ''}` },
-    by !== undefined && h('small.by', {}, `${by.effect} of the ${by.machine} is, for the ${machine}:`),
+    { class: `taken ${hueOf(machine)}${ignored ? ' ignored' : ''}` },
     h(
       'p',
       {},
