@@ -93,7 +93,9 @@ async function giveBack(run: ModelRun, home: Home, random: Random): Promise<numb
     live: (id: number) => messageOf(id, ROMEO),
     stored: (id: number) =>
       messageOf(id, ROMEO, `<delay xmlns="${NS.delay}" from="verona.test">Offline Storage</delay>`),
-    copy: (id: number) => `<message from="${ROMEO}" type="chat" id="${id}"><sent xmlns="${NS.carbons}"/></message>`,
+    copy: (id: number) =>
+      `<message from="${ROMEO}" type="chat" id="${id}"><sent xmlns="${NS.carbons}">`
+      + `<forwarded xmlns="${NS.forward}">${messageOf(id, JULIET)}</forwarded></sent></message>`,
     request: (id: number) => `<iq from="${JULIET}/phone" to="${ROMEO}" type="set" id="${id}"><body>x</body></iq>`,
   };
   const names = Object.keys(kinds) as (keyof typeof kinds)[];
