@@ -75,6 +75,10 @@ function passOn(kernel: Kernel, message: Element, to: Jid, position?: number): T
 /** Archives an error that returns a message to its sender (returned.ts). */
 function* acceptError(kernel: Kernel, error: Element, to: Jid): Task {
   const isReturn = isSigned(kernel, error) || (yield* hasSent(kernel, error, to));
+  const reach = reachOf(kernel, error, to, true);
+  // Decided about as any other error, it would be dropped for its address, and nobody would learn of the list.
+  if (isReturn && isRefusal(reach) && reach.reason.code === 'blocked-by-recipient')
+    return void refuse(kernel, error, to, reach);
   const xml = flat(serialize(error));
   const theirs = isReturn ? entryFor(kernel, error, to, xml) : undefined;
   if (theirs !== undefined) yield* archive(kernel, error, to, { theirs, xml });
