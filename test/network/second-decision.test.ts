@@ -66,7 +66,8 @@ test('a message that comes back late does not bring another one out of order', a
   await logIn('watch', enable);
   await answersTo(phone, '');
   expect(idsIn(desk)).toContain('m2');
-  expect(idsIn(phone)).toEqual(['m3', 'm1']);
+  // Nobody had confirmed m2 when the phone came, so it got that first, and doesn't get it again.
+  expect(idsIn(phone)).toEqual(['m2', 'm3', 'm1']);
 });
 
 test.each([

@@ -182,7 +182,7 @@ test('with workers, both spellings lead to one home', async () => {
 
 test('the commands create no account that nobody could reach', async () => {
   const config = loadConfig({ options: { nodeprep: true, data: temporaryFolder(), invitations: { enabled: true } } });
-  const added = await addAccount({ config, sources: undefined as never }, 'weiß@localhost', {});
+  const added = await addAccount({ config, sources: undefined as never }, 'weiß@localhost', { generate: true });
   const invited = await invite(config, 'weiß', { qr: false, colours: false, hasDomain: true });
   for (const { complaint } of [added, invited]) expect(complaint).toContain('weiß@localhost means weiss@localhost');
 });

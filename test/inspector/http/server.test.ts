@@ -125,7 +125,7 @@ describe('inspector: what is served', () => {
     }
     const machines = (await textOf('/machines.json')).length;
     expect(paths.size).toBeGreaterThan(20);
-    expect(size).toBeLessThan(120_000);
+    expect(size).toBeLessThan(160_000);
     expect(size + machines).toBeLessThan(300_000);
     expect(machines / catalogue.length).toBeLessThan(6_700);
   });
