@@ -17,6 +17,7 @@ import { restoreUsers, saveUsers } from './snapshot.ts';
 import type { SavedUser } from './snapshot.ts';
 import { Sockets } from './sockets.ts';
 import type { Peer } from './sockets.ts';
+import { takesLogEntries } from './storage/capabilities.ts';
 import { Logs } from './storage/logs.ts';
 import { Outage } from './storage/outage.ts';
 import { shutDown } from './storage/shutdown.ts';
@@ -85,7 +86,7 @@ function partsOf(
       ...shared,
       rooms,
       queueLimit,
-      hasLogs: options.roomLogs !== false && store.appendToLog !== undefined,
+      hasLogs: options.roomLogs !== false && takesLogEntries(options.store ?? store),
     }),
     settings: {
       clock,

@@ -49,3 +49,22 @@ test.each(['createHub', 'createHubClient'] as const)('%s of then works with a sl
   await net.advance(1_000);
   expect([await sent, romeo.heard(), net.errors]).toEqual(['done', ['connected', 'romeo is online', 'hello'], []]);
 });
+
+const wrappers: Record<string, (store: HubStore, own: Partial<HubStore>) => HubStore> = {
+  assignment: (store, own) => Object.assign(store, own),
+  inheritance: (store, own) => Object.assign(Object.create(store), own),
+  'a proxy': (store, own) => new Proxy(store, { get: (_, name) => Reflect.get(name in own ? own : store, name) }),
+};
+
+test.each(Object.entries(wrappers))('a store that is wrapped by %s encodes each message', async (_, wrap) => {
+  const inner = createMemoryHubStore();
+  const { add, load } = inner;
+  const store = wrap(inner, {
+    add: (user, { id, json }, limit) => add(user, { id, json: btoa(json) }, limit),
+    async load(user) {
+      const { state, messages } = await load(user);
+      return { state, messages: messages.map(({ id, json }) => ({ id, json: atob(json) })) };
+    },
+  });
+  await checkUpgrade(store, () => store);
+});

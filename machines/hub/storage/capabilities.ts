@@ -1,6 +1,6 @@
 /** What a store may offer beyond `HubStore`: one owner at a time, and a log for each room. These are interfaces of
  *  their own, so that a store that is declared as `Required<HubStore>` needs neither. @module */
-import type { HubStoredMessage } from './contract.ts';
+import type { HubStore, HubStoredMessage } from './contract.ts';
 
 /** The answer to a hub that asks for a store: what the last owner has left, or who has the store now. */
 export type HubClaim =
@@ -60,7 +60,22 @@ export interface HubRoomLogs {
   ): Promise<{ readonly state?: string | undefined; readonly messages: readonly (HubStoredMessage | HubLogEntry)[] }>;
 }
 
+/** The methods that each built-in store was made with, by its `appendToLog`. */
+const originals = new WeakMap<object, HubStore>();
+
 /** Hides `appendToLog` from a spread. A wrapper such as `{ ...store, add }` counts on seeing each message in its `add`,
  *  so it gets a copy for each member. It still reads what the logs hold. */
-export const withHiddenAppend = <Store extends HubRoomLogs>(store: Store): Store =>
-  Object.defineProperty(store, 'appendToLog', { enumerable: false });
+export function withHiddenAppend<Store extends HubStore & HubRoomLogs>(store: Store): Store {
+  const logs: { readonly appendToLog: object } = store;
+  originals.set(logs.appendToLog, { ...store });
+  return Object.defineProperty(store, 'appendToLog', { enumerable: false });
+}
+
+/** Whether a room's message may go into a store's log. A wrapper by assignment, inheritance or proxy has the hidden
+ *  `appendToLog` without asking for it, and a log would bypass the methods that it has replaced. */
+export function takesLogEntries(store: HubStore & Partial<HubRoomLogs>): boolean {
+  if (store.appendToLog === undefined) return false;
+  const original = originals.get(store.appendToLog);
+  if (original === undefined || Object.keys(store).includes('appendToLog')) return true;
+  return (['add', 'remove', 'load'] as const).every((name) => store[name] === original[name]);
+}
