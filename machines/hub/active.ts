@@ -99,7 +99,12 @@ function partsOf(
   };
 }
 
-export function startHub(options: HubOptions<unknown, unknown>, restore: HubSnapshot | undefined): ActiveHub {
+/** @param isHandover the snapshot is from the store, whose members a hub that takes no lock may have changed since */
+export function startHub(
+  options: HubOptions<unknown, unknown>,
+  restore: HubSnapshot | undefined,
+  isHandover: boolean,
+): ActiveHub {
   const { allow, rateLimit } = options;
   const tenure = new Tenure(options.clock ?? systemClock);
   const memory = createMemoryHubStore(restore?.store);
@@ -126,9 +131,10 @@ export function startHub(options: HubOptions<unknown, unknown>, restore: HubSnap
     allow
     && (({ name, connections }: User, room: string) =>
       allow({ type: 'join', room }, { user: name, connection: connections[0]?.id ?? '' }));
+  const isStoreNewer = (hasSnapshots || isHandover) && options.store?.members !== undefined;
   const trust = hasSnapshots
-    ? { has: (room: string) => !parts.isPersistent(room), mayJoin, isStoreNewer: options.store?.members !== undefined }
-    : { has: () => true, mayJoin: undefined };
+    ? { has: (room: string) => !parts.isPersistent(room), mayJoin, isStoreNewer }
+    : { has: () => true, mayJoin: undefined, isStoreNewer };
   const refreshed = restoreUsers(parts, connections, copyOf(restore?.users ?? []) as readonly SavedUser[], trust);
   /** Until then an outdated snapshot may show a user who has hidden since. */
   let doubt: Promise<unknown> | undefined = hasSnapshots ? refreshed.then(() => (doubt = undefined)) : undefined;

@@ -68,3 +68,23 @@ test.each(Object.entries(wrappers))('a store that is wrapped by %s encodes each 
   });
   await checkUpgrade(store, () => store);
 });
+
+test('a user who is removed during a rollback stays out of her room after the next upgrade', async () => {
+  const file = join(temporaryFolder(), 'hub.db');
+  const options = { store: sqliteHubStore(file), persistent: () => true, roomLogs: false };
+  onTestFinished(() => options.store.close());
+  const net = new Network(options);
+  for (const { user } of await net.connect('juliet', 'tybalt')) await net.hub.join(user, 'staff');
+  await net.hub.stop();
+
+  const store = previous.sqliteHubStore(file);
+  const old = new Network({ ...options, store }, previous);
+  await old.hub.removeUser('tybalt');
+  const restore = await old.hub.stop();
+  store.close();
+
+  await net.restart('crash', restore);
+  await net.hub.send({ room: 'staff' }, 'secret');
+  const tabs = await net.connect('juliet', 'tybalt');
+  expect(tabs.map(({ messages }) => messages)).toEqual([['secret'], []]);
+});

@@ -42,7 +42,7 @@ export class Ownership {
     this.#store = store as HubOwnership;
     this.#clock = clock;
     this.restore = restore;
-    if (store?.acquireOwnership === undefined) this.#activate(restore);
+    if (store?.acquireOwnership === undefined) this.#activate();
     else this.#ask();
   }
 
@@ -102,11 +102,12 @@ export class Ownership {
     const { handover } = claim;
     if (this.#isStopped) return this.#store.releaseOwnership(handover);
     this.#isOwner = true;
-    this.#activate(handover === undefined ? this.restore : (JSON.parse(handover) as HubSnapshot));
+    this.#activate(handover);
   }
 
-  #activate(restore: HubSnapshot | undefined): void {
-    const hub = (this.active = startHub(this.#options, restore));
+  #activate(handover?: string): void {
+    const restore = handover === undefined ? this.restore : (JSON.parse(handover) as HubSnapshot);
+    const hub = (this.active = startHub(this.#options, restore, handover !== undefined));
     this.restore = this.#reason = undefined;
     for (const waiter of this.#takeWaiters()) waiter.run(hub);
     this.#announce();
