@@ -164,11 +164,11 @@ export class HostedStreams {
    *  @param withPeers also disconnects other servers and components */
   disconnectLingering(withPeers: boolean): void {
     for (const [id, hosted] of [...this.#streams]) {
-      const { node, stream, isClient, unconfirmed: sequence, returning } = hosted;
+      const { node, stream, isClient, unconfirmed: sequence, unsent, returning } = hosted;
       if (isClient ? this.#unclosed.has(id) : !withPeers) continue;
       this.#tellEdge(hosted, { type: 'disconnect', stream });
       // The socket goes on writing, and its edge hands the next home what never leaves (`orphaned`).
-      if (sequence !== undefined && returning === undefined)
+      if (sequence !== undefined && unsent === undefined && returning === undefined)
         this.#host.feed({ type: 'stream.confirmed', stream: id, sequence });
       this.receive(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
     }
