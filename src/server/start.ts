@@ -154,6 +154,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   };
   const tls = await certificates.read();
   const server = await startRuntime({
+    confirmsWrites: true,
     ...engine.driven, onDriver, recovers, log, tls, ...options, ...administration.runtimeOptions(),
     savesSessions: coreConfig.recovery?.acrossRestarts === true,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),

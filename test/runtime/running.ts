@@ -59,6 +59,7 @@ export async function running(script?: Script, options: Partial<ServerOptions> =
   const core = new ScriptedCore(script);
   const log = new KeptLog();
   const server = await startServer({
+    confirmsWrites: true,
     core, log, store: emptyStore, authenticator: politeAuthenticator, deriveCredentials: async () => ({} as Credentials),
     domain: 'localhost', stopTimeoutMs: 20, listeners: kinds.map((kind) => ({ kind, host: '127.0.0.1', port: 0 })), ...options,
   });

@@ -160,7 +160,10 @@ export class Server {
     const running = this.#whileRunning(this.core, parts);
     const throttle = loginThrottle(throttleOptionsOf(config), () => loop.now);
     const guard = parts.guardsLogins && { loginProtection: { ...throttleOptionsOf(config), secret, count: throttle } };
-    this.driver = createDriver({ ...options, ...guard, savesSessions, core: running }, this.#clock);
+    this.driver = createDriver(
+      { ...options, ...guard, savesSessions, confirmsWrites: true, core: running },
+      this.#clock,
+    );
     this.operated = operatedOf({ config, core: this.core, driver: this.driver, throttle, store, log, loop, entropy });
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };

@@ -65,6 +65,9 @@ export interface DriverOptions {
   /** That `recovery` has `acrossRestarts`. A stop then saves before it waits for slow readers, since a supervisor may
    *  kill the process meanwhile. */
   readonly savesSessions?: boolean;
+  /** Tells the core which messages have left the process, so that a new client gets those that a stalled one has not
+   *  taken. A wrapper of the core must then pass on all orders, and the `sequence` of `send`. False unless given. */
+  readonly confirmsWrites?: boolean;
 }
 
 /** The driver, as connections and listeners see it.
@@ -158,7 +161,8 @@ class CoreDriver implements StartableDriver {
     this.#performer.attach(stream, transport);
     named(stream);
     const { channel, origin, peer = 'client' } = transport;
-    const confirms = peer === 'client' && transport.confirms === true && this.#options.core.order !== undefined;
+    const { confirmsWrites = false, core } = this.#options;
+    const confirms = confirmsWrites && peer === 'client' && transport.confirms === true && core.order !== undefined;
     // What this server has asked for is no stranger's doing, and named by the other side.
     this.feed({
       type: 'stream.opened', stream, channel, ...(asked === undefined && { origin, entropy: this.#fresh() }),
