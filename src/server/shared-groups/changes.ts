@@ -6,6 +6,7 @@ import { longestName } from '../../core/accounts/group-entries.ts';
 import { listOpen } from '../../core/features/invitations/records.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { invitationsOf } from '../control/invitations.ts';
+import { noAccount } from '../operations/addresses.ts';
 import { BackendError } from '../operations/backend-error.ts';
 import type { Context } from '../operations/operation.ts';
 import { roomIn, roomsOf } from '../operations/rooms.ts';
@@ -46,6 +47,7 @@ async function editableGroup({ groups }: Context, group: string): Promise<Stored
 export async function setDisplayName(context: Context, account: BareJid, name: string): Promise<void> {
   if (context.groups.nameOf(account)?.nameSource === 'directory') throw readOnly(`The name of ${account}`, 'directory');
   await storeOf(context).setName(account, name);
+  await undoIfRemoved(context, account, () => storeOf(context).setName(account, ''));
 }
 
 export async function createGroup(context: Context, group: string, roomName: string | undefined): Promise<RoomOutcome> {
@@ -85,6 +87,11 @@ export async function addMember(context: Context, group: string, account: BareJi
     throw new BackendError('resource-constraint', `The group has ${groupLimits.members} members already.`);
   const outcome = await admit(context, room, [account]);
   await storeOf(context).addMember(group, account);
+  await undoIfRemoved(context, account, async () => {
+    await storeOf(context).removeMember(group, account);
+    if (outcome.room !== undefined)
+      await roomsOf(context).setMembers(outcome.room, [{ jid: account, affiliation: 'none' }], true);
+  });
   return outcome;
 }
 
@@ -101,6 +108,16 @@ export async function removeMember(context: Context, group: string, account: Bar
   await storeOf(context).removeMember(group, account);
   if (!isAdmitted) return {};
   return stays ? { warning: `${account} stays in ${room} as ${affiliation}.` } : { room };
+}
+
+/** An account's removal misses what is written meanwhile, which the next account of that name would inherit.
+ *  @throws (rejects) BackendError when the account is gone */
+async function undoIfRemoved(context: Context, account: BareJid, undo: () => Promise<void>): Promise<void> {
+  if ((await context.store.perform({ op: 'account.read', account })).exists) return;
+  await undo();
+  // The removal had every process read the groups, perhaps with the entry.
+  await context.askNodes('groups.read', null);
+  throw noAccount(account);
 }
 
 function storeOf({ groups: { store } }: Context): StoredGroups {
