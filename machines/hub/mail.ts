@@ -88,11 +88,13 @@ export class Mail {
         ? present.map((user) => this.#hasSpaceInLogs(user, limitOf(user)))
         : await this.#addCopies(present, message, limitOf);
       const recipients = present.filter((_, index) => hasSpace[index]);
-      if (hasLogs && recipients.length > 0 && !(await logs.append(room, message, recipients))) return;
+      const earlier = hasLogs && recipients.length > 0 ? await logs.append(room, message, recipients) : undefined;
       const queued = { ...message, isLogged: hasLogs, isBulk: recipients.length > BULK_RECIPIENTS };
       audience.flush(room);
-      for (const user of recipients) this.deliver(user, queued);
-      const full = present.filter((_, index) => !hasSpace[index]);
+      if (earlier === undefined) for (const user of recipients) this.deliver(user, queued);
+      // An earlier hub may have died after it stored the message, and before it noted who misses it.
+      const hasIt = ({ name }: User): boolean => earlier !== undefined && logs.isUnread(name, room, earlier);
+      const full = present.filter((user, index) => !hasSpace[index] && !hasIt(user));
       await Promise.all(full.map((user) => rooms.overflow(user, room).catch(report)));
     });
   }

@@ -76,9 +76,14 @@ export class Logs {
     return this.#byUser.get(user)?.count ?? 0;
   }
 
+  /** Whether an entry waits for a user. */
+  isUnread(user: string, room: string, number: number): boolean {
+    return includes(this.#cursorOf(room, user), number);
+  }
+
   /** Stores a message for some members of a room; only in the turn of them all.
-   *  @returns false if an earlier hub has stored it, so that it is on its way already */
-  append(room: string, message: HubStoredMessage, members: readonly User[]): Promise<boolean> {
+   *  @returns its number if an earlier hub has stored it, so that it is on its way already */
+  append(room: string, message: HubStoredMessage, members: readonly User[]): Promise<number | undefined> {
     const log = this.#logOf(room);
     const names = members.map(({ name }) => name);
     return this.#run(log, async () => {
@@ -93,11 +98,11 @@ export class Logs {
         throw error;
       });
       log.recipients = names;
-      if (number !== place.number) return false;
+      if (number !== place.number) return number;
       log.last = number;
       this.#extendCursors(log, names, number);
       for (const user of members) if (user.connections.length > 0) (user.entries ??= new Map()).set(message.id, place);
-      return true;
+      return undefined;
     });
   }
 
@@ -113,7 +118,7 @@ export class Logs {
       if (!('room' in message)) return message;
       const { id, json, room, number } = message;
       // Another connection may have acknowledged the entry during the call.
-      if (!includes(this.#cursorOf(room, name), number)) return [];
+      if (!this.isUnread(name, room, number)) return [];
       (user.entries ??= new Map()).set(id, { room, number });
       return { id, json, isLogged: true };
     });

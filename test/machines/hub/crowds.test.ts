@@ -115,3 +115,29 @@ test('over any history, logs give each member what a copy for each would, and en
   await fc.assert(property, { seed: 1, numRuns: 60 });
   expect(read).toBeGreaterThan(500);
 });
+
+test('a member without space hears of her gap, although the hub has crashed right after the append', async () => {
+  const options = { store: createMemoryHubStore(), persistent: () => true, queueLimit: 2 };
+  let isDead = false;
+  const store = intercepted(options.store, (name, call) =>
+    isDead && name !== 'appendToLog' ? new Promise(() => {}) : call(),
+  );
+  const net = new Network({ ...options, store });
+  await net.hub.join('nurse', 'ball');
+  await net.hub.send({ room: 'ball' }, 'first');
+  for (const user of ['juliet', 'romeo']) await net.hub.join(user, 'ball');
+  const [juliet] = await net.connect('juliet');
+  isDead = true;
+  const sent = codeOf(juliet.client.send({ room: 'ball' }, 'second'));
+  await net.flow();
+  expect(juliet.messages).toEqual(['second']);
+
+  net.wires.clear();
+  net.hub = new Network(options).hub;
+  juliet.client.reconnect();
+  await net.settle();
+  const tabs = [juliet, net.open('romeo'), net.open('nurse')];
+  await net.settle();
+  const heard = tabs.map((tab) => tab.heard().filter((line) => /missed|first|second/.test(line)));
+  expect([await sent, ...heard]).toEqual(['done', ['second'], ['second'], ['nurse has missed some of ball', 'first']]);
+});
