@@ -11,7 +11,7 @@ import { colleague } from '../logins/office.ts';
 import { stranger } from '../logins/served.ts';
 import { gists, serve, submit } from '../pages/visiting.ts';
 import { contextOf } from './adapters.ts';
-import { refusalOf } from './administered.ts';
+import { administered, refusalOf } from './administered.ts';
 
 const [group, room] = ['R&D', 'lab@rooms.localhost'];
 
@@ -117,4 +117,23 @@ test('an invitee joins the group and its room, from the page and from a client',
   await server.stop();
   const file = join(directory, readdirSync(directory)[0] ?? '');
   expect(await replay(file, { print: () => {}, colours: false, json: false })).toMatchObject({ exitCode: 0 });
+});
+
+test('who takes the address of a room that has ended gets no members, until an administrator says so', async () => {
+  const { admin, server, online } = await administered();
+  await admin.groups.create({ group, room });
+  await admin.rooms.configure({ room, persistent: false });
+  const tybalt = await online('tybalt');
+  tybalt.send(joining('lab', 'tybalt'));
+  const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;
+  tybalt.send(`<iq id="open" type="set" to="${room}">${form}</iq>`);
+  const members = async () => Object.keys((await server.rooms.describe(room))?.members ?? {});
+  await expect.poll(members).toEqual(['tybalt@localhost']);
+  expect((await admin.groups.addMember({ group, account: 'prince' })).warning).toContain('no longer exists');
+  expect(await members()).toEqual(['tybalt@localhost']);
+  await admin.rooms.configure({ room, persistent: true });
+  await admin.groups.setRoom({ group, room });
+  await admin.accounts.add({ account: 'paris' });
+  await admin.groups.addMember({ group, account: 'paris' });
+  expect(await members()).toEqual(['tybalt@localhost', 'prince@localhost', 'paris@localhost']);
 });

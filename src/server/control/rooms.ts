@@ -142,10 +142,20 @@ export class Rooms {
     await this.#ask(room, elementOf('post', NS.roomsBackend, [message], { nick }));
   }
 
-  async describe(room: string): Promise<RoomDescription | undefined> {
+  /** The user who has created a room; undefined if the server has, or if there is no such room. */
+  async creatorOf(room: string): Promise<string | undefined> {
+    const creator = (await this.#description(room))?.attrs['creator'];
+    return creator === this.#config.domain ? undefined : creator;
+  }
+
+  async #description(room: string): Promise<Element | undefined> {
     const asked = this.#ask(room, elementOf('describe', NS.roomsBackend, []));
-    if (!(await succeeds(asked, 'item-not-found'))) return undefined;
-    const description = parse((await asked) ?? '');
+    return (await succeeds(asked, 'item-not-found')) ? parse((await asked) ?? '') : undefined;
+  }
+
+  async describe(room: string): Promise<RoomDescription | undefined> {
+    const description = await this.#description(room);
+    if (description === undefined) return undefined;
     const members = description.getChildren('item').map(({ attrs }) => [attrs['jid'], attrs['affiliation']]);
     return {
       jid: this.jidOf(room),

@@ -11,7 +11,7 @@ import { BackendError } from '../operations/backend-error.ts';
 import type { Context } from '../operations/operation.ts';
 import { roomIn, roomsOf } from '../operations/rooms.ts';
 import type { Source } from './registry.ts';
-import type { StoredGroup, StoredGroups } from './stored.ts';
+import type { GroupRoom, StoredGroup, StoredGroups } from './stored.ts';
 
 /** Each member of a group holds all others in memory, and gets their presence. */
 export const groupLimits = { groups: 1_000, members: 3_000 } as const;
@@ -58,7 +58,7 @@ export async function createGroup(context: Context, group: string, roomName: str
   const same = context.groups.parts().find((part) => part.group.toLowerCase() === group.toLowerCase());
   if (same !== undefined) throw new BackendError('conflict', `The group ${same.group} already exists.`);
   const outcome = await provideRoom(context, group, roomName);
-  await store.create(group, outcome.room);
+  await store.create(group, await withCreator(context, outcome));
   return outcome;
 }
 
@@ -66,8 +66,9 @@ export async function createGroup(context: Context, group: string, roomName: str
 export async function setRoom(context: Context, group: string, roomName: string | undefined): Promise<RoomOutcome> {
   const { members } = await editableGroup(context, group);
   const provided = await provideRoom(context, group, roomName);
-  const admitted = await admit(context, provided.room, members);
-  await storeOf(context).setRoom(group, provided.room);
+  const room = await withCreator(context, provided);
+  const admitted = await admit(context, room, members);
+  await storeOf(context).setRoom(group, room);
   const warning = [provided.warning, admitted.warning].filter(Boolean).join(' ');
   return { ...provided, ...(warning && { warning }) };
 }
@@ -82,7 +83,7 @@ export async function removeGroup(context: Context, group: string): Promise<void
 }
 
 export async function addMember(context: Context, group: string, account: BareJid): Promise<RoomOutcome> {
-  const { room, members } = await editableGroup(context, group);
+  const { members, ...room } = await editableGroup(context, group);
   if (members.length >= groupLimits.members && !members.includes(account))
     throw new BackendError('resource-constraint', `The group has ${groupLimits.members} members already.`);
   const outcome = await admit(context, room, [account]);
@@ -96,12 +97,12 @@ export async function addMember(context: Context, group: string, account: BareJi
 }
 
 export async function removeMember(context: Context, group: string, account: BareJid): Promise<RoomOutcome> {
-  const { room, members } = await editableGroup(context, group);
+  const { room, creator, members } = await editableGroup(context, group);
   const own = context.groups.parts().filter((part) => context.groups.has(part, account));
   const fixed = own.find((part) => part.group === group && part.source !== 'administrator');
   if (fixed !== undefined) throw readOnly(`The membership of ${account}`, fixed.source);
   if (!members.includes(account)) throw new BackendError('item-not-found', `${account} is not in the group ${group}.`);
-  const affiliation = (await affiliationsOf(context, room))?.[account];
+  const affiliation = (await affiliationsOf(context, { room, creator }))?.[account];
   const isAdmitted = room !== undefined && affiliation !== undefined && affiliation !== 'outcast';
   const stays = affiliation !== 'member' || own.some((part) => part.group !== group && part.room === room);
   if (isAdmitted && !stays) await roomsOf(context).setMembers(room, [{ jid: account, affiliation: 'none' }], true);
@@ -136,16 +137,26 @@ async function provideRoom(context: Context, group: string, name: string | undef
   return { room, warning: `The room ${room} exists already, and keeps its settings, owners and members.` };
 }
 
-/** @returns undefined without a room, also where it has been destroyed or `rooms.domain` has changed */
-async function affiliationsOf(context: Context, room: string | undefined) {
+async function withCreator(context: Context, { room }: RoomOutcome): Promise<GroupRoom> {
+  return { room, creator: room && (await roomsOf(context).creatorOf(room)) };
+}
+
+/** @returns undefined without a room, also where it has ended or `rooms.domain` has changed */
+async function affiliationsOf(context: Context, { room, creator }: GroupRoom) {
   if (room?.endsWith(`@${context.config().rooms.domain}`) !== true) return undefined;
+  // Anybody can take the address of a room that has ended, and must not be sent the group's members.
+  if (((await roomsOf(context).creatorOf(room)) ?? creator) !== creator) return undefined;
   return (await roomsOf(context).describe(room))?.members;
 }
 
 /** Makes members of those who have no affiliation: a group neither demotes an owner nor lifts a ban. */
-async function admit(context: Context, room: string | undefined, accounts: readonly BareJid[]): Promise<RoomOutcome> {
+async function admit(
+  context: Context,
+  { room, creator }: GroupRoom,
+  accounts: readonly BareJid[],
+): Promise<RoomOutcome> {
   if (room === undefined) return {};
-  const listed = await affiliationsOf(context, room);
+  const listed = await affiliationsOf(context, { room, creator });
   if (listed === undefined) return { warning: `The group's room ${room} no longer exists.` };
   const changes = accounts
     .filter((jid) => listed[jid] === undefined)

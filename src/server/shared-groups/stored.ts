@@ -7,9 +7,14 @@ import { ServerList, unbounded } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
 
-export interface StoredGroup {
+export interface GroupRoom {
   /** The room of which its members are members. */
   readonly room: string | undefined;
+  /** The user who has created that room, if the server hasn't. It tells the room from a later one at its address. */
+  readonly creator: string | undefined;
+}
+
+export interface StoredGroup extends GroupRoom {
   readonly members: readonly BareJid[];
 }
 
@@ -17,6 +22,11 @@ export interface Stored {
   readonly groups: ReadonlyMap<string, StoredGroup>;
   readonly names: ReadonlyMap<string, string>;
 }
+
+const roomIn = (group: Element): GroupRoom => ({
+  room: group.attrs.jid,
+  creator: group.getChild('creator')?.attrs.jid,
+});
 
 export class StoredGroups {
   readonly #domain: string;
@@ -39,7 +49,7 @@ export class StoredGroups {
   async read(): Promise<Stored> {
     const [items, entries] = await Promise.all([this.#groups.read(), this.#entries.read()]);
     const groups = new Map(
-      items.map(({ id, xml }) => [groupIn(id), { room: parse(xml).attrs.jid, members: [] as BareJid[] }]),
+      items.map(({ id, xml }) => [groupIn(id), { ...roomIn(parse(xml)), members: [] as BareJid[] }]),
     );
     const names = new Map<string, string>();
     for (const { id, xml } of entries) {
@@ -51,15 +61,16 @@ export class StoredGroups {
   }
 
   /** A removal that was cut short may have left memberships, which the new group must not get. */
-  async create(group: string, room: string | undefined): Promise<void> {
+  async create(group: string, room: GroupRoom): Promise<void> {
     await this.#empty(group);
     await this.setRoom(group, room);
   }
 
   /** A change of the domain rewrites attributes that are named `jid`. */
-  setRoom(group: string, room: string | undefined): Promise<void> {
-    const xml = serialize(new Element('group', { xmlns: groupNodes.groups, jid: room }));
-    return this.#groups.write({ id: groupIdOf(group), at: Date.now(), xml });
+  setRoom(group: string, { room, creator }: GroupRoom): Promise<void> {
+    const element = new Element('group', { xmlns: groupNodes.groups, jid: room });
+    if (creator !== undefined) element.c('creator', { jid: creator });
+    return this.#groups.write({ id: groupIdOf(group), at: Date.now(), xml: serialize(element) });
   }
 
   async remove(group: string): Promise<void> {

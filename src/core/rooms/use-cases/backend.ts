@@ -60,8 +60,8 @@ function post(room: Room, received: Received, payload: Element): readonly Sent[]
   return [broadcast(room, said, from.bare, at), ...answer(received, null)];
 }
 
-function describe({ configuration, affiliations, surroundings: { limits } }: Room): Element {
-  const description = new Element('describe', { xmlns: NS.roomsBackend });
+function describe({ creator, configuration, affiliations, surroundings: { limits } }: Room): Element {
+  const description = new Element('describe', { xmlns: NS.roomsBackend, creator });
   description.cnode(formElement('result', NS.mucRoomConfig, fieldsOf(configuration, limits, true)));
   for (const [jid, { affiliation }] of affiliations) description.c('item', { jid, affiliation });
   return description;
