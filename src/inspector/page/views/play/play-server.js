@@ -8,7 +8,6 @@ import { serverCode } from './play-code.js';
 import { saving } from './play-save.js';
 import { takenItem } from './play-steps.js';
 import { reasonList } from '../../shared/reasons.js';
-import { openTrace } from '../traces/traces.js';
 
 /** @import { Act, Explained, Turn } from '../../../play/acts.ts' */
 /** @import { PlayServer } from '../../../play/server.ts' */
@@ -105,7 +104,10 @@ export async function wholeServer() {
     ],
     h(
       'button',
-      { type: 'button', click: () => openTrace(new File([server.trace()], 'played.jsonl')) },
+      {
+        type: 'button',
+        click: async () => (await import('../traces/traces.js')).openTrace(new File([server.trace()], 'played.jsonl')),
+      },
       'Open in the viewer',
     ),
   );
