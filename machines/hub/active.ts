@@ -63,8 +63,12 @@ function partsOf(
   // The default store is never away.
   const storeTimeout = options.store === undefined ? 0 : (options.storeTimeout ?? DEFAULT_STORE_TIMEOUT_MS);
   const outage = new Outage(store, clock, storeTimeout, report);
-  const logs = new Logs(store, outage, clock, report);
-  const [users, members] = [new Users((user) => logs.load(user)), new Members()];
+  const prefix = randomPrefix();
+  let lastId = 0;
+  const nextId = (): string => `${prefix}.${++lastId}`;
+  const members = new Members();
+  const logs = new Logs(store, members, nextId, outage, clock, report);
+  const users = new Users((user) => logs.load(user));
   const contactsOf = contacts && guarded((user) => [...contacts(user)], []);
   const audience = new Audience(users, members, clock, {
     contactsOf,
@@ -76,8 +80,6 @@ function partsOf(
   const storage = { store, outage, writes, logs };
   const shared = { ...storage, users, members, audience, clock, resumptionTimeout, isPersistent, emit, report };
   const rooms = new Rooms(shared);
-  const prefix = randomPrefix();
-  let lastId = 0;
   return {
     ...shared,
     rooms,
@@ -95,7 +97,7 @@ function partsOf(
       inspect,
     },
     terms: { heartbeat, queueLimit, window: limits.window, maxLength: limits.frameLength },
-    nextId: () => `${prefix}.${++lastId}`,
+    nextId,
   };
 }
 

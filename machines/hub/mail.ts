@@ -88,7 +88,9 @@ export class Mail {
         ? present.map((user) => this.#hasSpaceInLogs(user, limitOf(user)))
         : await this.#addCopies(present, message, limitOf);
       const recipients = present.filter((_, index) => hasSpace[index]);
-      const earlier = hasLogs && recipients.length > 0 ? await logs.append(room, message, recipients) : undefined;
+      const appendOrFind = (): Promise<number | undefined> =>
+        recipients.length > 0 ? logs.append(room, message, recipients) : logs.find(room, message.id, present);
+      const earlier = hasLogs ? await appendOrFind() : undefined;
       const queued = { ...message, isLogged: hasLogs, isBulk: recipients.length > BULK_RECIPIENTS };
       audience.flush(room);
       if (earlier === undefined) for (const user of recipients) this.deliver(user, queued);

@@ -49,7 +49,8 @@ export interface HubRoomLogs {
    *  A log begins with a checkpoint.
    *  @returns the number of the entry that has this id */
   appendToLog(entry: HubLogEntry, checkpoint?: HubLogCheckpoint): Promise<number>;
-  /** Saves a checkpoint. */
+  /** Saves a checkpoint. The hub also keeps the cursor of a user who has left a room this way: as a log without
+   *  entries, whose `room` has 257 characters. */
   checkpointLog(room: string, checkpoint: HubLogCheckpoint): Promise<void>;
   /** Reads the heads of all logs. The hub calls it when it starts. */
   logHeads(): Promise<readonly HubLogHead[]>;

@@ -1,13 +1,16 @@
 /** The logs of a hub's rooms, and each member's cursor: the entries that she has yet to acknowledge. Cursors move in
  *  memory, and reach the store in checkpoints, so a crash repeats messages and loses none. Not here: who gets a message
- *  (../mail.ts). @module */
+ *  (../mail.ts), what a checkpoint holds (cursors.ts). @module */
+import type { Members } from '../members.ts';
 import type { HubClock } from '../platform.ts';
 import type { Queued, User } from '../users.ts';
 import { TaskQueue } from '../work.ts';
-import type { HubLogCheckpoint, HubLogHead, HubRoomLogs } from './capabilities.ts';
+import type { HubLogHead, HubRoomLogs } from './capabilities.ts';
 import type { HubStore, HubStoredMessage } from './contract.ts';
+import { Cursors, isLeaver } from './cursors.ts';
+import type { SavedLeaver } from './cursors.ts';
 import type { Outage } from './outage.ts';
-import { complementOf, extended, includes, sizeOf, without } from './ranges.ts';
+import { above, differenceOf, includes, numbersOf, sizeOf, unionOf } from './ranges.ts';
 import type { Ranges } from './ranges.ts';
 
 /** A checkpoint grows with its room, so a larger room gathers acknowledgements for longer. */
@@ -15,18 +18,11 @@ const READERS_PER_MS = 10;
 const LONGEST_DELAY_MS = 1_000;
 const RETRY_MS = 5_000;
 
-/** The text of a checkpoint. The entries after `last` are unread by all `recipients`, so an append for the same
- *  recipients needs no checkpoint. */
-interface SavedCursors {
-  readonly last: number;
-  readonly recipients: readonly string[];
-  readonly unread: readonly (readonly [user: string, ranges: Ranges])[];
-}
-
 interface Log {
   readonly room: string;
-  last: number;
-  readonly unread: Map<string, Ranges>;
+  readonly cursors: Cursors;
+  /** The numbers of an earlier hub's entries by id, as far as they were read, and the entries that need no reading. */
+  earlier?: { readonly numbers: Map<string, number>; known: Ranges };
   /** Those of the stored checkpoint; none if that is in doubt. */
   recipients: readonly string[];
   /** The store's calls for this room. */
@@ -36,16 +32,10 @@ interface Log {
   timer?: unknown;
 }
 
-function checkpointOf({ last, unread }: Log, recipients: readonly string[]): HubLogCheckpoint {
-  const saved: SavedCursors = { last, recipients, unread: [...unread] };
-  return {
-    cursors: unread.size + recipients.length > 0 ? JSON.stringify(saved) : undefined,
-    obsolete: complementOf([...unread.values()].flat()),
-  };
-}
-
 export class Logs {
   readonly #store: HubStore & HubRoomLogs;
+  readonly #members: Members;
+  readonly #nextId: () => string;
   readonly #outage: Outage;
   readonly #clock: HubClock;
   readonly #report: (error: unknown) => void;
@@ -54,8 +44,17 @@ export class Logs {
   readonly #byUser = new Map<string, { readonly logs: Set<Log>; count: number }>();
 
   /** @param store is asked for logs only after `adopt` or `append` */
-  constructor(store: HubStore, outage: Outage, clock: HubClock, report: (error: unknown) => void) {
+  constructor(
+    store: HubStore,
+    members: Members,
+    nextId: () => string,
+    outage: Outage,
+    clock: HubClock,
+    report: (error: unknown) => void,
+  ) {
     this.#store = store as HubStore & HubRoomLogs;
+    this.#members = members;
+    this.#nextId = nextId;
     this.#outage = outage;
     this.#clock = clock;
     this.#report = report;
@@ -63,11 +62,17 @@ export class Logs {
 
   /** Takes the logs that the store has at the start. */
   adopt(heads: readonly HubLogHead[]): void {
-    for (const { room, cursors, last } of heads) {
-      const [log, saved] = [this.#logOf(room), JSON.parse(cursors) as SavedCursors];
-      log.last = Math.max(last, saved.last);
-      for (const [user, ranges] of saved.unread) this.#setCursor(log, user, ranges);
-      if (last > saved.last) this.#extendCursors(log, saved.recipients, saved.last + 1);
+    for (const head of heads.filter(isLeaver)) {
+      const saved = JSON.parse(head.cursors) as SavedLeaver;
+      this.#logOf(saved.room).cursors.adoptLeaver(head.room, saved);
+    }
+    for (const head of heads.filter((each) => !isLeaver(each))) {
+      const log = this.#logOf(head.room);
+      log.cursors.adopt(head);
+      log.earlier = { numbers: new Map(), known: [above(log.cursors.last)] };
+      for (const [user, ranges] of log.cursors.unread) this.#count(log, user, sizeOf(ranges));
+      // A crash has come between the deletion of the last leaver and that of the log.
+      if (log.cursors.unread.size === 0) this.#noteChange(log);
     }
   }
 
@@ -81,15 +86,30 @@ export class Logs {
     return includes(this.#cursorOf(room, user), number);
   }
 
+  /** The number of a message, if an earlier hub has stored it and it waits for one of these members. Only in the turn
+   *  of them all. Each entry is read once, so that a room whose members are all full stays cheap. */
+  async find(room: string, id: string, members: readonly User[]): Promise<number | undefined> {
+    const [earlier, reader] = [this.#byRoom.get(room)?.earlier, members[0]];
+    if (earlier === undefined || reader === undefined) return undefined;
+    const unread = members.flatMap(({ name }) => this.#cursorOf(room, name));
+    const wanted = differenceOf(unread, earlier.known).map((range) => [room, range] as const);
+    if (wanted.length > 0) {
+      const { messages } = await this.#outage.retry(reader.name, () => this.#store.loadWithLogs(reader.name, wanted));
+      for (const message of messages) if ('room' in message) earlier.numbers.set(message.id, message.number);
+      earlier.known = unionOf([...earlier.known, ...unread]);
+    }
+    return earlier.numbers.get(id);
+  }
+
   /** Stores a message for some members of a room; only in the turn of them all.
    *  @returns its number if an earlier hub has stored it, so that it is on its way already */
   append(room: string, message: HubStoredMessage, members: readonly User[]): Promise<number | undefined> {
     const log = this.#logOf(room);
     const names = members.map(({ name }) => name);
     return this.#run(log, async () => {
-      const place = { room, number: log.last + 1 };
+      const place = { room, number: log.cursors.last + 1 };
       const isSame = names.length === log.recipients.length && names.every((name, at) => name === log.recipients[at]);
-      const checkpoint = isSame ? undefined : checkpointOf(log, names);
+      const checkpoint = isSame ? undefined : log.cursors.checkpointFor(names);
       const write = (): Promise<number> => this.#store.appendToLog({ ...message, ...place }, checkpoint);
       log.recipients = [];
       const number = await this.#outage.retry(room, write).catch((error: unknown) => {
@@ -99,8 +119,10 @@ export class Logs {
       });
       log.recipients = names;
       if (number !== place.number) return number;
-      log.last = number;
-      this.#extendCursors(log, names, number);
+      log.cursors.append(names);
+      for (const name of names) this.#count(log, name, 1);
+      // A room in which nobody acknowledges has no other cause for a save.
+      if (!isSame && this.#leaversOf(log).size > 0) this.#noteChange(log);
       for (const user of members) if (user.connections.length > 0) (user.entries ??= new Map()).set(message.id, place);
       return undefined;
     });
@@ -130,18 +152,14 @@ export class Logs {
     const place = entries?.get(id);
     if (place === undefined) return;
     entries?.delete(id);
-    const log = this.#logOf(place.room);
-    this.#setCursor(log, name, without(this.#cursorOf(place.room, name), place.number));
-    this.#noteChange(log);
+    if (this.isUnread(name, place.room, place.number)) this.#remove(this.#logOf(place.room), name, place.number);
   }
 
   /** Deletes a user's cursors, and resolves when the store has none of hers. */
   async forget(user: User): Promise<void> {
     user.entries = undefined;
-    for (const log of this.#logsOf(user.name)) {
-      this.#setCursor(log, user.name, []);
-      this.#noteChange(log);
-    }
+    for (const log of this.#logsOf(user.name))
+      for (const number of numbersOf(log.cursors.of(user.name))) this.#remove(log, user.name, number);
     await this.commit();
   }
 
@@ -166,7 +184,7 @@ export class Logs {
   #logOf(room: string): Log {
     let log = this.#byRoom.get(room);
     if (log === undefined) {
-      log = { room, last: 0, unread: new Map(), recipients: [], calls: new TaskQueue(), checkpoint: 'saved' };
+      log = { room, cursors: new Cursors(room), recipients: [], calls: new TaskQueue(), checkpoint: 'saved' };
       this.#byRoom.set(room, log);
     }
     return log;
@@ -177,27 +195,31 @@ export class Logs {
   }
 
   #cursorOf(room: string, user: string): Ranges {
-    return this.#byRoom.get(room)?.unread.get(user) ?? [];
+    return this.#byRoom.get(room)?.cursors.of(user) ?? [];
   }
 
-  #extendCursors(log: Log, users: readonly string[], first: number): void {
-    const added = [first, log.last] as const;
-    for (const user of users) this.#setCursor(log, user, extended(log.unread.get(user) ?? [], added));
+  #leaversOf({ room, cursors }: Log): Set<string> {
+    return new Set([...cursors.listed].filter((user) => !this.#members.has(user, room)));
   }
 
-  #setCursor(log: Log, user: string, ranges: Ranges): void {
+  #remove(log: Log, user: string, number: number): void {
+    log.cursors.remove(user, number);
+    this.#count(log, user, -1);
+    this.#noteChange(log);
+  }
+
+  /** Notes that a cursor has gained or lost entries. */
+  #count(log: Log, user: string, change: number): void {
     const reader = this.#byUser.get(user) ?? { logs: new Set(), count: 0 };
-    reader.count += sizeOf(ranges) - sizeOf(log.unread.get(user) ?? []);
-    reader.logs[ranges.length > 0 ? 'add' : 'delete'](log);
-    if (ranges.length > 0) log.unread.set(user, ranges);
-    else log.unread.delete(user);
+    reader.count += change;
+    reader.logs[log.cursors.unread.has(user) ? 'add' : 'delete'](log);
     if (reader.count > 0) this.#byUser.set(user, reader);
     else this.#byUser.delete(user);
   }
 
   #noteChange(log: Log): void {
     if (log.checkpoint !== 'saved') return;
-    const delayMs = Math.min(Math.floor(log.unread.size / READERS_PER_MS), LONGEST_DELAY_MS);
+    const delayMs = Math.min(Math.floor(log.cursors.listed.size / READERS_PER_MS), LONGEST_DELAY_MS);
     if (delayMs > 0) this.#saveLater(log, 'delayed', delayMs);
     else this.#save(log).catch(this.#report);
   }
@@ -213,7 +235,8 @@ export class Logs {
       this.#clock.clearTimeout(log.timer);
       log.checkpoint = 'saved';
       log.recipients = [];
-      return this.#store.checkpointLog(log.room, checkpointOf(log, [])).catch((error: unknown) => {
+      const write = this.#store.checkpointLog.bind(this.#store);
+      return log.cursors.save(this.#leaversOf(log), this.#nextId, write).catch((error: unknown) => {
         if (log.checkpoint === 'saved') this.#saveLater(log, 'failed', RETRY_MS);
         throw error;
       });
@@ -223,7 +246,7 @@ export class Logs {
   /** Runs a task after the log's earlier ones, and forgets a log that is empty. */
   #run<Result>(log: Log, task: () => Promise<Result>): Promise<Result> {
     return log.calls.add(task, () => {
-      if (log.unread.size + log.calls.size === 0 && log.checkpoint === 'saved') this.#byRoom.delete(log.room);
+      if (log.cursors.unread.size + log.calls.size === 0 && log.checkpoint === 'saved') this.#byRoom.delete(log.room);
     });
   }
 }

@@ -9,6 +9,12 @@ export const sizeOf = (ranges: Ranges): number => ranges.reduce((sum, [first, la
 export const includes = (ranges: Ranges, number: number): boolean =>
   ranges.some(([first, last]) => first <= number && number <= last);
 
+export const above = (number: number): HubLogRange => [number + 1, Number.MAX_SAFE_INTEGER];
+
+export function* numbersOf(ranges: Ranges): Generator<number> {
+  for (const [first, last] of ranges) for (let number = first; number <= last; number++) yield number;
+}
+
 /** Adds a range that is above all the others. */
 export function extended(ranges: Ranges, added: HubLogRange): Ranges {
   const highest = ranges.at(-1);
@@ -25,12 +31,18 @@ export function without(ranges: Ranges, number: number): Ranges {
 }
 
 /** The positive numbers that are in none of these ranges, which may overlap and have any order. */
-export function complementOf(ranges: Ranges): Ranges {
+function complementOf(ranges: Ranges): Ranges {
   const gaps: HubLogRange[] = [];
   let next = 1;
   for (const [first, last] of ranges.toSorted(([a], [b]) => a - b)) {
     if (first > next) gaps.push([next, first - 1]);
     next = Math.max(next, last + 1);
   }
-  return [...gaps, [next, Number.MAX_SAFE_INTEGER]];
+  return next > Number.MAX_SAFE_INTEGER ? gaps : [...gaps, above(next - 1)];
 }
+
+/** The numbers of `ranges` that are not `excluded`. Both may overlap and have any order. */
+export const differenceOf = (ranges: Ranges, excluded: Ranges): Ranges =>
+  complementOf([...complementOf(ranges), ...excluded]);
+
+export const unionOf = (ranges: Ranges): Ranges => differenceOf(ranges, []);
