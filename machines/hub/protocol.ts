@@ -38,8 +38,10 @@ export type HubJson<Value> = Value extends { toJSON(): infer Json }
     ? { [Key in keyof Value]: HubJson<Value[Key]> }
     : Value;
 
-/** What a call takes and what it answers, given its signature. */
+/** What a call takes, given its signature. */
 export type HubInput<Call> = Call extends (...args: infer Args) => unknown ? Args[0] : never;
+
+/** What a call answers, given its signature. */
 export type HubReply<Call> = Call extends (...args: never) => infer Reply ? Awaited<Reply> : never;
 
 /** Why a request failed: the `code` of its error.
