@@ -23,10 +23,13 @@ export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
  *  @internal */
 export const hasLapsed = `renewed + lease < ${now}`;
 
+/** Deno tells the host's name only with a permission that a hub needs for nothing else. */
+const place = (): string => ('Deno' in globalThis ? 'of Deno' : `on ${hostname()}`);
+
 /** This process, as it is named to others who find the database in use.
  *  @internal */
 export const thisProcess = (): string =>
-  `process ${process.pid} on ${hostname()}, since ${new Date().toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+  `process ${process.pid} ${place()}, since ${new Date().toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
 /** Gives a row if the holder of the lock waits for a standby. Its process may have been killed long ago. */
 const holderAwaitsStandby = `
