@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
 import type { Project } from '../package/installed.ts';
-import { released, releasedModule, secondRelease, thirdRelease } from './declarations.ts';
+import { fourthRelease, released, releasedModule, secondRelease, thirdRelease } from './declarations.ts';
 import { judge } from './judge.ts';
 import { projectOfThen } from './project.ts';
 
@@ -108,6 +108,7 @@ beforeAll(() => {
       { name: 'today', exports: released },
       { name: 'second', exports: secondRelease.exports, against: secondRelease.module },
       { name: 'third', exports: thirdRelease.exports, against: thirdRelease.module },
+      { name: 'fourth', exports: fourthRelease.exports, against: fourthRelease.module },
       { name: 'broken', exports: released, module: changed(breaks.map(([, before, after]) => [before, after])) },
       { name: 'grown', exports: released, module: changed(growth) },
     ],
@@ -149,6 +150,11 @@ describe('api', () => {
   test('every export of 0.3.0 is there, and can stand where it stood, but for the names of theorems', () => {
     expect(thirdRelease.exports).toHaveLength(495);
     expect(faults.get('third')?.filter((fault) => !(fault in corrected))).toEqual([brokenSinceThird]);
+  });
+
+  test('every export of 741f7705 is there, and can stand where it stood', () => {
+    expect(fourthRelease.exports.length).toBeGreaterThan(thirdRelease.exports.length);
+    expect(faults.get('fourth')).toEqual([]);
   });
 
   test('every program of then compiles under strict options', () => {

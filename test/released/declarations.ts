@@ -58,23 +58,40 @@ export const secondRelease = releaseOf(
   "import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef } from 'xstate';",
 );
 
-/** Release 0.3.0. */
-export const thirdRelease = releaseOf(
-  'api-report-0.3.0.md',
-  `import type { Server } from 'node:http';
+const laterReleaseOf = (file: string): Release =>
+  releaseOf(
+    file,
+    `import type { Server } from 'node:http';
 import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef, EventObject } from 'xstate';
 interface SentByServer extends Omit<Fate, 'fate' | 'id'> {
   readonly id: string;
   readonly fate: Fate['fate'] | 'pending';
-}`,
-  (report) =>
-    report
-      .replace('Observer<InspectionEvent>', "import('xstate').$&")
-      // Two entry points export a `SentMessage`, and the report has only that of `waystate/properties`.
-      .replace('Promise<SentMessage>', 'Promise<SentByServer>')
-      // A view holds snapshots of today's machines, which may have learnt events (`statementsOfMachine`).
-      .replaceAll(/typeof (step\w+\.initial)/g, "typeof import('waystate/machines').$1"),
-);
+}
+type ArchiveRange = Readonly<{ limit?: number; before?: string; after?: string; start?: Date; end?: Date }>;
+type LinkCauseCode =
+  | 'dns' | 'refused' | 'unreachable' | 'not-xmpp' | 'no-tls' | 'tls-failed' | 'certificate-expired'
+  | 'certificate-not-yet-valid' | 'certificate-self-signed' | 'certificate-untrusted' | 'certificate-name'
+  | 'own-certificate-refused' | 'dialback-refused' | 'dialback-failed' | 'stream-error' | 'closed' | 'silent'
+  | 'stopping';`,
+    (report) =>
+      report
+        .replace('Observer<InspectionEvent>', "import('xstate').$&")
+        // Two entry points export a `SentMessage`, and the report has only that of `waystate/properties`.
+        .replace('Promise<SentMessage>', 'Promise<SentByServer>')
+        // The same goes for `HistoryOptions`.
+        .replaceAll('options?: HistoryOptions', 'options?: ArchiveRange')
+        .replace('keyof typeof sentences', 'LinkCauseCode')
+        // A property has no overloads (`comparable`), so only the general one is compared.
+        .replace(/^ {4}send\(to: 'server',.*\n/m, '')
+        // A view holds snapshots of today's machines, which may have learnt events (`statementsOfMachine`).
+        .replaceAll(/typeof (step\w+\.initial)/g, "typeof import('waystate/machines').$1"),
+  );
+
+/** Release 0.3.0. */
+export const thirdRelease = laterReleaseOf('api-report-0.3.0.md');
+
+/** Commit 741f7705. */
+export const fourthRelease = laterReleaseOf('api-report-741f7705.md');
 
 /** Declarations without what makes two of one class, or of one brand, differ. */
 export function withoutIdentity(text: string): string {
@@ -130,6 +147,7 @@ function isProtected(member: ts.ClassElement): boolean {
 
 /** Types that programs make and hand over, and nothing hands back: these may take more than they did. */
 const made: readonly string[] = [
+  'BoshEvent',
   'ComponentEvent',
   'DirectedPresenceEvent',
   'FarewellEvent',
@@ -177,9 +195,12 @@ const given: readonly string[] = [
   'EmbeddedStore',
   'Hub',
   'Inspector',
+  'PostgresHubStore',
   'RunningServer',
+  'ServerAdmin',
   'ServerRooms',
   'SharedInspector',
+  'SqliteHubStore',
   'TestClient',
   'TestClock',
   'TestLogins',
@@ -206,6 +227,7 @@ const instances: Readonly<Record<string, string>> = {
   HubMessage: '<string>',
   HubOptions: '<string, string>',
   HubRequest: '<string, string>',
+  HubServerEvent: '<string>',
 };
 
 /** What the statements need beside `was`, the release, and the entry points by their short names. */

@@ -16,7 +16,7 @@ export interface Candidate {
   readonly against?: string;
 }
 
-const shortNameOf = (from: string): string => from.replace('waystate/', '');
+const shortNameOf = (from: string): string => from.replace('waystate/', '').replace('-', '_');
 
 /** The module that holds the one against the other, each statement on a line of its own, and what each line is
  *  about. */
