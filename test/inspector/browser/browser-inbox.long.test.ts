@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { lookedAt, person } from '../looking.ts';
-import { browsing, isInstalled } from './browsing.ts';
+import { browsing, isInstalled, showDetails } from './browsing.ts';
 
 describe.runIf(isInstalled)('an inbox, in a browser', () => {
   const { open, complaints, picture } = browsing();
@@ -31,13 +31,13 @@ describe.runIf(isInstalled)('an inbox, in a browser', () => {
     await picture(page, 'inbox');
     const desk = await person(server, 'juliet', 'desk');
     await desk.send('<presence/>').hears('second');
-    await inbox.getByText('juliet@localhost/desk (written)').first().waitFor();
     await page.locator('.row .waiting').waitFor({ state: 'hidden' });
-    desk.send('</stream:stream>');
     await inbox.getByText('No message is owed.').waitFor();
     await page.locator('.entry', { hasText: 'copy.received' }).first().waitFor();
     await picture(page, 'inbox-empty');
     await inbox.getByRole('link', { name: 'Diagram' }).click();
+    await page.locator('.diagram svg[data-machine="inbox"]').waitFor();
+    await showDetails(page);
     await page.locator('svg [data-event="copy.lost"]').first().waitFor({ state: 'attached' });
     await picture(page, 'inbox-diagram');
     expect(complaints).toEqual([]);

@@ -113,10 +113,11 @@ export function openedView({ close }) {
     const next = isActor ? steps.element : contexts;
     if (cards.nextElementSibling !== next) next.before(cardsTitle, cards);
     const theirs = new Map(described?.machines.map((machine) => [machine.name, machine]));
-    resource.hidden = !resourceMachines.every((name) => Object.hasOwn(row.states, name) && !theirs.has(name));
+    const states = statesByMachine(row.states);
+    resource.hidden = !resourceMachines.every((name) => Object.hasOwn(states, name) && !theirs.has(name));
     // How a program has joined its own actors is not known.
     const isTied = isActor ? undefined : false;
-    if (!resource.hidden) diagrams?.show({ states: row.states, moves: lastMovesIn(entries, row.states), isTied });
+    if (!resource.hidden) diagrams?.show({ states, moves: lastMovesIn(entries, states), isTied });
     keyed(cards, Object.entries(row.states), ([slot]) => slot, ([slot]) => {
       const [machine = ''] = slot.split(' ', 1);
       return cardOf(slot, theirs.get(machine) ?? all.get(machine), described === undefined || all.has(machine));
@@ -137,6 +138,11 @@ export function openedView({ close }) {
     steps.show({ entries, missed, name: row.name, messages: own, sheets: all });
   }
 }
+
+/** The children of `fromResource` have their machines' names as ids, and so slots such as `route route`.
+ *  @param {Readonly<Record<string, string>>} states by slot */
+const statesByMachine = (states) =>
+  Object.fromEntries(Object.entries(states).map(([slot, state]) => [slot.replace(/^(\S+) \1$/, '$1'), state]));
 
 /** The transitions of the last step that has concerned session, presence or route.
  *  @param {readonly CitedEntry[]} entries
