@@ -14,6 +14,7 @@ import { forget, isPlaceTaken, isWithdrawn, note, noteAhead, placesTaken, renote
 import type { Home } from '../kernel/home.ts';
 import type { Task } from '../store/task.ts';
 import { isAllowed } from '../privacy/filter.ts';
+import { asExplicitLeave } from '../stanzas/explicit-leave.ts';
 
 /** The open question about each resource of another home; what it is told anew makes the answer worthless. */
 const inquiries = new WeakMap<Resource, Map<string, object>>();
@@ -147,6 +148,8 @@ function tell(kernel: Kernel, resource: Resource, peer: string, event: DirectedP
   if (!isToBeSaid || to === undefined) return undefined;
   // The room may answer at once.
   tellRoom(kernel, resource, to, stanza);
+  if (event.type === 'directed.unavailable' && to.domain === kernel.config.rooms?.domain)
+    return forwardPresence(kernel, to, asExplicitLeave(stanza), 'directed');
   if (!isLocal(kernel, to)) return forwardPresence(kernel, to, stanza, event.type === 'resource.unavailable' ? 'parting' : 'directed');
   deliverDirected(kernel, to, stanza);
   return undefined;

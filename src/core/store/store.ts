@@ -80,6 +80,8 @@ export interface AffiliationRecord {
   /** The registered nick. */
   readonly nick?: string;
   readonly reason?: string;
+  /** The member has left a members-only room on purpose, or was kicked, and has not entered it since. */
+  readonly exit?: 'left' | 'kicked';
 }
 
 /** The subject of a room, one text for each language. */

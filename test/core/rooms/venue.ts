@@ -60,11 +60,13 @@ export const features = [...standardFeatures, registration()];
 export class Venue {
   world: InProcess;
   readonly #config: Partial<CoreConfig>;
+  readonly #features: typeof features;
   readonly #clients = new Map<string, Client>();
 
-  constructor(config: Partial<CoreConfig> = {}) {
+  constructor(config: Partial<CoreConfig> = {}, extensions: typeof features = []) {
+    this.#features = [...features, ...extensions];
     this.#config = { archive: {}, ...config };
-    this.world = new InProcess({ config: this.#config, features });
+    this.world = new InProcess({ config: this.#config, features: this.#features });
   }
 
   /** A server on which Juliet has created the room, and is in it. */
@@ -101,7 +103,7 @@ export class Venue {
   /** Starts a new server on the same store. */
   restart(): void {
     const { store, now } = this.world;
-    this.world = new InProcess({ config: this.#config, features, store });
+    this.world = new InProcess({ config: this.#config, features: this.#features, store });
     this.world.now = now;
     this.#clients.clear();
   }

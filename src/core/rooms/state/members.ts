@@ -11,13 +11,15 @@ import { addressesOf, affiliationOf, roleOf } from './room.ts';
 import type { Affiliated, Occupant, Room, Sent } from './room.ts';
 
 /** Writes down what a user is to the room. A nick stays registered for who is more than nothing to it (XEP-0045 §9.1). */
-export function record(room: Room, user: BareJid, { affiliation, nick, reason }: Affiliated): void {
+export function record(room: Room, user: BareJid, affiliated: Affiliated): void {
+  const { affiliation, nick, reason, exit = room.affiliations.get(user)?.exit } = affiliated;
   const former = room.affiliations.get(user)?.nick;
   if (former !== undefined) room.registered.delete(comparableNickname(former) ?? former);
   const isSomething = affiliation === 'member' || affiliation === 'admin' || affiliation === 'owner';
   const kept = isSomething && nick !== undefined ? { affiliation, nick } : { affiliation };
+  const details = { ...(reason !== undefined && { reason }), ...(isSomething && exit && { exit }) };
   if (affiliation === 'none') room.affiliations.delete(user);
-  else room.affiliations.set(user, reason === undefined ? kept : { ...kept, reason });
+  else room.affiliations.set(user, { ...kept, ...details });
   if ('nick' in kept) room.registered.set(comparableNickname(kept.nick) ?? kept.nick, user);
 }
 

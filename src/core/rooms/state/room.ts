@@ -14,7 +14,7 @@ import type { Secrets } from '../../kernel/secrets.ts';
 import type { RoomLimits } from '../../config.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { parseJid } from '../../stanzas/jid.ts';
-import type { RoomListing, SubjectRecord } from '../../store/store.ts';
+import type { AffiliationRecord, RoomListing, SubjectRecord } from '../../store/store.ts';
 import { defaultConfiguration } from './configuration.ts';
 import type { Configuration } from './configuration.ts';
 import { History } from './history.ts';
@@ -75,7 +75,7 @@ export interface Asked {
 }
 
 /** What lasts between a user and the room. */
-export interface Affiliated {
+export interface Affiliated extends Pick<AffiliationRecord, 'exit'> {
   readonly affiliation: Affiliation;
   /** The registered nick (XEP-0045 §7.10). */
   readonly nick?: string;

@@ -18,6 +18,7 @@ import { isTaken, nickOf, occupantOf } from '../state/nick.ts';
 import { advanceOccupant } from '../state/occupants.ts';
 import { affiliationOf, roleOf, sessionsOf, shownOf } from '../state/room.ts';
 import type { Affiliated, Occupant, Received, Room, Sent } from '../state/room.ts';
+import { noteExit } from '../state/absence.ts';
 
 const affiliations: readonly string[] = ['owner', 'admin', 'member', 'none', 'outcast'] satisfies readonly Affiliation[];
 const roles: readonly string[] = ['moderator', 'participant', 'visitor', 'none'] satisfies readonly Role[];
@@ -112,6 +113,7 @@ function faultOf(room: Room, changes: readonly Change[]): StanzaError | undefine
 function apply(room: Room, { from }: Received, change: Change, actor: string | undefined): readonly Sent[] {
   const reason = 'user' in change ? change.to.reason : change.reason;
   const word = { ...(actor === undefined ? {} : { actor }), ...(reason === undefined ? {} : { reason }) };
+  if (!('user' in change) && change.role === 'none') noteExit(room, change.occupant.user, 'kicked');
   if (!('user' in change)) return advanceOccupant(room, change.occupant, change.role === 'none' ? { type: 'occupant.kicked' } : { type: 'role.changed', role: change.role }, word);
   return affiliate(room, change.user, change.to, from, word);
 }

@@ -17,6 +17,7 @@ import { add, advanceOccupant, show, strangerOf } from '../state/occupants.ts';
 import { contentOf, sendUnavailable } from '../state/presence.ts';
 import { affiliationOf, occupantAt } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
+import { noteExit } from '../state/absence.ts';
 
 /** Available presence for the room: somebody enters, or an occupant changes its presence or its nick. */
 export function receiveAvailable(room: Room, received: Received): readonly Sent[] {
@@ -56,6 +57,7 @@ function refusalOf(room: Room, nick: Nick, x: Element, { from }: Received): Stan
 function enter(room: Room, nick: Nick, x: Element, received: Received): readonly Sent[] {
   const refusal = refusalOf(room, nick, x, received);
   if (refusal !== undefined) return refuse(received, refusal);
+  noteExit(room, received.from.bare, undefined);
   const isCreated = room.isLocked && room.occupants.size === 0;
   const { occupant, session, isNew } = add(room, nick, received, contentOf(received.stanza));
   return advanceOccupant(room, occupant, isNew ? { type: 'occupant.entered', affiliation: affiliationOf(room, occupant.user), moderated: room.configuration.isModerated } : { type: 'session.entered' }, {

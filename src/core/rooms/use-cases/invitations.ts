@@ -16,6 +16,7 @@ import { changeAffiliation } from '../state/members.ts';
 import type { Word } from '../state/presence.ts';
 import { affiliationOf, occupantAt, sessionsOf } from '../state/room.ts';
 import type { Affiliated, Received, Room, Sent } from '../state/room.ts';
+import { noteExit } from '../state/absence.ts';
 
 /** An occupant invites others. Into a members-only room that takes who may edit the member list, unless the room lets
  *  every member; the invited become members then, and only then (XEP-0045 §9.5). */
@@ -80,6 +81,7 @@ export function decline(room: Room, received: Received, x: Element): readonly Se
   if (declined === undefined || to === undefined) return refuse(received, 'jid-malformed');
   const inviter = room.invitations.take(`${from.bare} ${to.bare}`);
   if (inviter === undefined) return refuse(received, 'item-not-found');
+  noteExit(room, from.bare, 'left');
   const message = new Element('message', { from: room.jid.bare });
   const said = message.c('x', { xmlns: NS.mucUser }).c('decline', { from: from.bare });
   const reason = textIn(declined, 'reason');

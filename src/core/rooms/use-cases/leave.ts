@@ -13,10 +13,15 @@ import type { Word } from '../state/presence.ts';
 import { returnPrivate } from './private.ts';
 import { addressOf, occupantAt } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
+import { noteExit } from '../state/absence.ts';
+import { isExplicitLeave } from '../../stanzas/explicit-leave.ts';
 
 /** Unavailable presence, to whichever nick: who is not in the room is not answered (XEP-0045 §17.3). */
 export function receiveUnavailable(room: Room, received: Received): readonly Sent[] {
-  const { stanza } = received;
+  const { stanza, from } = received;
+  if (isExplicitLeave(stanza)) noteExit(room, from.bare, 'left');
+  // This session has stayed when another has left, so the user has not given up the room.
+  else if (occupantAt(room, from) !== undefined) noteExit(room, from.bare, undefined);
   const isShort = serialize(stanza).length <= room.surroundings.limits.presenceCharacters;
   return leave(room, received, (last) => ({ type: 'session.left', last }), isShort ? { content: contentOf(stanza) } : {});
 }

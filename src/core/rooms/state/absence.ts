@@ -1,0 +1,38 @@
+/** Which members a group's messages concern while they are not in it. A group is a persistent, members-only room.
+ *  Spec: XEP-0045 §5.2, §7.14. Not here: what is done for them. @module */
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { noteChange } from './lifecycle.ts';
+import type { Affiliated, Room } from './room.ts';
+
+/** Whether a room is persistent and members-only. */
+export const isGroup = ({ state, configuration }: Room): boolean =>
+  configuration.isMembersOnly && state.value === 'persistent';
+
+/** The affiliation of a group's owner, admin or member who is a user of this server; undefined for anybody else. */
+export function localMemberOf(room: Room, user: BareJid): Affiliated | undefined {
+  const member = isGroup(room) ? room.affiliations.get(user) : undefined;
+  return member?.affiliation !== 'outcast' && user.endsWith(`@${room.surroundings.serverDomain}`) ? member : undefined;
+}
+
+/** The local members who miss what a group says now: they have no session in it, and have neither left it on purpose
+ *  nor been kicked. Those who have never entered are among them. A room that is no group has none. */
+export function absentMembers(room: Room): BareJid[] {
+  if (!isGroup(room)) return [];
+  const present = new Set([...room.occupants.values()].map(({ user }) => user));
+  return [...room.affiliations.keys()].filter((user) => {
+    const member = localMemberOf(room, user);
+    return member !== undefined && member.exit === undefined && !present.has(user);
+  });
+}
+
+/** Records how a member's last visit has ended.
+ *  @param exit undefined when a visit begins, or ends with its session */
+export function noteExit(room: Room, user: BareJid, exit: Affiliated['exit']): void {
+  const member = exit === undefined ? room.affiliations.get(user) : localMemberOf(room, user);
+  if (member === undefined || member.exit === exit) return;
+  // Some clients answer a kick with a leave.
+  if (member.exit === 'kicked' && exit === 'left') return;
+  const { exit: _, ...rest } = member;
+  room.affiliations.set(user, exit === undefined ? rest : { ...rest, exit });
+  noteChange(room);
+}
