@@ -8,7 +8,7 @@ import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
 import type { HomeConfig } from '../../src/core/shards.ts';
 import { tell } from '../../src/core/traces/recording.ts';
-import { featuresOf } from '../../src/server/start-core.ts';
+import { featuresOf } from '../../src/server/engine/start-core.ts';
 import type { CoreWrapper, Server } from '../simulator/environment/server.ts';
 
 /** Stands between a core and its node. */

@@ -2,7 +2,7 @@
  *  configuration are not redacted, and a replay is exact. Not here: the format and its replay (../simulation-trace.ts).
  *  @module */
 import { Element } from 'ltx';
-import { featuresOf, registrationOf } from '../../src/server/start-core.ts';
+import { featuresOf, registrationOf } from '../../src/server/engine/start-core.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { AnyOrder, Input } from '../../src/core/input.ts';
 import type { Core } from '../../src/core/server.ts';

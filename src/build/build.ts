@@ -7,7 +7,7 @@ import { dirname, join, normalize, sep } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
-import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/built.ts';
+import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/processes/built.ts';
 
 export { dist, isBuilt };
 

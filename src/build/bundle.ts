@@ -1,6 +1,6 @@
 /** The built server in a few files instead of three hundred, in `dist/serve/`: it starts in half the time, and needs 12
  *  MB less. It is for `waystate serve` alone. Part of `npm run build`, in a process of its own, since the bundler
- *  answers later. Not here: who runs it (src/server/built.ts). @module */
+ *  answers later. Not here: who runs it (src/server/processes/built.ts). @module */
 import { realpathSync } from 'node:fs';
 import { dirname, join, normalize, relative, sep } from 'node:path';
 import { build } from 'vite';
@@ -85,7 +85,11 @@ const ascii: Plugin = {
 
 /** The stages of a start. Each is one file, with all that it imports and the stages before it don't. */
 const groups = [
-  { name: 'beginning', test: /src[\\/](node-version|server[\\/](built|young-generation))\.js$/, priority: 3 },
+  {
+    name: 'beginning',
+    test: /src[\\/](node-version|server[\\/]processes[\\/](built|young-generation))\.js$/,
+    priority: 3,
+  },
   { name: 'commands', test: /src[\\/]cli[\\/]program\.js$/, priority: 2 },
   { name: 'serving', test: /src[\\/]server[\\/]start\.js$/, priority: 1 },
 ];

@@ -2,8 +2,8 @@
 /** Where the command begins: with a Node that is new enough, and for a server with the heap that suits it. Not here: what it can
  *  do (program.ts). @module */
 import { nodeFault } from '../node-version.ts';
-import { servingFor } from '../server/built.ts';
-import { boundYoungGeneration, resetFlags } from '../server/young-generation.ts';
+import { servingFor } from '../server/processes/built.ts';
+import { boundYoungGeneration, resetFlags } from '../server/processes/young-generation.ts';
 
 const fault = nodeFault(process.versions.node);
 if (fault === undefined) {

@@ -1,16 +1,16 @@
 /** The command line: it puts the commands together, and has those of the server itself. Not here: the others (syntax/),
  *  which Node runs it (main.ts). @module */
 import { Command, CommanderError } from 'commander';
-import { banner, invocationOf, linkLines } from '../server/banner.ts';
-import { commandFor } from '../server/built.ts';
+import { banner, invocationOf, linkLines } from '../server/logging/banner.ts';
+import { commandFor } from '../server/processes/built.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { loadConfig, type ConfigArguments } from '../config/config.ts';
 import { adminText, checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
-import { LogFile } from '../server/log-file.ts';
-import { createLog } from '../server/log.ts';
+import { LogFile } from '../server/logging/log-file.ts';
+import { createLog } from '../server/logging/log.ts';
 import { addConfigOptions, configArguments } from '../config/options.ts';
 import { failed, misused, type Outcome } from './terminal/outcome.ts';
-import { isWorker, startProcesses } from '../server/processes.ts';
+import { isWorker, startProcesses } from '../server/processes/processes.ts';
 import { serve } from './commands/serve.ts';
 import type { Addresses } from '../server/running-server.ts';
 import { showStatus } from './commands/status.ts';
@@ -111,7 +111,7 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
 
 /** Runs the command that the arguments of this process name. */
 export async function run(): Promise<void> {
-  if (isWorker) return (await import('../server/worker.ts')).runWorker();
+  if (isWorker) return (await import('../server/processes/worker.ts')).runWorker();
   try {
     await program.parseAsync();
   } catch (error) {

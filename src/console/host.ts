@@ -1,5 +1,5 @@
 /** What the console needs of the server that it administers. Not here: how a server provides it
- *  (src/server/start-console.ts). @module */
+ *  (src/server/administration/start-console.ts). @module */
 import type { BareJid, StanzaErrorCondition } from '../../machines/vocabulary.ts';
 import type { Grant } from '../core/accounts/grant.ts';
 import type { Store } from '../core/store/store.ts';

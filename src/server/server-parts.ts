@@ -3,7 +3,7 @@ import type { Credentials } from '../core/store/store.ts';
 import type { Driver } from '../runtime/driver/driver.ts';
 import type { RunningServer } from '../runtime/server.ts';
 import type { OpenedStore } from './data/store.ts';
-import type { Engine } from './engine.ts';
+import type { Engine } from './engine/engine.ts';
 
 /** The parts of a started server. */
 export interface ServerParts {

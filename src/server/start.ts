@@ -13,27 +13,27 @@ import type { Log } from '../runtime/log.ts';
 import type { CountAttempt } from '../runtime/logins/throttle.ts';
 import { startServer as startRuntime } from '../runtime/server.ts';
 import { reshardNotes } from '../stores/reshard.ts';
-import { Administration, commandsOf } from './administration.ts';
-import { startOperatorServices } from './operator-services.ts';
-import { authoritiesOf, Certificates } from './certificates.ts';
+import { Administration, commandsOf } from './administration/administration.ts';
+import { startOperatorServices } from './administration/operator-services.ts';
+import { authoritiesOf, Certificates } from './network/certificates.ts';
 import type { Config } from '../config/config.ts';
 import { cleanUp } from './cleanup.ts';
-import { hasHealthPort, watchingStore, type Engine, type EngineParts, type Phase } from './engine.ts';
+import { hasHealthPort, watchingStore, type Engine, type EngineParts, type Phase } from './engine/engine.ts';
 import { Files } from './data/files.ts';
-import { GroupsKeeper } from './groups.ts';
-import type { Health } from './health.ts';
+import { GroupsKeeper } from './shared-groups/groups.ts';
+import type { Health } from './monitoring/health.ts';
 import type { MachineState } from './monitoring/queries.ts';
 import { withWarnings } from './monitoring/warnings.ts';
 import { isExposed } from '../config/secret.ts';
 import type { Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
 import type { RunningServer } from './running-server.ts';
-import { startAlone } from './start-alone.ts';
-import { coreConfigOf, featuresOf, recoveryOf } from './start-core.ts';
-import { startNodeprep } from './start-nodeprep.ts';
-import { addressesOf, runtimeOptionsOf } from './start-runtime.ts';
+import { startAlone } from './engine/start-alone.ts';
+import { coreConfigOf, featuresOf, recoveryOf } from './engine/start-core.ts';
+import { startNodeprep } from './engine/start-nodeprep.ts';
+import { addressesOf, runtimeOptionsOf } from './network/start-runtime.ts';
 import { openStore, type OpenedStore } from './data/store.ts';
-import { collectAfterStart } from './young-generation.ts';
+import { collectAfterStart } from './processes/young-generation.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
 import { withStoreDefaults } from '../config/store-defaults.ts';
@@ -131,7 +131,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const administration = new Administration(config, administered);
   const { groups: registry, operated: ready } = administration;
   const ldapHost = { domain: config.domain, store, log, engine, groups: registry, server: ready };
-  const ldap = config.ldap && await (await import('./start-ldap.ts')).startLdap(config.ldap, ldapHost);
+  const ldap = config.ldap && await (await import('./ldap/start-ldap.ts')).startLdap(config.ldap, ldapHost);
   const setGroups = (read: Groups): void => registry.setConfigured(read);
   const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
   // Before the core recovers: restored sessions have their groups' members as contacts already.
@@ -204,12 +204,13 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
 
 async function startEngine(config: Config, cluster: Cluster | undefined, parts: EngineParts): Promise<Engine> {
   // Loaded only here: one process needs nothing of a cluster.
-  return cluster === undefined ? startAlone(config, parts) : (await import('./start-member.ts')).startMember(config, cluster, parts);
+  if (cluster === undefined) return startAlone(config, parts);
+  return (await import('./engine/start-member.ts')).startMember(config, cluster, parts);
 }
 
 async function startHealth(config: Config, engine: Engine, log: Log): Promise<Health | undefined> {
   const { health, proxyProtocol, limits } = config;
   if (health === undefined || health.port === false) return undefined;
-  const { openHealth } = await import('./health.ts');
+  const { openHealth } = await import('./monitoring/health.ts');
   return openHealth(health.host, health.port, engine, proxyProtocol && { ...proxyProtocol, limits, log });
 }

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { client } from '@xmpp/client';
 import type { XmppClient } from '@xmpp/client';
 import { parseConfig } from '../../src/config/config.ts';
-import { createLog } from '../../src/server/log.ts';
+import { createLog } from '../../src/server/logging/log.ts';
 import { startServer } from '../../src/server/start.ts';
 import type { Observer } from '../../src/core/kernel/observer.ts';
 import { freePorts } from '../network/free-port.ts';

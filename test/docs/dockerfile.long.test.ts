@@ -6,7 +6,7 @@ import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'no
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { dist, isBuilt } from '../../src/server/built.ts';
+import { dist, isBuilt } from '../../src/server/processes/built.ts';
 import { main as source, readLog } from '../cli/server-process.ts';
 import { site } from '../cli/site.ts';
 import { until } from '../cluster/workers/serving.ts';

@@ -11,7 +11,7 @@ import { parse as parseXml } from 'ltx';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import { nameServer } from '../cli/check/name-server.ts';
+import { nameServer } from '../server/check/name-server.ts';
 import { waystate } from '../cli/command-line.ts';
 import { serve, site } from '../cli/site.ts';
 import { strophe } from '../clients/claims.ts';

@@ -1,5 +1,5 @@
 /** Requests between users who share no presence, and the default that depends on the store (decision 0040). Not here:
- *  PostgreSQL, workers, nodes and the commands (test/cli/data/origin.long.test.ts). @module */
+ *  PostgreSQL, workers, nodes and the commands (test/server/data/origin.long.test.ts). @module */
 import { expect, test } from 'vitest';
 import { checkStore } from '../../src/server/check/store.ts';
 import { loadConfig } from '../../src/config/config.ts';

@@ -2,7 +2,7 @@
 import type { Element } from 'ltx';
 import { onTestFinished } from 'vitest';
 import type { Config } from '../../src/config/config.ts';
-import { startHere } from '../../src/server/processes.ts';
+import { startHere } from '../../src/server/processes/processes.ts';
 import { configIn } from '../operators/pair.ts';
 import { KeptLog } from '../runtime/running.ts';
 import { encode } from '../runtime/sasl/client.ts';

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Accounts } from '../../src/server/control/accounts.ts';
 import { accountsAt } from '../../src/server/control/control.ts';
-import { openHealth } from '../../src/server/health.ts';
+import { openHealth } from '../../src/server/monitoring/health.ts';
 import type { RunningServer } from '../../src/server/running-server.ts';
 import { startServer } from '../../src/server/start.ts';
 import { showStatus } from '../../src/cli/commands/status.ts';

@@ -1,4 +1,4 @@
-/** A simulated process as the operations see it. It stands in for src/server/administration.ts, which needs ports,
+/** A simulated process as the operations see it. It stands in for src/server/administration, which needs ports,
  *  certificates and the real clock. @module */
 import type { Config } from '../../../src/config/config.ts';
 import type { Core } from '../../../src/core/server.ts';
@@ -9,11 +9,11 @@ import { Removals } from '../../../src/runtime/driver/removals.ts';
 import type { LoginThrottle } from '../../../src/runtime/logins/throttle.ts';
 import { scramKeys } from '../../../src/runtime/sasl/credentials.ts';
 import type { RunningServer } from '../../../src/runtime/server.ts';
-import { BlockList, BlockedDomains } from '../../../src/server/blocked-domains.ts';
-import type { Certificates } from '../../../src/server/certificates.ts';
+import { BlockList, BlockedDomains } from '../../../src/server/network/blocked-domains.ts';
+import type { Certificates } from '../../../src/server/network/certificates.ts';
 import { AuditTrail } from '../../../src/server/control/audit.ts';
 import { LastLogins } from '../../../src/server/control/last-logins.ts';
-import type { Engine } from '../../../src/server/engine.ts';
+import type { Engine } from '../../../src/server/engine/engine.ts';
 import { openQueries } from '../../../src/server/monitoring/queries.ts';
 import { Calls } from '../../../src/server/operations/calls.ts';
 import type { OperatedServer } from '../../../src/server/operations/operation.ts';

@@ -5,7 +5,7 @@ import type { EventEmitter } from 'node:events';
 import type { Log } from '../../runtime/log.ts';
 import type { Config } from '../../config/config.ts';
 import { done, failed, type Outcome } from '../terminal/outcome.ts';
-import type { LeveledLog } from '../../server/log.ts';
+import type { LeveledLog } from '../../server/logging/log.ts';
 import { Reloader } from '../../server/reload.ts';
 import type { Addresses, RunningServer } from '../../server/running-server.ts';
 import { explainError } from '../../server/data/server-error.ts';

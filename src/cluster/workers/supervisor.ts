@@ -1,6 +1,6 @@
 /** Keeps one worker alive for each shard: starts them, tells each who is there, replaces one that dies or hangs, and
  *  stops them in step. Not here: processes (child.ts), what a worker serves and is served with
- *  (src/server/primary.ts). @module */
+ *  (src/server/processes/primary.ts). @module */
 import type { Log } from '../../runtime/log.ts';
 import type { MemberCalls, WorkerSlot } from './membership.ts';
 

@@ -1,6 +1,6 @@
 /** A core that tells of each of its steps as a line of a trace, redacted; and the way back, from a line to the
  *  input. What it does is what the core inside it does. Not here: what is left out (watching/redaction.ts), the
- *  trace as text (trace.ts), files (src/server/record.ts). @module */
+ *  trace as text (trace.ts), files (src/server/engine/record.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Effect } from '../effect.ts';

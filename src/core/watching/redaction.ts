@@ -2,7 +2,7 @@
  *  (RFC 6120 §13.9.1, XEP-0077 §3). What people write to each other unless it is wanted: it becomes dots, as many
  *  as it had characters when it was written, so that every limit of the core acts on them as it did. A core that is
  *  fed redacted inputs orders effects that, redacted, are the recorded ones. Not here: the log, which
- *  has rules of its own (src/server/log.ts). @module */
+ *  has rules of its own (src/server/logging/log.ts). @module */
 import { Element, parse } from 'ltx';
 import { operationNodePrefix } from '../operation.ts';
 import { NS } from '../xml/namespaces.ts';

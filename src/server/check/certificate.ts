@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { loadCertificate } from '../../runtime/tls/certificate.ts';
 import { isLoopbackOnly } from '../../config/addresses.ts';
 import type { Config } from '../../config/config.ts';
-import { domainsOf } from '../certificates.ts';
+import { domainsOf } from '../network/certificates.ts';
 import { error, ok, warning, type Finding } from './finding.ts';
 import { accessFix } from './named-files.ts';
 

@@ -6,8 +6,8 @@ import { pathText, type KeyPath } from '../../config/config-schema.ts';
 import { settingsText } from '../../config/config-source.ts';
 import type { Config } from '../../config/config.ts';
 import { readSecret } from '../../config/secret.ts';
-import { authoritiesOf } from '../certificates.ts';
-import { groupsIn } from '../groups.ts';
+import { authoritiesOf } from '../network/certificates.ts';
+import { groupsIn } from '../shared-groups/groups.ts';
 import { causeOf, error, warning, type Finding } from './finding.ts';
 
 /** The fix for a file that can't be read. */

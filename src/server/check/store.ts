@@ -12,7 +12,7 @@ import { isExposed } from '../../config/secret.ts';
 import { withStoreDefaults } from '../../config/store-defaults.ts';
 import { explainStore } from '../data/server-error.ts';
 import { placeOf, type OpenedStore } from '../data/store.ts';
-import { unknownMembersText } from '../groups.ts';
+import { unknownMembersText } from '../shared-groups/groups.ts';
 import { outageOf } from '../monitoring/store-outage.ts';
 import { causeOf, error, ok, warning, type Finding } from './finding.ts';
 import { groupsOf } from './named-files.ts';

@@ -8,10 +8,10 @@ import { StanzaError } from '../../core/stanzas/error.ts';
 import { awaiting, runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { RunningServer } from '../../runtime/server.ts';
-import type { Engine } from '../engine.ts';
+import type { Engine } from '../engine/engine.ts';
 import { BackendError } from '../operations/backend-error.ts';
 import { within } from '../operations/nodes.ts';
-import { storedSpellingOf } from '../start-nodeprep.ts';
+import { storedSpellingOf } from '../engine/start-nodeprep.ts';
 import type { AuditTrail } from './audit.ts';
 
 /** What a change needs of a server. */

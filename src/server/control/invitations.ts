@@ -9,7 +9,7 @@ import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../operations/backend-error.ts';
 import { StoredGroups } from '../shared-groups/stored.ts';
-import { storedSpellingOf } from '../start-nodeprep.ts';
+import { storedSpellingOf } from '../engine/start-nodeprep.ts';
 import { backendErrorOf, type ChangedServer } from './change-host.ts';
 
 /** The invitations of a data directory. */

@@ -8,12 +8,12 @@ import type { StreamId } from '../../core/input.ts';
 import type { SessionStatus } from '../../core/watching/sessions.ts';
 import type { ConnectionStatus } from '../../runtime/driver/transport.ts';
 import type { RunningServer } from '../../runtime/server.ts';
-import type { BlockedDomains } from '../blocked-domains.ts';
-import type { Certificates } from '../certificates.ts';
-import type { Engine } from '../engine.ts';
+import type { BlockedDomains } from '../network/blocked-domains.ts';
+import type { Certificates } from '../network/certificates.ts';
+import type { Engine } from '../engine/engine.ts';
 import { cutPage, type Page } from '../operations/page.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
-import type { RunningLdap } from '../start-ldap.ts';
+import type { RunningLdap } from '../ldap/start-ldap.ts';
 import { readLastBackup, type LastBackup } from './last-backup.ts';
 import type { Warning } from './warnings.ts';
 

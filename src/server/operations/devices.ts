@@ -1,7 +1,7 @@
 /** Operations on devices: the installations of clients that log in with a token in place of the password.
  *  Spec: XEP-0484. @module */
 import { devicesOf, revokeTokens } from '../../runtime/sasl/tokens.ts';
-import { tokenLifetimeOf } from '../start-runtime.ts';
+import { tokenLifetimeOf } from '../network/start-runtime.ts';
 import { accountName, existingAccountIn } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
 import { gatheredPageOf, timeText, within } from './nodes.ts';

@@ -1,10 +1,10 @@
-/** Operations on the links to other servers. Not here: how a block is stored (../blocked-domains.ts) and what it does
- *  (src/core/federation/federation.ts). @module */
+/** Operations on the links to other servers. Not here: how a block is stored (../network/blocked-domains.ts) and
+ *  what it does (src/core/federation/federation.ts). @module */
 import type { Config } from '../../config/config.ts';
 import { defaultConfig } from '../../core/config.ts';
 import type { LinkStatus, LinkTest } from '../../core/federation/link-status.ts';
 import { prepareDomainpart } from '../../core/stanzas/jid.ts';
-import { BlockList, mostBlockedDomains } from '../blocked-domains.ts';
+import { BlockList, mostBlockedDomains } from '../network/blocked-domains.ts';
 import { BackendError } from './backend-error.ts';
 import { explainFailure, failedStep } from './link-failures.ts';
 import { gatheredPageOf, silentNodes, timeText, within } from './nodes.ts';

@@ -11,7 +11,7 @@ import type { LastLogins } from '../control/last-logins.ts';
 import type { NodeQueries } from '../monitoring/queries.ts';
 import type { ServerParts } from '../server-parts.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
-import type { RunningLdap } from '../start-ldap.ts';
+import type { RunningLdap } from '../ldap/start-ldap.ts';
 import type { Calls } from './calls.ts';
 import type { Schema } from './schema.ts';
 

@@ -8,7 +8,7 @@ import { networkOf } from '../../runtime/address.ts';
 import type { PageRequest } from '../../runtime/listeners/http-door.ts';
 import { loginThrottle, type CountAttempt } from '../../runtime/logins/throttle.ts';
 import type { OperatedServer } from '../operations/operation.ts';
-import { throttleOptionsOf } from '../start-runtime.ts';
+import { throttleOptionsOf } from '../network/start-runtime.ts';
 import { appList } from './apps.ts';
 import { address, html, type Page } from './html.ts';
 import { invitationPage } from './invitation-page.ts';

@@ -1,5 +1,5 @@
 /** Merges the groups and display names of the configuration, the directory and the administrators, for the cores of one
- *  process. Not here: how each source is read (../groups.ts, ../ldap-sync.ts, stored.ts), what groups do
+ *  process. Not here: how each source is read (./groups.ts, ../ldap-sync.ts, stored.ts), what groups do
  *  (src/core/presence/groups.ts). @module */
 import { isDeepStrictEqual } from 'node:util';
 import type { DisplayNames, Groups } from '../../core/groups.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseConfig } from '../../../src/config/config.ts';
-import { startNode } from '../../../src/server/nodes.ts';
+import { startNode } from '../../../src/server/processes/nodes.ts';
 import { NatsTransport } from '../../../src/cluster/network/nats-transport.ts';
 import { FrameCipher } from '../../../src/cluster/network/frame-cipher.ts';
 import { signCertificate } from '../../../src/runtime/tls/self-signed.ts';

@@ -1,5 +1,5 @@
 /** PostgreSQL as people set it up: with publications, poolers, several hosts and TLS. Not here: a whole server that
- *  waits for it (test/cli/data/readiness.long.test.ts). @module */
+ *  waits for it (test/server/data/readiness.long.test.ts). @module */
 import { execFile } from 'node:child_process';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';

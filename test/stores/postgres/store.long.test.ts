@@ -1,5 +1,5 @@
 /** PostgreSQL does what every store must. Not here: a database that goes away (outage.long.test.ts), the commands
- *  (test/cli/data/postgres.long.test.ts). @module */
+ *  (test/server/data/postgres.long.test.ts). @module */
 import { randomBytes } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';

@@ -1,0 +1,107 @@
+/** The operator's services of a server with a data directory: the control socket for `account`, `admin` and `status`,
+ *  the entry by which these commands find the server, and a log line about accounts of other domains. Not here: the
+ *  commands (src/cli/commands). @module */
+import { existsSync } from 'node:fs';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Log } from '../../runtime/log.ts';
+import type { RunningServer } from '../../runtime/server.ts';
+import type { KeptDomain } from '../../stores/sqlite/domains.ts';
+import { describe, ownerOf } from '../../stores/sqlite/owner.ts';
+import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
+import { removeOffline, sendUnsent } from '../control/offline-removal.ts';
+import { accountsOf } from '../control/accounts.ts';
+import type { Config } from '../../config/config.ts';
+import { openControl } from '../control/control.ts';
+import { keyStatus } from '../control/keys.ts';
+import type { Engine } from '../engine/engine.ts';
+import { pagesOriginOf } from '../pages/origin.ts';
+import { registerServer } from '../control/local-servers.ts';
+import { domainsOf, type OpenedStore } from '../data/store.ts';
+import type { OperatedServer } from '../operations/operation.ts';
+
+/** The server that the services are for. */
+interface ServedParts {
+  readonly server: RunningServer;
+  readonly engine: Engine;
+  readonly store: OpenedStore;
+  readonly log: Log;
+  readonly operated: OperatedServer;
+}
+
+/** Starts the services.
+ *  @param address where clients connect
+ *  @returns a function that stops them, to be called before the server stops */
+export async function startOperatorServices(
+  config: Config,
+  { server, engine, store, log, operated }: ServedParts,
+  address: string | undefined,
+): Promise<() => Promise<void>> {
+  const { data, domain, nodes } = config;
+  const { url } = config.store;
+  // A node may have lost its first lease already. It joins again, and can do without these hints.
+  const domains = await domainsOf(store, data).catch((error: unknown) =>
+    nodes === undefined ? Promise.reject(error) : undefined,
+  );
+  logOtherDomains(domains ?? [], url === undefined ? 'data directory' : 'database', domain, log);
+  if (url !== undefined && domains?.length === 0 && existsSync(databaseFile(data))) {
+    log.warn(
+      { directory: data },
+      'the database has no accounts, and the store in the data directory is not used; '
+        + 'to bring it over: waystate store copy',
+    );
+  }
+  await sendUnsent(data, domain, (stanza) => server.send(stanza));
+  const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
+  const removeAccount = (account: BareJid): Promise<boolean> =>
+    isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log);
+  const caller = { by: 'command line' };
+  const control = await openControl(
+    {
+      ...accountsOf({ ...operated, runtime: { ...server, removeAccount } }, caller),
+      // Loaded only here: most servers never perform an operation.
+      perform: async (name, input) => (await import('../operations/perform.ts')).perform(operated, caller, name, input),
+      async status() {
+        const [status, keys, ofLogins] = await Promise.all([
+          engine.status(),
+          keyStatus(store, config),
+          operated.ldap?.problem(),
+        ]);
+        return { ...status, ...keys, problems: status.problems.concat(ofLogins ?? []) };
+      },
+    },
+    data,
+  ).catch((error: unknown) => {
+    log.warn({ err: error }, "the account commands can't reach this server");
+    return undefined;
+  });
+  const owner = ownerOf(data);
+  const pages = pagesOriginOf(config, server.addresses);
+  if (owner !== undefined)
+    describe(data, {
+      ...owner,
+      domain,
+      ...(address !== undefined && { address }),
+      ...(control && { control: control.path }),
+      ...(pages !== undefined && { pages }),
+    });
+  const unregister = control === undefined ? () => {} : registerServer(data);
+  return async () => {
+    unregister();
+    await control?.close();
+  };
+}
+
+/** Logs the accounts of other domains. Accounts of a domain that is not served can't log in, which nobody may have
+ *  meant. */
+function logOtherDomains(domains: readonly KeptDomain[], place: string, domain: string, log: Log): void {
+  const kept = domains.filter(({ accounts }) => accounts > 0);
+  const hasOwn = kept.some((each) => each.domain === domain);
+  for (const { domain: other, accounts } of kept) {
+    if (other === domain) continue;
+    const sentence =
+      `the ${place} has accounts of ${other}, which can't log in at ${domain}; `
+      + `to move them: waystate account move ${other} ${domain}`;
+    if (hasOwn) log.info({ domain: other, accounts }, sentence);
+    else log.warn({ domain: other, accounts }, sentence);
+  }
+}

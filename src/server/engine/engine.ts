@@ -1,0 +1,83 @@
+/** The engine behind a server's ports: one core (start-alone.ts), or a member of a cluster
+ *  (start-member.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { AskAll, Questions } from '../../cluster/node/admin-queries.ts';
+import type { NodeState, Status } from '../../cluster/node/status.ts';
+import type { CoreConfig } from '../../core/config.ts';
+import type { Feature } from '../../core/kernel/feature.ts';
+import type { Core } from '../../core/server.ts';
+import type { Find } from '../../inspector/views/find.ts';
+import type { Log } from '../../runtime/log.ts';
+import type { Metric } from '../../runtime/driver/metrics.ts';
+import type { ServerOptions } from '../../runtime/server.ts';
+import type { OpenedStore } from '../data/store.ts';
+import type { Config } from '../../config/config.ts';
+
+export type Phase = Exclude<NodeState, 'without lease'>;
+
+/** The parts that an engine is made with, beside the configuration. */
+export interface EngineParts {
+  readonly coreConfig: CoreConfig;
+  readonly features: readonly Feature[];
+  /** Whether metrics are collected. */
+  readonly isCounted: boolean;
+  readonly log: Log;
+  readonly servesOperators: boolean;
+  /** Asks the store, for the inspector. */
+  readonly isDisabled: (account: string) => Promise<boolean>;
+  readonly phase: () => Phase;
+  /** Registers a cleanup step for a stop or a failed start. Later steps run first. */
+  readonly atStop: (end: () => unknown) => void;
+}
+
+export interface Engine {
+  /** The options that the engine gives to the runtime. */
+  readonly driven: Pick<ServerOptions, 'core' | 'onDriver' | 'metrics'>;
+  /** The inspector's address, with the token. */
+  readonly inspector: string | undefined;
+  /** Queries the inspector's recorders. One process has a recorder only with the inspector or the console. */
+  readonly find?: Find | undefined;
+  /** The sessions and links of this process's cores. */
+  readonly listings: Pick<Core, 'sessions' | 'links'>;
+  state(): NodeState;
+  /** Why a process that is serving is not ready all the same. */
+  problem?(): Promise<string | undefined>;
+  /** The status of the whole server. */
+  status(): Promise<Status>;
+  metrics(): Promise<readonly Metric[]>;
+  /** The homes of all processes, where there are several. */
+  readonly homes?: {
+    /** Has them fill their groups again. */
+    regroup(): Promise<void>;
+    /** @throws (rejects) BackendError, which begins with `otherwise`, when no process serves the account */
+    requireHome(account: BareJid, otherwise: string): Promise<void>;
+  };
+  /** Whether this process has the first shard, and with it the work that only one process is to do. */
+  isFirst?(): boolean;
+  /** Listens to a signal of this name from any process.
+   *  @returns a function that sends it to all processes, this one included; one that is unreachable misses it */
+  openSignal?(name: string, listener: () => void): () => Promise<void>;
+  /** Answers these admin queries of any process.
+   *  @returns a function that asks all processes, this one included */
+  openQueries?<Q extends Questions<Q>>(answerers: Q, deadlineMs: number): AskAll<Q>;
+  /** Called once the ports are open. */
+  begin?(): Promise<void>;
+}
+
+/** Makes a store that can't write a problem of the engine, for `/ready` and `waystate status`. */
+export function watchingStore(engine: Engine, store: OpenedStore): Engine {
+  const problem = async (): Promise<string | undefined> => store.problem?.();
+  return {
+    ...engine,
+    problem,
+    async status() {
+      const [status, ofStore] = await Promise.all([engine.status(), problem()]);
+      return ofStore === undefined ? status : { ...status, problems: [ofStore, ...status.problems] };
+    },
+  };
+}
+
+export const isMonitored = ({ monitors, inspector }: Config): boolean => monitors ?? inspector.port !== false;
+
+/** Counting takes time, so metrics are collected only where there is a health port, or a program asks for them. */
+export const hasHealthPort = ({ health }: Config): boolean => typeof health?.port === 'number';

@@ -1,0 +1,102 @@
+/** The parts of a server for the key `ldap`. This file and the LDAP library are loaded only when it is set. @module */
+import { readFile } from 'node:fs/promises';
+import { addAccount } from '../../core/accounts/changes.ts';
+import { credentialsFrom } from '../../core/store/keys.ts';
+import type { NodeStore } from '../../core/store/node-operations.ts';
+import type { Store } from '../../core/store/store.ts';
+import type { Authenticator } from '../../runtime/authenticator.ts';
+import { ldapAuthenticator } from '../../runtime/ldap/authenticator.ts';
+import { Directory } from '../../runtime/ldap/directory.ts';
+import { certificatesOf } from '../../runtime/tls/pem.ts';
+import type { LdapSettings } from '../../config/config-logins.ts';
+import { makeChange, type ChangedServer } from '../control/change-host.ts';
+import { DirectorySync, type SyncHost } from './ldap-sync.ts';
+import { readSecret } from '../../config/secret.ts';
+import { succeeds } from '../operations/calls.ts';
+
+/** The server that the parts are for. */
+export interface LdapHost extends Omit<SyncHost, 'store'> {
+  readonly store: Store;
+  readonly server: Promise<ChangedServer>;
+}
+
+export interface RunningLdap {
+  readonly authenticator: Authenticator;
+  readonly sync: DirectorySync | undefined;
+  /** Why nobody can log in now, in a sentence. */
+  problem(): Promise<string | undefined>;
+  /** Whether the directory lets each of these accounts in; undefined where it doesn't say. */
+  admits(accounts: readonly string[]): Promise<readonly (boolean | undefined)[]>;
+}
+
+/** Less than `waystate status` waits for a server. */
+const longestProbeMs = 15_000;
+
+/** Reads the files that the settings name.
+ *  @throws (rejects) when a file can't be read or is wrong, or the filter is malformed */
+export async function directoryOf(settings: LdapSettings): Promise<Directory> {
+  const { caFile, bindDn, bindPasswordFile = '', ...rest } = settings;
+  return new Directory({
+    ...rest,
+    ...(caFile !== undefined && { authorities: await authoritiesIn(caFile) }),
+    ...(bindDn !== undefined && { searcher: { dn: bindDn, password: await passwordIn(bindPasswordFile) } }),
+  });
+}
+
+/** Makes the authenticator and, with `ldap.sync`, the synchronization, which has the stored groups already. A directory
+ *  that is down doesn't stop the start, and gets a line in the log.
+ *  @throws (rejects) as {@link directoryOf} does, and when the store fails */
+export async function startLdap(settings: LdapSettings, host: LdapHost): Promise<RunningLdap> {
+  const { store, log } = host;
+  const { timeoutMs } = settings;
+  const directory = await directoryOf(settings);
+  // A program's store that keeps no nodes has been refused with the configuration.
+  const sync = settings.sync
+    ? new DirectorySync(directory, settings, { ...host, store: store as NodeStore })
+    : undefined;
+  await sync?.load();
+  await directory
+    .probe(AbortSignal.timeout(timeoutMs))
+    .catch((error: Error) => log.warn({}, `nobody can log in while ${error.message}`));
+  const authenticator = ldapAuthenticator({
+    directory,
+    timeoutMs,
+    async admit(account) {
+      // The account has no keys, so no password opens it once the directory is taken out of the configuration.
+      if (!(await store.perform({ op: 'account.read', account })).exists)
+        await succeeds(makeChange(await host.server, undefined, addAccount, account, credentialsFrom({})), 'conflict');
+      await sync?.noteLogin(account);
+    },
+  });
+  return {
+    authenticator,
+    sync,
+    problem: () =>
+      directory.probe(AbortSignal.timeout(Math.min(timeoutMs, longestProbeMs))).then(
+        () => undefined,
+        (error: Error) => `Nobody can log in: ${error.message}`,
+      ),
+    async admits(accounts) {
+      const names = accounts.map((account) => account.slice(0, account.indexOf('@')));
+      const unknown = names.filter((name) => sync?.has(name) === undefined);
+      const asking = unknown.length === 0 ? undefined : directory.lookUp(unknown, AbortSignal.timeout(timeoutMs));
+      const found = await asking?.catch(() => undefined);
+      return names.map((name) => sync?.has(name) ?? found?.get(name));
+    },
+  };
+}
+
+async function authoritiesIn(file: string): Promise<string> {
+  const bytes = await readFile(file);
+  try {
+    return certificatesOf(bytes).join('');
+  } catch (error) {
+    throw new Error(`${file} (ldap.caFile) ${(error as Error).message}.`, { cause: error });
+  }
+}
+
+async function passwordIn(file: string): Promise<string> {
+  const password = await readSecret(file);
+  if (password === '') throw new Error(`${file} (ldap.bindPasswordFile) is empty.`);
+  return password;
+}
