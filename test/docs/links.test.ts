@@ -65,8 +65,15 @@ describe('docs: links', () => {
   });
 
   test.each(pages)('$path: every file that it names is there', (page) => {
-    const files = [...page.text.matchAll(/`((?:machines|src|test|docs)\/[\w./-]+\.(?:ts|txt|md|json))`/g)].map(([, file = '']) => file);
+    const paths = /`((?:machines|src|properties|test|docs)\/[\w./-]+\.(?:ts|txt|md|json))`/g;
+    const files = [...page.text.matchAll(paths)].map(([, file = '']) => file);
     expect(files.filter((file) => !existsSync(join(root, file)))).toEqual([]);
+  });
+
+  test('the guide to embedding has a row for each entry point of the package', () => {
+    const guide = readFileSync(join(root, 'docs/guides/embed.md'), 'utf8').split('## What runs where')[1] ?? '';
+    const rows = [...guide.matchAll(/^\| `waystate([\w/-]*)` \|/gm)].map(([, path]) => `.${path}`);
+    expect([...rows, './package.json'].sort()).toEqual(Object.keys(packageFile.exports).sort());
   });
 
   test.each(pages)('$path: every npm script that it names is one', ({ text }) => {

@@ -38,6 +38,7 @@ export const ruleNames = {
   D13: 'one home for each account',
   D14: 'the real server is tested',
   D15: 'archiving is not delivery',
+  D16: 'in doubt, repeat',
 };
 
 /** A statement with the name of its theorem: `T3 queue` becomes `One fate for each message (T3 queue)`.
