@@ -20,12 +20,27 @@ const waiting = [
   'faults/faults.long.test.ts',
   'peers/told.long.test.ts',
   'clients/returning.long.test.ts',
+  'faults/restarts.long.test.ts',
 ];
+
+/** The files of `npm test` that take longest. Without recorded times, vitest would order them by their size. */
+const longestOfShort = [
+  'test/types.test.ts',
+  'peers/in-doubt.test.ts',
+  'stores/sqlite/sqlite.test.ts',
+  'properties/theorems.test.ts',
+  'properties/web-socket.test.ts',
+  'clients/javascript.test.ts',
+];
+
+function rankOf({ moduleId, project }: TestSpecification): number {
+  const isIn = (names: readonly string[]): boolean => names.some((name) => moduleId.endsWith(name));
+  // A worker that is shared ends when the next file is isolated, so those go before the files of `npm test`.
+  return [isIn(longest), isIn(waiting), project.config.isolate, isIn(longestOfShort), true].indexOf(true);
+}
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rankOf = ({ moduleId }: TestSpecification): number =>
-      [longest, waiting, ['']].findIndex((names) => names.some((name) => moduleId.endsWith(name)));
     return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 }
@@ -49,6 +64,11 @@ const slow = [
   'test/verify/verify.test.ts',
 ];
 
+/** Under V8's defaults a worker spends a quarter of its time optimizing code that is soon done, and collecting a small
+ *  heap. The long tests keep the default heap: threads and forks inherit these flags, and some test their memory. */
+const compilerFlags = ['--invocation-count-for-turbofan=30000', '--no-flush-bytecode'];
+const heapFlags = ['--min-semi-space-size=64', '--initial-old-space-size=512', '--single-threaded-gc'];
+
 const testFiles = globSync('test/**/*.test.ts').map((file) => file.replaceAll(sep, '/'));
 
 const filesWith = (pattern: RegExp): string[] =>
@@ -68,8 +88,9 @@ export default defineConfig(({ mode }) => {
   const unnamed = slow.filter((file) => !process.argv.some((argument) => argument.endsWith(basename(file))));
   const leftOut = mode === 'rest' ? alwaysWhole() : isFull ? [] : ['test/**/*.long.test.ts', ...unnamed];
   // Only Vite's module runner can replace a module. Node loads all other files itself, which saves a fifth of the time.
-  // Files that count the handles of their process go with them, because each of these gets a process of its own.
-  const isolated = filesWith(/\bvi\.(mock|doMock|hoisted|resetModules)\(|\bprocess\.getActiveResourcesInfo\(/);
+  const mocking = filesWith(/\bvi\.(mock|doMock|hoisted|resetModules)\(/);
+  // Files that count the handles of their process get one of their own, as those with mocks do.
+  const isolated = filesWith(/\bprocess\.getActiveResourcesInfo\(/).filter((file) => !mocking.includes(file));
   const native = { experimental: { viteModuleRunner: false, nodeLoader: false } };
   const common = {
     // These end what hangs, and say nothing of speed: a slow machine that is busy must not reach them.
@@ -77,6 +98,8 @@ export default defineConfig(({ mode }) => {
     hookTimeout: 180_000,
     expect: { poll: { timeout: 25_000 } },
     pool: 'forks' as const,
+    execArgv: isFull ? compilerFlags : [...compilerFlags, ...heapFlags],
+    setupFiles: ['test/compile-cache.ts'],
     // Without the cache each process and thread that a test starts strips the same sources of their types again.
     env: {
       WAYSTATE_TESTS: isFull ? 'full' : 'short',
@@ -86,8 +109,8 @@ export default defineConfig(({ mode }) => {
       ...(process.platform === 'darwin' && { TMPDIR: '/private/tmp' }),
     },
   };
-  // One more than there are cores, since tests also wait: for sockets, or for the checks (checks.long.test.ts).
-  const maxWorkers = availableParallelism() + 1;
+  // More than there are cores, since tests also wait. The long tests start many processes of their own.
+  const maxWorkers = availableParallelism() + (isFull ? 1 : 2);
   const alone = 'test/**/*.alone.test.ts';
   return {
     test: {
@@ -99,14 +122,18 @@ export default defineConfig(({ mode }) => {
         {
           test: {
             ...common, ...native, name: 'tests', isolate: false, maxWorkers, globalSetup: ['test/package/built.ts'],
-            include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut, ...isolated],
+            include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut, ...mocking, ...isolated],
           },
         },
-        { test: { ...common, name: 'isolated', maxWorkers, include: isolated, exclude: [alone, ...leftOut] } },
+        { test: { ...common, name: 'mocking', maxWorkers, include: mocking, exclude: [alone, ...leftOut] } },
+        {
+          test: { ...common, ...native, name: 'isolated', maxWorkers, include: isolated, exclude: [alone, ...leftOut] },
+        },
         {
           test: {
             ...common, ...native, name: 'guarantees', maxWorkers, testTimeout: 0,
-            include: ['properties/guarantees.property.ts'], setupFiles: ['properties/guarantees/setup.ts'],
+            include: mode === 'rest' ? [] : ['properties/guarantees.property.ts'],
+            setupFiles: [...common.setupFiles, 'properties/guarantees/setup.ts'],
           },
         },
         ...(isFull ? [{ test: { ...common, name: 'alone', include: [alone], maxWorkers: 1, sequence: { groupOrder: 1 } } }] : []),

@@ -10,7 +10,9 @@ const root = join(import.meta.dirname, '..');
 const complaintsIn = (project: string): Promise<string> => new Promise((resolve, reject) => {
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
   const args = [tsc, '-p', project, '--pretty', 'false', '--singleThreaded'];
-  execFile(process.execPath, args, { cwd: root, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
+  // The compiler keeps nearly all that it allocates, so collecting garbage below this limit only costs time.
+  const env = { ...process.env, GOGC: 'off', GOMEMLIMIT: '1500MiB' };
+  execFile(process.execPath, args, { cwd: root, env, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
     if (error === null || stdout !== '') resolve(stdout);
     else reject(new Error(stderr || error.message));
   });

@@ -1,6 +1,5 @@
 /** A server's folder and process that last for one test. @module */
 import { rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { temporaryDirectory } from '../stores/fixtures.ts';
@@ -27,8 +26,7 @@ export function site(settings: object = {}) {
 /** Starts a server, and doesn't wait for it.
  *  @param wrapper a command that executes the server in its own process */
 export function serve(config: string, wrapper: readonly string[] = []) {
-  const env = { NODE_COMPILE_CACHE: join(tmpdir(), 'waystate-compile-cache') };
-  const server = spawnServer(['--config', config], { wrapper, env });
+  const server = spawnServer(['--config', config], { wrapper });
   onTestFinished(async () => void (await server.stop('SIGKILL')));
   return { ...server, logged: () => JSON.stringify(server.log) };
 }

@@ -52,6 +52,7 @@ export class Conversation {
 async function say(from: RawClient, sender: string, to: RawClient, recipient: string, body: string): Promise<void> {
   from.send(`<message to='${recipient}' type='chat'><body>${body}</body></message>`);
   const heard = await to.hears('</message>');
+  to.discardRead();
   const message = parse(heard);
   if (!message.is('message') || message.attrs['from'] !== sender || message.getChildText('body') !== body) throw new Error(`${recipient} heard ${heard} in place of ${body}`);
 }

@@ -51,6 +51,12 @@ export abstract class RawClient {
     return this.heard.slice(start, this.#read);
   }
 
+  /** Drops from `heard` what `hears` has returned. Each search copies all of `heard`, which slows a long dialogue. */
+  discardRead(): void {
+    this.heard = this.heard.slice(this.#read);
+    this.#read = 0;
+  }
+
   /** Resolves when something has come, or the connection has ended. */
   news(): Promise<void> {
     return new Promise((resolve) => this.#listeners.push(resolve));
