@@ -15,3 +15,7 @@ export const runs = (all: number): number => Math.ceil(all / (isWhole ? 1 : isFu
  *  time there. */
 export const sampleOf = <T>(cases: readonly T[]): readonly T[] =>
   isWhole ? cases : cases.filter((_, index) => index % 4 === 0);
+
+/** The cases of a sweep that takes seconds: all in the long tests, `.ci/run` too, and every sixth in `npm test`. */
+export const sweepOf = <T>(cases: readonly T[]): readonly T[] =>
+  isFull ? cases : cases.filter((_, index) => index % 6 === 0);

@@ -1,0 +1,50 @@
+/** The commands of package.json explain themselves, and refuse wrong arguments before they begin. @module */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import packageFile from '../package.json' with { type: 'json' };
+
+type Script = keyof typeof packageFile.scripts;
+
+/** Each command, and further arguments that it must refuse. */
+const commands: [Script, string[]][] = [
+  ['properties', ['--only nothing', '--core nothing', '--judge nobody', '--runs many']],
+  ['simulate', ['--servers 3', '--cluster --ticks 5', '--history nothing.jsonl']],
+  ['explore', ['--only nothing']],
+  [
+    'mutants',
+    [
+      '--scope nothing',
+      '--jobs 2',
+      '--code --jobs 0',
+      '--code --judge nobody',
+      '--code --sample 5',
+      '--code --only nothing-like-it',
+    ],
+  ],
+  ['spin', ['--limit many']],
+  ['prove', ['--wrong nothing']],
+  ['report', []],
+  ['faults', ['--settings {']],
+  ['bench', ['--only nothing', '--only soak --minutes']],
+  ['demo', ['4']],
+  ['cluster-demo', []],
+];
+
+function run(script: Script, args: string) {
+  const [, ...words] = `${packageFile.scripts[script]} ${args}`.split(' ');
+  const options = { cwd: join(import.meta.dirname, '..'), encoding: 'utf8', timeout: 60_000 } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, options);
+  return { status, stdout, stderr };
+}
+
+describe.each(commands)('npm run %s', (script, wrong) => {
+  test('--help', () => {
+    const usage = new RegExp(`^Usage: npm run ${script} -- [^]*\\nOptions:\\n[^]*--help +show this text\\n`);
+    expect(run(script, '--help')).toEqual({ status: 0, stdout: expect.stringMatching(usage), stderr: '' });
+  });
+
+  test.each(['--nonsense', ...wrong])('%s', (args) => {
+    expect(run(script, args)).toEqual({ status: 2, stdout: '', stderr: expect.stringMatching(/^.+\n$/) });
+  });
+});
