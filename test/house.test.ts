@@ -25,6 +25,12 @@ describe('imports', () => {
     expect(others.filter((file) => importsOf(file).some((target) => isIn(target, 'src/cli')))).toEqual([]);
   });
 
+  test('the server does not import the properties, not even through another layer', () => {
+    const reached = reachedFrom(files.filter((file) => isIn(file, 'src/server')));
+    expect(reached).toContain('machines/route.ts');
+    expect(reached.filter((file) => isIn(file, 'properties'))).toEqual([]);
+  });
+
   test('nothing that is published imports the simulation of the whole server', () => {
     const others = modules.filter((file) => isIn(file, 'machines', 'src', 'properties') && !isIn(file, ...simulation));
     expect(others.filter((file) => importsOf(file).some((target) => isIn(target, ...simulation)))).toEqual([]);
@@ -58,15 +64,7 @@ describe('imports', () => {
   });
 
   test('whether a message is delivered can\'t depend on presence (THEOREMS T1.c)', () => {
-    const reached = new Set<string>();
-    const follow = (file: string): void => importsOf(file).forEach((target) => {
-      if (isIn(target, ...folders) && !reached.has(target)) {
-        reached.add(target);
-        follow(target);
-      }
-    });
-    follow('machines/whether.ts');
-    expect([...reached]).toEqual(['machines/vocabulary.ts']);
+    expect(reachedFrom(['machines/whether.ts'])).toEqual(['machines/vocabulary.ts']);
   });
 
   test('delivery has no way back into the kernel, and nobody else changes a backlog or a cursor', () => {
@@ -195,6 +193,14 @@ describe('machines', () => {
     expect(existsSync(join(import.meta.dirname, '..', 'test/machines/golden', `${name}.txt`))).toBe(true);
   });
 });
+
+/** The project's files that some files import, directly or through others. */
+function reachedFrom(sources: readonly string[]): string[] {
+  const ownImports = (file: string): string[] => importsOf(file).filter((target) => isIn(target, ...folders));
+  const reached = new Set(sources.flatMap(ownImports));
+  for (const file of reached) for (const target of ownImports(file)) reached.add(target);
+  return [...reached];
+}
 
 function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1').replace(/'(?:[^'\\\n]|\\.)*'/g, '\'\'');

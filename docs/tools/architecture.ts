@@ -17,10 +17,10 @@ const rows: readonly (readonly (readonly [folder: string, about: string])[])[] =
 
 /** Without a box: the build scripts; the server for tests of clients, which builds on runtime and stores as the command line does; the few theorems that are held against a
  *  running core; the import and export of accounts; the configuration; the client of `waystate verify`; the console;
- *  and what only a cluster loads. */
+ *  the search for counterexamples; and what only a cluster loads. */
 const aside: readonly string[] = [
   'src/build', 'src/testing', 'src/import-export', 'src/judges', 'src/config', 'properties/verify',
-  'src/console', 'src/console/page',
+  'src/console', 'src/console/page', 'src/counterexamples',
   'src/monitors', 'src/cluster/node', 'src/cluster/workers', 'src/cluster/network',
 ];
 

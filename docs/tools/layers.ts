@@ -49,10 +49,11 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   [
     'src/server', 'src/config', 'src/core', 'src/stores', 'src/runtime', 'src/cluster', 'src/monitors', 'src/inspector',
     'src/counted.ts',
-    'src/console', 'src/version.ts', 'src/node-version.ts', 'src/node-http.ts', 'machines', 'properties/checker', 'properties/mutants/list.ts',
+    'src/console', 'src/version.ts', 'src/node-version.ts', 'src/node-http.ts', 'machines',
   ],
+  ['src/counterexamples', 'src/core', 'src/inspector', 'properties/checker', 'properties/mutants/list.ts'],
   ['src/cli', 'src', 'machines', 'properties'],
-  ['src/embedded', 'src/config', 'src/server', 'src/core', 'src/runtime', 'machines'],
+  ['src/embedded', 'src/config', 'src/server', 'src/counterexamples', 'src/core', 'src/runtime', 'machines'],
   ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster/node', 'src/machine-formats',
     'src/stores/memory/memory.ts', 'src/stores/operations.ts'],
   ['properties/verify', 'properties', 'machines', 'src/core', 'src/config', 'src/stores', 'src/runtime', 'src/printable.ts'],

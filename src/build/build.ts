@@ -20,7 +20,7 @@ const isAsset = (file: string): boolean =>
   /^src\/(inspector|console)\/page\//.test(file) && !file.endsWith('tsconfig.json');
 /** Declarations of packages that have none, which TypeScript does not copy. */
 const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
-/** Large data of the inspector's page. src/inspector/http/files.ts and src/server/counterexamples.ts unpack it. */
+/** Large data of the inspector's page. src/inspector/http/files.ts and src/counterexamples/sources.ts unpack it. */
 const isCompressed = (file: string): boolean =>
   /\/page\/(.*\/)?(requirements|theorems|mutants|sections\/.+)\.json$|\/page\/machines\/.+\.(svg|json)$/.test(file);
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */

@@ -5,6 +5,7 @@ import { banner, invocationOf, linkLines } from '../server/logging/banner.ts';
 import { commandFor } from '../server/processes/built.ts';
 import { ConfigError } from '../config/config-error.ts';
 import { loadConfig, type ConfigArguments } from '../config/config.ts';
+import { loadCounterexamples } from '../counterexamples/load.ts';
 import { adminText, checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
 import { LogFile } from '../server/logging/log-file.ts';
 import { createLog } from '../server/logging/log.ts';
@@ -98,6 +99,7 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
         log,
         signal,
         logFile,
+        loadTraces: loadCounterexamples,
         showLinks: (links) => linkLines(links).forEach((line) => print(process.stdout, line)),
       }),
     log,
@@ -111,7 +113,7 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
 
 /** Runs the command that the arguments of this process name. */
 export async function run(): Promise<void> {
-  if (isWorker) return (await import('../server/processes/worker.ts')).runWorker();
+  if (isWorker) return (await import('../server/processes/worker.ts')).runWorker(loadCounterexamples);
   try {
     await program.parseAsync();
   } catch (error) {

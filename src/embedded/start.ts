@@ -2,6 +2,7 @@
  *  @module */
 import type { Config } from '../config/config.ts';
 import type { ServerSettings } from '../config/settings.ts';
+import { loadCounterexamples } from '../counterexamples/load.ts';
 import { explainError } from '../server/data/server-error.ts';
 import { cleanUp } from '../server/cleanup.ts';
 import { hasHealthPort } from '../server/engine/engine.ts';
@@ -51,11 +52,10 @@ export async function start(options: EmbeddedServerOptions): Promise<EmbeddedSer
     own.log === undefined ? defaultLog(config) : { log: withWarnings(own.log), setLevel: undefined };
   for (const sentence of warnings) log.warn({}, sentence);
   const { promise: parts, resolve: onStarted } = Promise.withResolvers<OperatedServer>();
-  const running = await startHere(config, { log, program: { ...programOf(own), onStarted } }).catch(
-    (cause: unknown) => {
-      throw new Error(explainError(cause, config), { cause });
-    },
-  );
+  const program = { ...programOf(own), onStarted };
+  const running = await startHere(config, { log, program, loadTraces: loadCounterexamples }).catch((cause: unknown) => {
+    throw new Error(explainError(cause, config), { cause });
+  });
   log.info({ domain: config.domain, ...running.addresses }, 'serving');
   return serverOf({ own, settings, config, log, setLevel, running, parts: await parts });
 }

@@ -1,4 +1,5 @@
-/** The order in which the parts of a server start; they stop in the opposite one. Not here: the parts (start-*.ts), signals and messages (serve.ts). @module */
+/** The order in which the parts of a server start; they stop in the opposite one. Not here: the parts (the
+ *  folders beside this file), signals and messages (src/cli/commands/serve.ts). @module */
 import type { Cluster } from '../cluster/node/cluster.ts';
 import type { Feature } from '../core/kernel/feature.ts';
 import type { Observer } from '../core/kernel/observer.ts';
@@ -18,7 +19,8 @@ import { startOperatorServices } from './administration/operator-services.ts';
 import { authoritiesOf, Certificates } from './network/certificates.ts';
 import type { Config } from '../config/config.ts';
 import { cleanUp } from './cleanup.ts';
-import { hasHealthPort, watchingStore, type Engine, type EngineParts, type Phase } from './engine/engine.ts';
+import { hasHealthPort, watchingStore } from './engine/engine.ts';
+import type { Engine, EngineParts, LoadTraces, Phase } from './engine/engine.ts';
 import { Files } from './data/files.ts';
 import { GroupsKeeper } from './shared-groups/groups.ts';
 import type { Health } from './monitoring/health.ts';
@@ -46,6 +48,8 @@ export interface Surroundings {
   readonly program?: Program | undefined;
   /** Who watches the machines at work; nobody when left out. */
   readonly observer?: Observer;
+  /** Further traces for the inspector, such as counterexamples. */
+  readonly loadTraces?: LoadTraces | undefined;
   /** The store of the configuration, where it is being opened already. */
   readonly store?: Promise<OpenedStore>;
   /** Where this process is one of several that are the server together. */
@@ -94,7 +98,7 @@ export async function startServer(config: Config, surroundings: Surroundings): P
 
 async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
   const log = withWarnings(surroundings.log);
-  const { observer, cluster, servesOperators = true, fileStorage, ownCertificate, program } = surroundings;
+  const { observer, cluster, servesOperators = true, fileStorage, ownCertificate, program, loadTraces } = surroundings;
   const files = Files.of(config, log, program?.http);
   const recovers = cluster === undefined && !config.memory && keepsNotes(store);
   if (recovers) await reshardNotes(store, 1);
@@ -111,7 +115,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const features = [...featuresOf(config, program?.authenticator !== undefined), ...extensions];
   const isCounted = hasHealthPort(config) || program?.isCounted === true;
   const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));
-  const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, phase, atStop };
+  const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop };
   const engine = watchingStore(await startEngine(config, cluster, parts), store);
   const health = servesOperators ? await startHealth(config, engine, log) : undefined;
   atStop(() => health?.close());

@@ -3,6 +3,7 @@ import { request } from 'node:http';
 import type { IncomingHttpHeaders } from 'node:http';
 import { loadConfig } from '../../src/config/config.ts';
 import type { JsonObject } from '../../src/config/config-source.ts';
+import { loadCounterexamples } from '../../src/counterexamples/load.ts';
 import type { RunningServer } from '../../src/server/running-server.ts';
 import { startServer } from '../../src/server/start.ts';
 import { header, Peer } from '../runtime/peer.ts';
@@ -18,7 +19,8 @@ export async function lookedAt(settings: JsonObject = {}): Promise<{ readonly se
     host: '127.0.0.1', ports: { c2s: 0, c2sTls: false, http: false, https: false }, memory: true, insecurePlain: true, openRegistration: true,
     drainTimeoutMs: 50, limits: { closeTimeoutMs: 20 }, ...settings,
   };
-  return { server: await startServer(loadConfig({ options, flags: new Map() }), { log }), log };
+  const config = loadConfig({ options, flags: new Map() });
+  return { server: await startServer(config, { log, loadTraces: loadCounterexamples }), log };
 }
 
 /** Registers, logs in and binds. */

@@ -7,7 +7,7 @@ import { TraceError, decodeTrace } from '../../core/traces/trace.ts';
 import { bundleOf } from '../../inspector/http/bundle.ts';
 import { Reported } from '../../inspector/record/reported.ts';
 import { startInspector } from '../../inspector/server.ts';
-import { counterexamples } from '../../server/counterexamples.ts';
+import { counterexamples } from '../../counterexamples/sources.ts';
 import { ModuleFile } from '../modules/module-file.ts';
 import { isModuleFile } from '../modules/source-files.ts';
 import { readingOf, writeDiagrams } from './inspect-module.ts';

@@ -7,6 +7,7 @@ import type { CoreConfig } from '../../core/config.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import type { Core } from '../../core/server.ts';
 import type { Find } from '../../inspector/views/find.ts';
+import type { TraceSources } from '../../inspector/views/traces.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { Metric } from '../../runtime/driver/metrics.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
@@ -14,6 +15,9 @@ import type { OpenedStore } from '../data/store.ts';
 import type { Config } from '../../config/config.ts';
 
 export type Phase = Exclude<NodeState, 'without lease'>;
+
+/** Loads the traces that the inspector offers beside its own. It is called when somebody first opens the page. */
+export type LoadTraces = () => Promise<TraceSources>;
 
 /** The parts that an engine is made with, beside the configuration. */
 export interface EngineParts {
@@ -25,6 +29,7 @@ export interface EngineParts {
   readonly servesOperators: boolean;
   /** Asks the store, for the inspector. */
   readonly isDisabled: (account: string) => Promise<boolean>;
+  readonly loadTraces: LoadTraces | undefined;
   readonly phase: () => Phase;
   /** Registers a cleanup step for a stop or a failed start. Later steps run first. */
   readonly atStop: (end: () => unknown) => void;

@@ -27,7 +27,7 @@ export async function startAlone(config: Config, parts: EngineParts): Promise<En
   const monitors = isMonitored(config) ? await monitored(watched, log) : undefined;
   const recorder = await recorderOf(config, monitors?.core ?? watched, parts);
   const core = recorder?.core ?? monitors?.core ?? watched;
-  const inspector = recorder && (await openInspector(config, recorder, monitors));
+  const inspector = recorder && (await openInspector(config, recorder, monitors, parts));
   atStop(() => inspector?.stop());
   const metrics = isCounted ? new (await import('../../runtime/driver/metrics.ts')).Metrics(core, monitors) : undefined;
   return {
@@ -86,20 +86,13 @@ async function openInspector(
   { inspector: { host, port } }: Config,
   recorder: Recorder,
   monitors: Monitors | undefined,
+  { loadTraces }: EngineParts,
 ): Promise<Inspector | undefined> {
   if (port === false) return undefined;
   const { loadedLater, openPort } = await import('../../inspector/http/port.ts');
   const load = async (gate: Gate): Promise<SharedInspector> => {
-    const [{ inspectorBehind }, { counterexamples }] = await Promise.all([
-      import('../../inspector/server.ts'),
-      import('../counterexamples.ts'),
-    ]);
-    return inspectorBehind(gate, {
-      recorder,
-      path: '/',
-      traces: { ...counterexamples() },
-      ...(monitors && { monitors }),
-    });
+    const [{ inspectorBehind }, traces = {}] = await Promise.all([import('../../inspector/server.ts'), loadTraces?.()]);
+    return inspectorBehind(gate, { recorder, path: '/', traces, ...(monitors && { monitors }) });
   };
   return openPort({ host, port }, () => loadedLater(load));
 }

@@ -27,7 +27,7 @@ const signalTimeoutMs = 1_000;
 export async function startMember(
   config: Config,
   cluster: Cluster,
-  { coreConfig, features, isCounted, log, servesOperators, isDisabled, phase, atStop }: EngineParts,
+  { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop }: EngineParts,
 ): Promise<Engine> {
   const { shards } = cluster;
   const monitors = isMonitored(config)
@@ -66,7 +66,7 @@ export async function startMember(
     failed,
   );
   const inspector = servesOperators
-    ? await openInspector(config, { ask, shards, status: () => overview.status() })
+    ? await openInspector(config, { ask, shards, status: () => overview.status() }, loadTraces)
     : undefined;
   atStop(() => inspector?.stop());
 
@@ -125,19 +125,20 @@ const recorderOf = ({ inspector }: Config, shards: number, core: Core): Recorder
 async function openInspector(
   { inspector: { host, port }, domain, rooms }: Config,
   cluster: Omit<InspectedCluster, 'domains' | 'traces'>,
+  loadTraces: EngineParts['loadTraces'],
 ): Promise<Inspector | undefined> {
   return port === false
     ? undefined
     : openPort({ host, port }, () =>
         loadedLater(async (gate) => {
-          const [{ clusterInspector }, { counterexamples }] = await Promise.all([
+          const [{ clusterInspector }, traces = {}] = await Promise.all([
             import('../../inspector/cluster/server.ts'),
-            import('../counterexamples.ts'),
+            loadTraces?.(),
           ]);
           return clusterInspector(gate, {
             ...cluster,
             domains: rooms.domain === false ? [domain] : [domain, rooms.domain],
-            traces: { ...counterexamples() },
+            traces,
           });
         }),
       );

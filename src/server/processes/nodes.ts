@@ -22,8 +22,9 @@ import { startServer, type Surroundings } from '../start.ts';
  *  open */
 export async function startNode(
   config: Config,
-  { log, program, signal }: Pick<Surroundings, 'log' | 'program'> & { readonly signal?: AbortSignal },
+  options: Pick<Surroundings, 'log' | 'program' | 'loadTraces'> & { readonly signal?: AbortSignal },
 ): Promise<RunningServer> {
+  const { log, program, loadTraces, signal } = options;
   const letGo = own({ directory: config.data, exclusive: true, database: databaseName(config.store.url ?? '') });
   const cluster = await optionsOf(config, log)
     .then((options) => awaitDatabase(options.database, signal, (database) => Membership.open({ ...options, database })))
@@ -33,7 +34,7 @@ export async function startNode(
     });
   let closed: Promise<void> | undefined;
   const store = { ...cluster.store, close: () => (closed ??= cluster.store.close().finally(letGo)) };
-  return startServer(config, { log, program, cluster, store: Promise.resolve(store) });
+  return startServer(config, { log, program, loadTraces, cluster, store: Promise.resolve(store) });
 }
 
 async function optionsOf(config: Config, log: Log): Promise<NodeOptions> {

@@ -11,6 +11,7 @@ import { Membership, type MemberCalls, type WorkerSlot } from '../../cluster/wor
 import { remoteFiles, type FileCalls, type UploadCalls } from '../../cluster/workers/shared-files.ts';
 import { RemoteStore, type OutcomeCalls, type StoreCalls } from '../../cluster/workers/shared-store.ts';
 import type { Config } from '../../config/config.ts';
+import type { LoadTraces } from '../engine/engine.ts';
 import { createLog, type LeveledLog } from '../logging/log.ts';
 import type { MachineState } from '../monitoring/queries.ts';
 import { tapWarnings, type Warning } from '../monitoring/warnings.ts';
@@ -52,7 +53,7 @@ export interface PrimaryCalls extends MemberCalls, StoreCalls, FileCalls, Machin
 }
 
 /** Makes this process a worker. Node ends it when the primary is gone. */
-export function runWorker(): void {
+export function runWorker(loadTraces: LoadTraces): void {
   // A terminal or a service manager signals every process of the server; the primary sees to the order.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK']) process.on(signal, () => {});
   let cluster: Membership | undefined;
@@ -68,6 +69,7 @@ export function runWorker(): void {
       cluster = new Membership(slot, secret, call);
       const surroundings = {
         log,
+        loadTraces,
         cluster,
         fileStorage,
         worker: { directory: slot.directory, number: slot.shard },

@@ -73,7 +73,7 @@ async function refutedOf(name: string): Promise<Refuted | undefined> {
 
 function found(wanted: Wanted, timeoutMs: number): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>();
-  const worker = new Worker(new URL(`./counterexample-thread${extname(import.meta.url)}`, import.meta.url), { workerData: wanted, resourceLimits: { maxOldGenerationSizeMb: 512 } });
+  const worker = new Worker(new URL(`./thread${extname(import.meta.url)}`, import.meta.url), { workerData: wanted, resourceLimits: { maxOldGenerationSizeMb: 512 } });
   // Nothing waits for a search when the server ends.
   worker.unref();
   const late = setTimeout(() => reject(new TraceError(`The search found no counterexample within ${timeoutMs / 1000} s.`)), timeoutMs).unref();

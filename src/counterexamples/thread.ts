@@ -1,9 +1,9 @@
 /** The thread in which one counterexample is looked for; it ends when that is found. Not here: who asks
- *  (counterexamples.ts). @module */
+ *  (sources.ts). @module */
 import { parentPort, workerData } from 'node:worker_threads';
 import { counterexampleOf, counterexampleOfControl } from '../../properties/checker/counterexample.ts';
 import { TraceError, encodeTrace } from '../core/traces/trace.ts';
-import type { Found, Wanted } from './counterexamples.ts';
+import type { Found, Wanted } from './sources.ts';
 
 function answerTo(wanted: Wanted): Found {
   try {

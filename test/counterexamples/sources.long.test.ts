@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { counterexamples } from '../../../src/server/counterexamples.ts';
-import { replay } from '../../../src/cli/commands/replay.ts';
-import { TraceError, decodeTrace } from '../../../src/core/traces/trace.ts';
+import { counterexamples } from '../../src/counterexamples/sources.ts';
+import { replay } from '../../src/cli/commands/replay.ts';
+import { TraceError, decodeTrace } from '../../src/core/traces/trace.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'waystate-counterexamples-'));
 afterAll(() => rmSync(folder, { recursive: true }));
