@@ -4,7 +4,6 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
 import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/processes/built.ts';
@@ -20,9 +19,6 @@ const isAsset = (file: string): boolean =>
   /^src\/(inspector|console)\/page\//.test(file) && !file.endsWith('tsconfig.json');
 /** Declarations of packages that have none, which TypeScript does not copy. */
 const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
-/** Large data of the inspector's page. src/inspector/http/files.ts and src/counterexamples/sources.ts unpack it. */
-const isCompressed = (file: string): boolean =>
-  /\/page\/(.*\/)?(requirements|theorems|mutants|sections\/.+)\.json$|\/page\/machines\/.+\.(svg|json)$/.test(file);
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
 const isRoot = (file: string): boolean =>
   file.endsWith('.ts') && (!file.startsWith('properties/') || file === 'properties/index.ts');
@@ -45,12 +41,8 @@ export function build(out = dist): void {
   for (const file of declarations) change(file, nameModules);
   const needed = publicDeclarations(out);
   for (const file of declarations) if (!needed.has(normalize(file))) rmSync(file);
-  for (const file of built.filter(isCompressed)) {
-    writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
-    rmSync(file);
-  }
   const play = execFileSync(process.execPath, [join(import.meta.dirname, 'play.ts')], { maxBuffer: 2 ** 24 });
-  writeFileSync(join(out, 'src/inspector/play/bundle.json.gz'), play);
+  writeFileSync(join(out, 'src/inspector/play/bundle.json'), play);
   execFileSync(process.execPath, [join(import.meta.dirname, 'bundle.ts'), out]);
   writeFileSync(join(out, mark), made);
 }

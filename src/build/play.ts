@@ -1,7 +1,6 @@
 /** Bundles the code that the inspector's view Play runs in the browser, and writes it to standard output: JSON with the
- *  text of each module by its name, compressed. Not here: who serves it (src/inspector/http/code.ts). @module */
+ *  text of each module by its name. Not here: who serves it (src/inspector/http/code.ts). @module */
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -31,4 +30,4 @@ const built = await build({
 });
 const files = [built].flat().flatMap((result) => ('output' in result ? result.output : []));
 const modules = files.flatMap((file) => (file.type === 'chunk' ? [[file.fileName, file.code]] : []));
-process.stdout.write(gzipSync(JSON.stringify(Object.fromEntries(modules))));
+process.stdout.write(JSON.stringify(Object.fromEntries(modules)));

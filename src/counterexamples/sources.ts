@@ -4,7 +4,6 @@
 import { readFile } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { gunzipSync } from 'node:zlib';
 import type { Refuted } from '../../properties/checker/counterexample.ts';
 import type { MutantList } from '../../properties/mutants/list.ts';
 import { TraceError } from '../core/traces/trace.ts';
@@ -50,11 +49,8 @@ export function counterexamples({ timeoutMs, waiting }: Bounds = { timeoutMs: 10
   };
 }
 
-/** The built package has the list compressed. */
 async function readMutants(): Promise<MutantList> {
-  const isBuilt = !import.meta.url.endsWith('.ts');
-  const bytes = await readFile(new URL(`../inspector/page/mutants.json${isBuilt ? '.gz' : ''}`, import.meta.url));
-  return JSON.parse((isBuilt ? gunzipSync(bytes) : bytes).toString()) as MutantList;
+  return JSON.parse(await readFile(new URL('../inspector/page/mutants.json', import.meta.url), 'utf8')) as MutantList;
 }
 
 /** What a mutant was refuted by when mutants were last counted.

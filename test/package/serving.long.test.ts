@@ -48,7 +48,7 @@ test.each([
   expect([response.status, (await response.text()).length > 100]).toEqual([200, true]);
 });
 
-test.each(['requirements.json', 'theorems.json', 'sections/rfc6121.json'])('its inspector unpacks %s', async (name) => {
+test.each(['requirements.json', 'theorems.json', 'sections/rfc6121.json'])('its inspector serves %s', async (name) => {
   const source = readFileSync(join(import.meta.dirname, '../../src/inspector/page', name), 'utf8');
   expect(await (await ask(`/${name}`)).text()).toBe(source);
 });

@@ -4,7 +4,6 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { gunzipSync } from 'node:zlib';
 import type { PageFile } from './files.ts';
 
 const type = 'text/javascript; charset=utf-8';
@@ -13,7 +12,7 @@ let loading: Promise<ReadonlyMap<string, PageFile>> | undefined;
 /** The modules by the path under which each is served, such as `/code/src/inspector/play/machines.js`. */
 export function playCode(): Promise<ReadonlyMap<string, PageFile>> {
   loading ??= packed().then((bytes) => {
-    const modules = JSON.parse(gunzipSync(bytes).toString()) as Readonly<Record<string, string>>;
+    const modules = JSON.parse(bytes.toString()) as Readonly<Record<string, string>>;
     return new Map(Object.entries(modules).map(([name, text]) => [`/code/${name}`, { type, body: Buffer.from(text) }]));
   });
   loading.catch(() => (loading = undefined));
@@ -21,7 +20,7 @@ export function playCode(): Promise<ReadonlyMap<string, PageFile>> {
 }
 
 async function packed(): Promise<Buffer> {
-  if (!import.meta.filename.endsWith('.ts')) return readFile(join(import.meta.dirname, '..', 'play', 'bundle.json.gz'));
+  if (!import.meta.filename.endsWith('.ts')) return readFile(join(import.meta.dirname, '..', 'play', 'bundle.json'));
   const script = join(import.meta.dirname, '..', '..', 'build', 'play.ts');
   return (await promisify(execFile)(process.execPath, [script], { encoding: 'buffer', maxBuffer: 2 ** 24 })).stdout;
 }

@@ -2,7 +2,6 @@
  *  what a browser asks for. @module */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { sheets } from '../data/sheets.ts';
 
 /** One file. */
@@ -42,12 +41,11 @@ export function filesIn(
   isWanted: (name: string) => boolean = () => true,
 ): readonly (readonly [path: string, file: PageFile])[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap((stored) => {
-    // The built package has the largest files compressed. Windows separates folders by backslashes.
-    const name = stored.replace(/\.gz$/, '').replaceAll('\\', '/');
+    // Windows separates folders by backslashes.
+    const name = stored.replaceAll('\\', '/');
     const type = types[extname(name)];
     if (type === undefined || name === 'tsconfig.json' || !isWanted(name)) return [];
-    const bytes = readFileSync(join(folder, stored));
-    const body = stored.endsWith('.gz') ? gunzipSync(bytes) : bytes;
+    const body = readFileSync(join(folder, stored));
     return [[name === 'index.html' ? '/' : `/${name}`, { type, body }] as const];
   });
 }
