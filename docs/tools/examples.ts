@@ -1,7 +1,7 @@
-/** Makes the traces that the inspector offers to try: `src/inspector/page/traces/NAME.jsonl`. `docs/tools/generate.ts` writes
+/** Makes the traces that the inspector offers to try: `src/inspector/page/traces/NAME.jsonl`. built-files.ts writes
  *  them. The first is played on a real core, with a clock and a store that are fixed; the others are what the checker
  *  finds of two wrong servers. @module */
-import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { composedCheck } from '../../properties/checker/scopes.ts';
 import { Composed } from '../../properties/checker/composed.ts';
@@ -47,12 +47,4 @@ export async function staleExamples(): Promise<readonly string[]> {
   const kept = new Set(readdirSync(directory));
   const changed = [...fresh].filter(([name, text]) => !kept.has(name) || readFileSync(join(directory, name), 'utf8') !== text);
   return [...changed.map(([name]) => name), ...[...kept].filter((name) => !fresh.has(name))];
-}
-
-/** Writes them all. */
-export async function writeExamples(): Promise<void> {
-  const fresh = await examples();
-  rmSync(directory, { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true });
-  for (const [name, text] of fresh) writeFileSync(join(directory, name), text);
 }

@@ -7,13 +7,14 @@ import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { notificationWires, wires } from '../../machines/wires.ts';
 import type { Wire } from '../../machines/wires.ts';
+import { writeGenerated } from '../../src/build/generated.js';
 import { mermaid } from '../../src/machine-formats/mermaid.ts';
 import { isPictureStale, writePicture } from './architecture.ts';
 import { EMBEDDING_ONLY, modelOf } from '../../src/machine-formats/model.ts';
 import { staleDrawings, writeDrawings } from './diagrams.ts';
 import { writeOperations } from './operations.ts';
 import { writeSettingsType } from './settings-type.ts';
-import { staleExamples, writeExamples } from './examples.ts';
+import { staleExamples } from './examples.ts';
 
 const directory = join(import.meta.dirname, '..', 'reference', 'machines');
 
@@ -134,7 +135,7 @@ if (process.argv[1] === import.meta.filename) {
     await writeSettingsType();
     await writeOperations();
     await writeDrawings();
-    await writeExamples();
+    writeGenerated();
     writePicture();
   }
   const stale = [...stalePages(), ...await staleDrawings(), ...await staleExamples(), ...(isPictureStale() ? ['the picture of the architecture'] : [])];

@@ -4,7 +4,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Requirement } from '../../src/inspector/data/requirement.ts';
-import { extract } from './requirements/extract.ts';
 import type { Statement } from './requirements/extract.ts';
 import { requirementsPage } from './requirements/page.ts';
 import { readClaims, traceOf } from './requirements/trace.ts';
@@ -29,6 +28,7 @@ export function pages(all: readonly Requirement[]): ReadonlyMap<string, string> 
 
 if (process.argv[1] === import.meta.filename) {
   const [, , folder] = process.argv;
-  if (folder !== undefined) writeFileSync(file, lines(extract(folder)));
+  // Only the extraction needs a development dependency.
+  if (folder !== undefined) writeFileSync(file, lines((await import('./requirements/extract.ts')).extract(folder)));
   for (const [path, text] of pages(requirements())) writeFileSync(path, text);
 }

@@ -2,6 +2,7 @@
  *  `dist-site/`. What TypeDoc has written to `docs/reference/api` goes with it. @module */
 import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join, relative, sep } from 'node:path';
+import { updateGenerated } from '../../src/build/generated.js';
 import { bundleForSite } from '../../src/inspector/http/bundle.ts';
 import { entriesOf, entriesOfExports, exportsIn } from './site/entries.ts';
 import { escape, highlight } from './site/highlight.ts';
@@ -68,6 +69,7 @@ function shown(file: string): string {
 }
 
 if (process.argv[1] === import.meta.filename) {
+  updateGenerated();
   const out = join(root, 'dist-site');
   console.log(`${(await buildSite(out)).length} pages in ${out}`);
 }

@@ -7,6 +7,7 @@ import { dirname, join, normalize, sep } from 'node:path';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
 import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/processes/built.ts';
+import { updateGenerated, writeGenerated } from './generated.js';
 
 export { dist, isBuilt };
 
@@ -27,8 +28,10 @@ const isRoot = (file: string): boolean =>
  *  @param out the folder, which is emptied first
  *  @throws Error with every complaint of the compiler about what it has to write */
 export function build(out = dist): void {
+  // The digest covers the generated files, but not what they take from `docs`.
+  if (isBuilt(out)) updateGenerated();
+  else writeGenerated();
   if (isBuilt(out)) return;
-  execFileSync(process.execPath, [join(root, 'docs/tools/inspector-data.ts')]);
   const [files, made] = [filesIn(folders).filter(isPublished), digest()];
   rmSync(out, { recursive: true, force: true });
   compile(files.filter(isRoot).map((file) => join(root, file)), out);

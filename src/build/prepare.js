@@ -14,6 +14,7 @@ if (
   console.log('The package is not built: TypeScript, a development dependency, is not installed.');
   // A checkout runs without; what is packed does not.
   if (command === 'pack' || command === 'publish') process.exitCode = 1;
+  else if (process.features.typescript) (await import('./generated.js')).writeGenerated();
 } else if (process.features.typescript) {
   (await import('./build.ts')).build();
 } else {

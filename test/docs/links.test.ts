@@ -24,12 +24,15 @@ function targetOf(from: string, link: string): string {
 function faultOf(from: string, link: string): string | undefined {
   const [, anchor] = link.split('#');
   const file = join(root, targetOf(from, link));
-  if (!existsSync(file) || isMade(file)) return `${link} is not there`;
+  if (!existsSync(file) || (isMade(file) && !link.startsWith('#'))) return `${link} is not there`;
   return anchor !== undefined && !anchorsIn(file).includes(anchor) ? `${link} has no such heading` : undefined;
 }
 
-/** The API pages are there once somebody has built them; whoever has cloned the project has none. */
-const isMade = (file: string): boolean => relative(root, file).startsWith(join('docs', 'reference', 'api', '/'));
+const builtPage = 'docs/reference/requirements.md';
+
+/** These pages are there once somebody has built them; whoever has cloned the project has none. */
+const isMade = (file: string): boolean =>
+  relative(root, file).startsWith(join('docs', 'reference', 'api', '/')) || file === join(root, builtPage);
 
 /** The relative links of a page, pictures included. */
 const linksIn = (page: Page): readonly string[] => [...proseOf(page).matchAll(/\]\(([^)\s]+)\)|<img src="([^"]+)"/g)]
@@ -58,6 +61,7 @@ describe('docs: links', () => {
       const page = pages.find((candidate) => candidate.path === path);
       if (page === undefined || reached.has(path)) return;
       reached.add(path);
+      if (page.text.includes(`\`${builtPage}\``)) follow(builtPage);
       for (const [, link = ''] of proseOf(page).matchAll(/\]\(([^)\s#]+\.md)[^)]*\)/g)) follow(relative(root, join(root, dirname(path), link)));
     };
     follow('docs/README.md');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { citedSections, numbersCited } from '../../docs/tools/sections/cited.ts';
 import { blocksOf, withoutPages } from '../../docs/tools/sections/rfc.ts';
-import { designFile, directory } from '../../docs/tools/sections.ts';
+import { designFile, directory } from '../../docs/tools/sections/files.ts';
 import { citationsOf, fileOf } from '../../src/inspector/page/shared/citation.js';
 import type { SectionFile } from '../../src/inspector/data/section.ts';
 
@@ -37,7 +37,7 @@ test('each file says where it is from, and has the notice that its text must hav
   expect(faults.map(({ document }) => document)).toEqual([]);
 });
 
-test('this project\'s decisions are as they are written down; if not, run node docs/tools/sections.ts', () => {
+test('this project\'s decisions are as they are written down; if not, run npm run build', () => {
   expect(readFileSync(join(directory, 'design.json'), 'utf8')).toBe(designFile());
 });
 

@@ -1,6 +1,6 @@
 /** What every machine does with every event in every state: each cell is the machine itself, asked. The golden files of
  *  the tests are written from it, and the tables of the page, where states that differ only in what is kept of them are
- *  one (`page/machines/NAME.json`, which docs/tools/generate.ts writes, so that a server never has to ask). @module */
+ *  one (`page/machines/NAME.json`, which the build writes, so that a server never has to ask). @module */
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { sheets, statePath, takenOf } from './sheets.ts';
 

@@ -1,0 +1,47 @@
+/** Decides when the generated files that are not committed are written. It is JavaScript for the reason that start.js
+ *  gives. Not here: the files (docs/tools/built-files.ts). @module */
+import { execFileSync } from 'node:child_process';
+import { readdirSync, statSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+
+const checkout = join(import.meta.dirname, '..', '..');
+
+/** The generated file whose modification time is that of the last complete run. */
+const stamp = 'docs/reference/requirements.md';
+
+/** The core and the properties are left out, or each edit there would delay the next test by seconds. A change of the
+ *  theorems shows in their page, and a test finds an example that no longer fits the core. */
+const inputs = [
+  'package.json',
+  'machines',
+  'docs/explanation',
+  'docs/reference/requirements.json',
+  'docs/reference/theorems.md',
+  'docs/reference/traced',
+  'docs/tools',
+  'src/inspector/data',
+  'src/machine-formats',
+];
+
+/** When a file, or anything in a folder, was last modified; -1 if it is missing.
+ *  @param {string} path
+ *  @returns {number} */
+function modifiedAt(path) {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  const names = stats?.isDirectory() ? readdirSync(path) : [];
+  return Math.max(stats?.mtimeMs ?? -1, ...names.map((name) => modifiedAt(join(path, name))));
+}
+
+/** Writes the files.
+ *  @throws Error when the generator fails; it has printed why */
+export function writeGenerated(root = checkout) {
+  execFileSync(process.execPath, [join(root, 'docs/tools/built-files.ts')], { stdio: 'inherit' });
+  utimesSync(join(root, stamp), new Date(), new Date());
+}
+
+/** Writes the files if they were never written, or are older than their inputs, as after `git pull`.
+ *  @throws as `writeGenerated` does */
+export function updateGenerated(root = checkout) {
+  const writtenAt = modifiedAt(join(root, stamp));
+  if (inputs.some((input) => modifiedAt(join(root, input)) > writtenAt)) writeGenerated(root);
+}
