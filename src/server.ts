@@ -24,6 +24,7 @@ export type {
   ComponentSettings, FilesSettings, OtherDomains, PubsubSettings, S2sConfig,
 } from './config/config-federation.ts';
 export type { ConsoleSettings } from './config/config-console.ts';
+export type { JwtSettings } from './config/config-jwt.ts';
 export type { InvitationSettings, LdapSettings } from './config/config-logins.ts';
 export type { NodesSettings } from './config/config-nodes.ts';
 export type { JsonObject } from './config/config-source.ts';

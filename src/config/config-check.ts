@@ -88,7 +88,8 @@ function shownAt(path: KeyPath, { value }: ConfigSource, root: KeyPath): string 
   const mayBeSecret = (path[0] === 'components' && path.at(-1) !== 'domain') || (path[0] === 'calls' && !path.includes('host') && !path.includes('ports'));
   const mayBeUrl = path[0] === 'store' && path[1] !== 'synchronous' && path[1] !== 'patienceMs';
   const mayBeEither = path[0] === 'nodes' && !['name', 'shards', 'leaseMs'].includes(String(path[1]));
-  return mayBeSecret || mayBeUrl || mayBeEither ? 'wrong' : shown(valueAt(value, path));
+  const mayBeKey = path[0] === 'jwt' && /^$|^secret|^keyFile/.test(String(path[1] ?? ''));
+  return mayBeKey || mayBeSecret || mayBeUrl || mayBeEither ? 'wrong' : shown(valueAt(value, path));
 }
 
 /** A value as the operator wrote it, no longer than a line. */

@@ -13,6 +13,7 @@ import { checkSource, conflict } from './config-check.ts';
 import { consoleOf, type ConsoleSettings, type WrittenConsole } from './config-console.ts';
 import { ConfigError } from './config-error.ts';
 import { otherDomains, type OtherDomains, type WrittenDomains } from './config-federation.ts';
+import { defaultsWithJwt, jwtOf, type JwtSettings } from './config-jwt.ts';
 import { checkLandingPage, ldapOf, type InvitationSettings, type LdapSettings } from './config-logins.ts';
 import { nodesOf, type NodesSettings, type WrittenNodes } from './config-nodes.ts';
 import { refuseEqualPorts } from './config-ports.ts';
@@ -79,6 +80,8 @@ export interface Config extends OtherDomains {
   };
   /** Only where a directory checks the passwords. */
   readonly ldap?: LdapSettings;
+  /** Only where an application's tokens are taken in place of passwords. */
+  readonly jwt?: JwtSettings;
   /** Off unless given. */
   readonly invitations?: InvitationSettings;
   readonly insecurePlain: boolean;
@@ -198,8 +201,8 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);
-  const { $schema, nodes, ldap, httpHost, console: writtenConsole, proxyProtocol, ...settings } =
-    merge(defaults(), given);
+  const { $schema, nodes, ldap, jwt, httpHost, console: writtenConsole, proxyProtocol, ...settings } =
+    [defaults(), 'jwt' in given ? defaultsWithJwt : {}, given].reduce(merge);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
   const host = addressesOf(config.host, domain);
@@ -218,6 +221,7 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
     ...config,
     ...others,
     ...nodesOf(nodes as WrittenNodes, config, sources),
+    ...jwtOf(jwt as JwtSettings, config, sources, warn),
     ...ldapOf(ldap as LdapSettings, config, sources),
     domain,
     ports: others.s2s.enabled ? config.ports : { ...config.ports, s2s: false, s2sTls: false },
@@ -336,7 +340,7 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
     const paths = keys.filter((key) => key in object).map((key) => [key, resolve(directory, String(object[key]))] as const);
     return { ...object, ...Object.fromEntries(paths) };
   };
-  const { tls, record, s2s, components, calls, nodes, ldap } = value;
+  const { tls, record, s2s, components, calls, nodes, ldap, jwt } = value;
   return {
     ...absolute(value, 'data'),
     ...(typeof value['groups'] === 'string' && absolute(value, 'groups')),
@@ -345,6 +349,7 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
     ...(isObject(calls) && { calls: absolute(calls, 'secretFile') }),
     ...(isObject(nodes) && { nodes: absolute(nodes, 'secretFile', 'caFile', 'clientCertFile', 'clientKeyFile') }),
     ...(isObject(ldap) && { ldap: absolute(ldap, 'caFile', 'bindPasswordFile') }),
+    ...(isObject(jwt) && { jwt: absolute(jwt, 'secretFile', 'keyFile') }),
     ...(isObject(s2s) && { s2s: absolute(s2s, 'ca') }),
     ...(Array.isArray(components) && { components: components.map((component: JsonObject) => absolute(component, 'secretFile')) }),
     ...(isObject(record) && { record: absolute(record, 'directory') }),

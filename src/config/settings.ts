@@ -288,7 +288,7 @@ export interface ServerSettings {
     | {
         /** The SASL mechanisms that the server may offer. It offers a SCRAM mechanism only while every account
          *  has keys for its hash. The mechanisms whose names end in -PLUS require TLS, and so does PLAIN unless
-         *  insecurePlain is set. Default:
+         *  insecurePlain is set. With jwt, the default is PLAIN alone. Default:
          *  `["SCRAM-SHA-256-PLUS","SCRAM-SHA-1-PLUS","SCRAM-SHA-256","SCRAM-SHA-1","PLAIN"]`. */
         readonly mechanisms?:
           | readonly (
@@ -365,13 +365,66 @@ export interface ServerSettings {
         readonly groupFilter?: string | undefined;
       }
     | undefined;
+  /** Let clients log in with your application's JSON Web Tokens in place of passwords:
+   *  docs/reference/jwt.md. */
+  readonly jwt?:
+    | {
+        /** The value that the claim iss must have. Required. */
+        readonly issuer?: string | undefined;
+        /** The value that the claim aud must have or include. Required. */
+        readonly audience?: string | undefined;
+        /** The algorithms with which a token may be signed. Required. */
+        readonly algorithms?:
+          | readonly (
+              | 'HS256'
+              | 'HS384'
+              | 'HS512'
+              | 'RS256'
+              | 'RS384'
+              | 'RS512'
+              | 'PS256'
+              | 'PS384'
+              | 'PS512'
+              | 'ES256'
+              | 'ES384'
+              | 'ES512'
+              | 'EdDSA'
+              | 'Ed25519'
+            )[]
+          | undefined;
+        /** The shared secret for HS256, HS384 or HS512, of at least 32 bytes. Set one of secret, secretFile,
+         *  keyFile and jwksUrl. */
+        readonly secret?: string | undefined;
+        /** A file with the shared secret. A change applies at the next login. */
+        readonly secretFile?: string | undefined;
+        /** A file with public keys or certificates in PEM, or with a JWK or a JWK Set. A change applies at the
+         *  next login. */
+        readonly keyFile?: string | undefined;
+        /** The address of the provider's JWK Set: https, or http on loopback. */
+        readonly jwksUrl?: string | undefined;
+        /** The claim with the user name, which is the part of the address before the \@. A claim named jid has
+         *  the whole address. Default: `"sub"`. */
+        readonly nameClaim?: string | undefined;
+        /** Accept capital letters in that claim. Set it only if no two users' names differ in case alone,
+         *  because they would share an account. Default: `false`. */
+        readonly ignoreCase?: boolean | undefined;
+        /** For how many seconds after the expiry of its JWT a connection stays open, and the server's own login
+         *  tokens (XEP-0484) work. An expired JWT itself never logs in. Default: `0`. */
+        readonly graceSeconds?: number | undefined;
+        /** For how many seconds the keys of jwksUrl are used before they are fetched again. A token with an
+         *  unknown key has them fetched sooner. Default: `300`. */
+        readonly refreshSeconds?: number | undefined;
+        /** How long a request to jwksUrl may take, in milliseconds. Default: `3000`. */
+        readonly timeoutMs?: number | undefined;
+      }
+    | undefined;
   /** Links with which one person can create an account or become a contact (XEP-0401):
    *  docs/guides/accounts.md. */
   readonly invitations?:
     | {
         /** Accept invitations, which the operator and administrators can make. The server then offers
          *  registration to clients, and refuses it to those without an invitation unless registration is on.
-         *  With ldap, invitations are off. Default: `true`. */
+         *  With ldap or jwt, invitations are off. Default: `true`. */
         readonly enabled?: boolean | undefined;
         /** For how many days an invitation is valid. Default: `7`. */
         readonly days?: number | undefined;
@@ -495,7 +548,8 @@ export interface ServerSettings {
         /** Maximum size of a stanza from an authenticated client, in bytes. RFC 6120 §13.12 requires at least
          *  10,000. Default: `262144`. */
         readonly maxStanzaBytes?: number | undefined;
-        /** Maximum size of an element before authentication, in bytes. Default: `10000`. */
+        /** Maximum size of an element before authentication, in bytes. With jwt or a program's authenticator,
+         *  the default is 16384. Default: `10000`. */
         readonly maxStanzaBytesUnauthenticated?: number | undefined;
         /** Maximum depth of nested elements. The stanza itself counts as 1. Default: `64`. */
         readonly maxDepth?: number | undefined;

@@ -198,6 +198,8 @@ export interface CoreConfig extends AccountLimits {
   readonly storesGroups?: boolean;
   /** Whether logins ignore stored passwords, as with a directory. Then administrators can't change a password. */
   readonly hasExternalPasswords?: boolean;
+  /** Whether a login with a JWT creates its account. Then whoever removes an account is warned that it can return. */
+  readonly hasJwtLogins?: boolean;
   /** How many messages an account takes from strangers in an hour; any number unless given. */
   readonly strangerMessagesPerHour?: number;
   /** Without it there are no invitations (XEP-0401). It needs `secret`, and a store that keeps nodes. */

@@ -31,7 +31,7 @@ export interface ServerAccounts {
    *  @returns false when there is no such account */
   enable(account: string): Promise<boolean>;
   /** Removes an account with all its data, ends its sessions, and tells its contacts and rooms. A user whom the key
-   *  `ldap` or your own authenticator still accepts can log in again, even if the account was disabled.
+   *  `ldap`, `jwt` or your own authenticator still accepts can log in again, even if the account was disabled.
    *  @returns false when there is no such account */
   remove(account: string): Promise<boolean>;
   exists(account: string): Promise<boolean>;

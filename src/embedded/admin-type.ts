@@ -76,7 +76,7 @@ export interface ServerAdmin {
     readonly add: (input: {
       /** The account, as juliet or juliet\@example.org. */
       readonly account: string;
-      /** The password. Without one, nobody can log in until one is set. */
+      /** The password. Without one, only a JWT or a directory can open the account. */
       readonly password?: string | undefined;
     }) => Promise<{
       /** The address of the account. */
@@ -899,7 +899,7 @@ export interface ServerAdmin {
     readonly check: () => Promise<{
       /** The results. */
       readonly findings: readonly {
-        /** Configuration, Certificate, DNS, Store, LDAP or Proxy. */
+        /** Configuration, Certificate, DNS, Store, LDAP, JWT or Proxy. */
         readonly subject: string;
         /** error: users are kept out, or the next start fails. */
         readonly level: 'ok' | 'warning' | 'error';

@@ -11,6 +11,7 @@ import type { ServerSettings } from '../config/settings.ts';
 import type { AsyncFeature } from '../core/kernel/feature.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
+import { longLoginLimits } from '../runtime/limits.ts';
 import type { Log } from '../runtime/log.ts';
 import { isDuration } from './duration.ts';
 import type { MessageFilter } from './messages.ts';
@@ -25,7 +26,8 @@ export interface EmbeddedServerOptions extends Omit<ServerSettings, 'store'> {
   /** Decides who may log in, in place of the passwords in the store. A function gets the server's store. */
   readonly authenticator?: Authenticator | ((store: Store) => Authenticator) | undefined;
   /** Your HTTP or HTTPS server. It then serves WebSocket, BOSH, `host-meta` and files before your own handlers see a
-   *  request, and `ports.http` and `ports.https` are off unless you set them. You open and close it. */
+   *  request, and `ports.http` and `ports.https` are off unless you set them. You open and close it. It takes one
+   *  XMPP server at a time: a second is refused with a `ConfigError`. */
   readonly http?: Server | undefined;
   /** Extensions, which come after the standard ones. */
   readonly extensions?: readonly AsyncFeature[] | undefined;
@@ -101,6 +103,7 @@ export function configOf(
     ...(http && { ports: { http: false, https: false } }),
     // An invited user would choose a password that the program's authenticator knows nothing of.
     ...(authenticator && { invitations: { enabled: false } }),
+    ...(authenticator && { limits: longLoginLimits }),
     // A library opens no port that can change the server, unless its program asks for one.
     ...([...file, given].every(({ value }) => value['console'] === undefined) && { console: { enabled: false } }),
   };
@@ -115,8 +118,9 @@ export function configOf(
     const hint = 'Remove it; to use more cores, run your program several times with nodes.';
     conflict(sourceOf('workers'), ['workers'], "is for waystate serve, since a library can't fork your program", hint);
   }
-  if (authenticator !== undefined && config.ldap !== undefined)
-    conflict(sourceOf('ldap'), ['ldap'], 'contradicts authenticator', 'Keep one of them.');
+  for (const key of ['ldap', 'jwt'] as const)
+    if (authenticator !== undefined && config[key] !== undefined)
+      conflict(sourceOf(key), [key], 'contradicts authenticator', 'Keep one of them.');
   if (store === undefined) return config;
   if (config.nodes !== undefined)
     conflict(sourceOf('nodes'), ['nodes'], 'contradicts a store of your own', 'Set store to the URL of PostgreSQL.');

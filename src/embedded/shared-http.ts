@@ -3,11 +3,31 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
+import { ConfigError } from '../config/config-error.ts';
 import type { SharedHttp } from '../server/data/files.ts';
 import { declineUpgrade } from '../runtime/listeners/declined-upgrade.ts';
+import { defaultPath } from '../runtime/listeners/http-door.ts';
 import type { RunningServer } from '../runtime/server.ts';
 
 type Upgrade = [request: IncomingMessage, socket: Duplex, head: Buffer];
+
+/** The domain that each HTTP server is reserved for. */
+const reserved = new WeakMap<Server, string>();
+
+/** Reserves the paths of XMPP on an HTTP server. All servers have the same, so a second would displace the first.
+ *  @returns the function that releases them
+ *  @throws ConfigError `config-conflict` */
+export function reserve(http: Server, domain: string): () => void {
+  const holder = reserved.get(http);
+  if (holder !== undefined) {
+    const problem = `already serves ${defaultPath} for ${holder}`;
+    const hint = "Await that server's stop() first, or give this one another HTTP server.";
+    const place = { prefix: '', subject: 'http', page: 'docs/guides/embed-server.md' };
+    throw new ConfigError({ code: 'config-conflict', key: 'http', problem, hint }, place);
+  }
+  reserved.set(http, domain);
+  return () => void reserved.delete(http);
+}
 
 /** What the links to files are made from. The server may begin to listen later. */
 export function describeHttp(http: Server): SharedHttp {

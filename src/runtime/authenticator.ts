@@ -39,10 +39,18 @@ export type SaslOutcome =
       readonly account: BareJid;
       readonly data?: string;
       readonly token?: LoginToken;
+      /** When the login ends, in milliseconds since the epoch: the stream then gets the error `reset`. */
+      readonly expiry?: number;
       /** The tasks that would add the keys which this account lacks; the driver runs those that the client asks for. */
       readonly upgrades?: readonly UpgradeTask[];
     }
-  | { readonly type: 'failure'; readonly condition: SaslFailureCondition; readonly text?: string };
+  | {
+      readonly type: 'failure';
+      readonly condition: SaslFailureCondition;
+      readonly text?: string;
+      /** The credentials are no guess, such as an expired token. The failure delays nobody, and `text` is logged. */
+      readonly isAuthentic?: boolean;
+    };
 
 /** Runs heavy work, such as hashing a password, when the connection that wants it has its turn; undefined
  *  when by then the connection is gone or the exchange is over. */
@@ -59,6 +67,8 @@ export interface SaslExchange {
 
 /** Offers SASL mechanisms and begins their exchanges (RFC 6120 §6). */
 export interface Authenticator {
+  /** Whether a password may be a token of 8 KiB. `limits.maxStanzaBytesUnauthenticated` then has 16,384 by default. */
+  readonly takesLongPasswords?: boolean;
   /** Reads from the store what the offer depends on. `startServer` waits for it before it opens a port.
    *  @throws (rejects) when the store fails */
   prepare?(domain: string): Promise<void>;

@@ -96,6 +96,9 @@ export const defaultLimits: Limits = {
   lingerMs: defaultLingerMs,
 };
 
+/** The default where a login may carry a token of 8 KiB, which has 11,000 bytes in base64. */
+export const longLoginLimits = { maxStanzaBytesUnauthenticated: 16_384 } as const;
+
 /** The most milliseconds from the server's closing tag to the end of the connection. */
 export const lingerOf = ({ lingerMs = defaultLingerMs, closeTimeoutMs }: Limits): number =>
   Math.max(lingerMs, closeTimeoutMs);

@@ -18,7 +18,7 @@ import type { Connect } from './driver/performer.ts';
 import type { ConnectionStatus } from './driver/transport.ts';
 import { FileHandler } from './files/handler.ts';
 import type { FilesOptions } from './files/handler.ts';
-import { defaultLimits, lingerOf } from './limits.ts';
+import { defaultLimits, longLoginLimits, lingerOf } from './limits.ts';
 import type { Limits } from './limits.ts';
 import { startListeners } from './listeners/listener.ts';
 import type { ListenerAddress, ListenerConfig } from './listeners/listener.ts';
@@ -140,7 +140,8 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const { tls, s2s = {}, authenticator, log, domain } = options;
   tellWhatIsNotKept(options);
   await authenticator.prepare?.(domain);
-  const limits = { ...defaultLimits, ...options.limits };
+  const forLogins = options.authenticator.takesLongPasswords === true && longLoginLimits;
+  const limits = { ...defaultLimits, ...forLogins, ...options.limits };
   const identity = new Identity(tls, new Authorities(s2s.authorities));
   // Links wait for the ports: the other server connects back to verify a dialback key (XEP-0220 §2.1.2), and a link
   // that fails returns all that recovery has queued for it.

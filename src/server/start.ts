@@ -136,6 +136,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const { groups: registry, operated: ready } = administration;
   const ldapHost = { domain: config.domain, store, log, engine, groups: registry, server: ready };
   const ldap = config.ldap && await (await import('./ldap/start-ldap.ts')).startLdap(config.ldap, ldapHost);
+  const jwt = config.jwt && await (await import('./network/start-jwt.ts')).startJwt(config.jwt, log, ready);
+  atStop(() => jwt?.stop());
   const setGroups = (read: Groups): void => registry.setConfigured(read);
   const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
   // Before the core recovers: restored sessions have their groups' members as contacts already.
@@ -150,7 +152,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   };
   const authenticator = program?.authenticator?.(store) ?? ldap?.authenticator;
   const options = {
-    ...(await runtimeOptionsOf(config, store, secret, administration.countLogin)),
+    ...(await runtimeOptionsOf(config, store, secret, administration.countLogin, jwt?.verifier)),
     ...(authenticator && { authenticator }),
     ...(config.nodeprep === true && { addressMapping: await startNodeprep(config, store) }),
     ...(surroundings.worker && { worker: surroundings.worker }),
@@ -167,7 +169,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   files?.listen(server.addresses);
 
   const { deriveCredentials } = options;
-  const operated = administration.open({ runtime: server, engine, store, feed, deriveCredentials }, certificates, ldap);
+  const started = { runtime: server, engine, store, feed, deriveCredentials };
+  const operated = { ...administration.open(started, certificates, ldap), jwt };
   await engine.begin?.();
   if (cluster !== undefined) atStop(administration.blocked.keep(log));
   atStop(groups.keep());
@@ -201,7 +204,11 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
       feed({ type: 'config.changed', config: { ...reloadableOf(changed), ...commands } });
       await administration.reconfigure(changed);
     },
-    renewCertificates: async () => renew(await certificates.read(), (await authoritiesOf(config)).authorities),
+    async renewCertificates() {
+      const keys = jwt?.refresh();
+      renew(await certificates.read(), (await authoritiesOf(config)).authorities);
+      await keys;
+    },
     readGroups: () => groups.look().then(() => ldap?.sync?.refresh()),
   };
 }

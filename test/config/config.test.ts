@@ -117,7 +117,9 @@ describe('configuration: what holds', () => {
         const nodes = { nats: 'nats://localhost', name: 'one', secretFile: 'secret', [key.slice('nodes.'.length)]: value };
         const directory = { url: 'ldap://localhost', base: 'o=a', bindDn: 'cn=a', bindPasswordFile: 'secret' };
         const ldap = { ...directory, sync: true, groupBase: 'o=a', [key.slice('ldap.'.length)]: value };
-        const alone = key.startsWith('ldap.') ? { ldap } : nested(key, value);
+        const provider = { issuer: 'a', audience: 'b', algorithms: ['RS256'], jwksUrl: 'https://localhost' };
+        const jwt = { ...provider, [key.slice('jwt.'.length)]: value };
+        const alone = key.startsWith('ldap.') ? { ldap } : key.startsWith('jwt.') ? { jwt } : nested(key, value);
         const text = JSON.stringify(isOfNode ? { store: 'postgres://localhost/waystate', nodes } : alone);
         // The file of a key alone is refused for the lack of the other, not for its value.
         if ((key.endsWith('File') && key !== 'store.passwordFile' && !isOfNode) || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');

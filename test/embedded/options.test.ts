@@ -178,6 +178,22 @@ describe('the HTTP server of a program', () => {
     expect(await (await fetch(`http://${address}/`)).text()).toBe('ours');
   });
 
+  test('a second server is refused, also while the first starts, until that has stopped or failed', async () => {
+    const http = createHttpServer();
+    await expect(embedded({ http, groups: join(temporaryFolder(), 'missing.json') })).rejects.toThrow('missing.json');
+    const second = () => embedded({ http, domain: 'second.localhost' });
+    const message = expect.stringContaining('http already serves /xmpp-websocket for localhost');
+    const refusal = { code: 'config-conflict', key: 'http', message };
+    const outcomes = await Promise.allSettled([embedded({ http }), embedded({ http })]);
+    expect(outcomes.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: refusal }]);
+    await expect(second()).rejects.toMatchObject(refusal);
+    const hostMeta = `http://${await listen(http)}/.well-known/host-meta`;
+    expect(await (await fetch(hostMeta)).text()).toContain('ws://localhost');
+    await outcomes.find((outcome) => outcome.status === 'fulfilled')?.value.server.stop();
+    await second();
+    expect(await (await fetch(hostMeta)).text()).toContain('ws://second.localhost');
+  });
+
   test('keeps its own WebSockets, also when they are added later', async () => {
     const http = createHttpServer();
     await embedded({ http });

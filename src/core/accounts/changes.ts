@@ -12,7 +12,7 @@ import { writeDisabled } from './disabled.ts';
 import { writeLockout, type Lockout } from './lockout.ts';
 import { revokeStored } from './push-services.ts';
 
-export type PasswordPolicy = Pick<CoreConfig, 'hasExternalPasswords'>;
+export type PasswordPolicy = Pick<CoreConfig, 'hasExternalPasswords' | 'hasJwtLogins'>;
 
 /** Who makes a change, and how it reaches the running server. */
 export interface ChangeHost {
@@ -47,6 +47,10 @@ const externalPasswords = new StanzaError(
 const mayReturn =
   'A user whom the directory of the key ldap still accepts can log in again, even if the account was disabled. '
   + 'To prevent that, disable the entry there, or add the account again and disable it.';
+
+const mayReturnByJwt =
+  'A login with a valid JWT creates the account again, even if it was disabled. '
+  + 'To prevent that, add the account again and disable it.';
 
 export const noSuchAccount = (account: string): StanzaError =>
   new StanzaError('item-not-found', `There is no account ${account}.`);
@@ -113,6 +117,7 @@ export function* deleteAccount(host: ChangeHost, account: BareJid): Change {
     return new StanzaError('not-allowed', "You can't remove your own account.");
   if (!(yield* host.erase(account))) return noSuchAccount(account);
   host.audit({ action: 'delete-user', targets: [account] });
+  if (host.policy.hasJwtLogins === true) return { warning: mayReturnByJwt };
   return passwordRefusal(host.policy) === undefined ? {} : { warning: mayReturn };
 }
 

@@ -142,6 +142,7 @@ class CoreDriver implements StartableDriver {
     this.#performer = new Performer({
       store, authenticator, deriveCredentials, log, feed: (input, cause) => this.#feed(input, cause),
       timers, ...(connect && { connect }),
+      ...(options.clock && { clock: options.clock }),
       ...(options.performOperation && { performOperation: options.performOperation }),
       ...(options.addressMapping && { mapAddress: options.addressMapping.address }),
       ...(options.loginProtection && { logins: new LoginGuard(options.loginProtection, options, clock) }),

@@ -38,6 +38,8 @@ export interface PerformerOptions {
   readonly logins?: LoginGuard;
   readonly mapAddress?: (address: string) => string;
   readonly timers: NamedTimers;
+  /** Milliseconds since the epoch; `Date.now` unless given. */
+  readonly clock?: () => number;
   /** Takes a result; `cause` is the stream whose input asked for it. */
   readonly feed: (input: Input | AnyOrder, cause: StreamId | undefined) => void;
 }
@@ -48,6 +50,8 @@ interface Attached {
   exchange: SaslExchange | undefined;
   /** The client, as the core has called it for this exchange. */
   client: string | undefined;
+  /** The name of the timer that ends its login, if that expires. */
+  expiryTimer?: string;
   /** The core has sent the closing tag, and is done with the connection. */
   isClosed: boolean;
   isDisconnected: boolean;
@@ -118,6 +122,7 @@ export class Performer {
   /** Effects of this stream have nowhere to go any more. */
   forget(stream: StreamId): void {
     this.#abort(stream);
+    this.#setExpiry(stream, undefined);
     this.#attached.delete(stream);
   }
 
@@ -264,6 +269,7 @@ export class Performer {
       // Aborted, replaced, or its stream is gone: the outcome belongs to nobody.
       if (attached.exchange !== exchange) return;
       if (outcome.type !== 'challenge') attached.exchange = undefined;
+      if (outcome.type === 'success') this.#setExpiry(stream, outcome.expiry);
       this.#options.feed(inputOf(stream, outcome, attached.client), stream);
     };
     attempt(() => exchange.respond(data)).then(conclude, (error: unknown) => {
@@ -272,6 +278,18 @@ export class Performer {
       this.#options.log[level]({ err: error, stream }, 'a SASL exchange failed');
       conclude({ type: 'failure', condition: 'temporary-auth-failure' });
     });
+  }
+
+  /** Ends a stream when its login expires (RFC 6120 §4.9.3.16). A session needs no limit of its own, since only a new
+   *  login can resume it. */
+  #setExpiry(stream: StreamId, expiry: number | undefined): void {
+    const attached = this.#attached.get(stream);
+    if (attached?.expiryTimer !== undefined) this.#timers.cancel(attached.expiryTimer);
+    if (attached === undefined || expiry === undefined) return;
+    const { feed, clock = Date.now } = this.#options;
+    attached.expiryTimer = `login expiry ${stream}`;
+    this.#timers.start(attached.expiryTimer, Math.max(0, expiry - clock()), () =>
+      feed({ type: 'stream.broken', stream, condition: 'reset', text: 'The login has expired.' }, stream));
   }
 
   #abort(stream: StreamId): void {

@@ -73,7 +73,7 @@ export class LoginGuard {
         const startedAt = this.#clock.now();
         const outcome = await exchange.respond(data);
         if (outcome.type === 'challenge' || isUndecided(outcome)) return outcome;
-        const delayMs = await this.#count(keys, outcome.type === 'failure');
+        const delayMs = await this.#count(keys, outcome.type === 'failure' && outcome.isAuthentic !== true);
         if (delayMs === 'refused') {
           // The password has been checked, and a right one may take longer: the time of the answer must not show that.
           await this.#sleep(startedAt + this.#maxDelayMs - this.#clock.now());
@@ -94,7 +94,9 @@ export class LoginGuard {
 
   async #conclude(verdict: Verdict, { address, mechanism, account: claimed, standing }: Claim): Promise<Verdict> {
     if (verdict.type === 'failure') {
-      this.#log.info({ address, account: claimed, mechanism, condition: verdict.condition }, 'login failed');
+      const facts = { address, account: claimed, mechanism, condition: verdict.condition };
+      if (verdict.isAuthentic === true) this.#log.info({ ...facts, reason: verdict.text }, 'login refused');
+      else this.#log.info(facts, 'login failed');
       return verdict;
     }
     const { account } = verdict;

@@ -7,6 +7,7 @@ import type { Store } from '../../core/store/store.ts';
 import type { Authenticator, InTurn, SaslChannel, SaslExchange } from '../authenticator.ts';
 import { freshBytes } from '../entropy.ts';
 import { anonymous } from './anonymous.ts';
+import { plainOrBearer, type BearerVerifier } from './bearer.ts';
 import { deriveKeys, familiesFor, saltLength, usualIterations } from './credentials.ts';
 import { runExchange } from './exchange.ts';
 import type { Step } from './exchange.ts';
@@ -70,6 +71,12 @@ export interface SaslOptions {
  *  const outcome = await exchange?.respond(btoa('n,,n=juliet,r=fyko+d2lbbFgONRv9qkxdawL'));
  *  outcome?.type; // 'challenge' */
 export function saslAuthenticator(options: SaslOptions): Authenticator {
+  return authenticatorWith(options, undefined);
+}
+
+/** Makes the same authenticator, whose PLAIN also takes the tokens of `bearer`.
+ *  @internal */
+export function authenticatorWith(options: SaslOptions, bearer: BearerVerifier | undefined): Authenticator {
   const { store, decoySecret, iterations = usualIterations, entropy = freshBytes, clock = Date.now } = options;
   const families = familiesFor(options.mechanisms);
   const isNative = ({ shapes }: KeyGroup): boolean =>
@@ -77,7 +84,7 @@ export function saslAuthenticator(options: SaslOptions): Authenticator {
   const mix = new KeyMix({ store, isNative, clock });
   const secret = decoySecret === undefined ? entropy(32) : Buffer.from(`decoys ${decoySecret}`);
   const verifierOf = verifiersOf({ store, mix, secret, families, shape: { salt: saltLength, iterations } });
-  const tokens = tokensOf(options, entropy);
+  const tokens = tokensOf(options, entropy, bearer);
   const tokenMechanisms = (channel: SaslChannel): readonly string[] => (tokens === undefined ? [] : hashedTokenMechanisms(channel));
   const nonce = (): string => Buffer.from(entropy(18)).toString('base64');
   const offered = (channel: SaslChannel): readonly SaslMechanism[] => {
@@ -130,16 +137,24 @@ export function saslAuthenticator(options: SaslOptions): Authenticator {
       if (name === undefined) return undefined;
       let checked: Verifier | undefined;
       const findVerifier: FindVerifier = async (account, family) => (checked = await verifierOf(account, family));
-      const login = runExchange(stepsOf(name, channel, names.some(isPlus), inTurn, findVerifier));
+      const either = bearer !== undefined && name === 'PLAIN'
+        ? plainOrBearer(channel, byKeys(findVerifier, inTurn, completing(inTurn)), bearer)
+        : undefined;
+      const login = either ?? runExchange(stepsOf(name, channel, names.some(isPlus), inTurn, findVerifier));
       const exchange = name.startsWith('SCRAM') ? upgrading(login, () => checked) : login;
       if (tokens === undefined || agent === undefined || tokenFor === undefined) return exchange;
-      return tokens.after(exchange, agent, tokenFor, () => checked?.keys.storedKey);
+      return tokens.after(exchange, agent, tokenFor, () => either?.proof() ?? checked?.keys.storedKey);
     },
   };
 }
 
-function tokensOf({ store, secret, tokenLifetimeMs = 21 * 86_400_000, tokenLimit = 50, clock = Date.now }: SaslOptions, entropy: (bytes: number) => Uint8Array): Tokens | undefined {
-  return secret === undefined ? undefined : new Tokens({ store, secret, lifetimeMs: tokenLifetimeMs, limit: tokenLimit, clock, entropy });
+function tokensOf(
+  { store, secret, tokenLifetimeMs = 21 * 86_400_000, tokenLimit = 50, clock = Date.now }: SaslOptions,
+  entropy: (bytes: number) => Uint8Array,
+  bearer: BearerVerifier | undefined,
+): Tokens | undefined {
+  if (secret === undefined) return undefined;
+  return new Tokens({ store, secret, lifetimeMs: tokenLifetimeMs, limit: tokenLimit, clock, entropy, bearer });
 }
 
 const familyOf = (name: SaslMechanism): ScramFamily => name.replace('-PLUS', '') as ScramFamily;

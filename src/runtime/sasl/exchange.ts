@@ -18,8 +18,8 @@ export type Turn =
 /** One step of a mechanism. The message is undefined when the client sent none. */
 export type Step = (message: string | undefined) => Turn | Promise<Turn>;
 
-/** The most characters of base64 that are taken as one message: no honest one comes near. */
-const longestData = 10_240;
+/** The most characters of base64 that are taken as one message: enough for a name and a token of 8 KiB. */
+const longestData = 13_312;
 
 /** A failure, with a text where one helps and tells nothing of the account. */
 export function failure(condition: Failure['condition'], text?: string): Failure {

@@ -5,7 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { LoginToken } from '../../core/input.ts';
 import type { SaslChannel, SaslExchange, SaslOutcome } from '../authenticator.ts';
 import { decodeBase64, decodeUtf8, encodeBase64 } from './base64.ts';
-import { failure } from './exchange.ts';
+import { failure, type Failure } from './exchange.ts';
 import { hashLength, HMAC } from './hash.ts';
 import { accountOf } from './identity.ts';
 
@@ -29,7 +29,7 @@ export function hashedTokenMechanisms({ secure, bindings }: SaslChannel): readon
 export type Redeem = (
   account: BareJid,
   isShown: (token: string) => boolean,
-) => Promise<{ readonly token: string; readonly next?: LoginToken } | undefined>;
+) => Promise<{ readonly token: string; readonly next?: LoginToken; readonly expiry?: number } | Failure | undefined>;
 
 /** Begins an exchange. */
 export function hashedToken(channel: SaslChannel, mechanism: string, redeem: Redeem): SaslExchange {
@@ -51,11 +51,13 @@ export function hashedToken(channel: SaslChannel, mechanism: string, redeem: Red
       // A token that was good once can't be told from one that never was: whoever shows it is to log in by other means
       // (XEP-0484 §4.2).
       if (account === undefined || redeemed === undefined) return failure('credentials-expired');
+      if ('condition' in redeemed) return redeemed;
       return {
         type: 'success',
         account,
         data: encodeBase64(proofOf(redeemed.token, 'Responder')),
         ...(redeemed.next && { token: redeemed.next }),
+        ...(redeemed.expiry !== undefined && { expiry: redeemed.expiry }),
       };
     },
   };

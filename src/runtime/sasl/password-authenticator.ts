@@ -6,7 +6,7 @@ import type { Store } from '../../core/store/store.ts';
 import type { Authenticator } from '../authenticator.ts';
 import { deriveCredentials } from './credentials.ts';
 import { runExchange } from './exchange.ts';
-import { preparePassword } from './password.ts';
+import { longestToken, prepareAnyLength } from './password.ts';
 import { plain, suitsPlain } from './plain.ts';
 import type { Prove } from './plain.ts';
 
@@ -19,6 +19,7 @@ export interface WhoAsks {
 }
 
 /** Whether this is the user's password. The user name is the prepared localpart: `juliet`, however the client wrote it.
+ *  The password may be a token of up to 8,192 bytes.
  *  When it throws or rejects, nobody is let in, the client may try again (`temporary-auth-failure`), and it is logged. */
 export type PasswordCheck = (username: string, password: string, who: WhoAsks) => boolean | Promise<boolean>;
 
@@ -42,11 +43,12 @@ export interface PasswordOptions {
 export function passwordAuthenticator(check: PasswordCheck, { store }: PasswordOptions): Authenticator {
   const mechanisms: Authenticator['mechanisms'] = (channel) => (suitsPlain(channel) ? ['PLAIN'] : []);
   return {
+    takesLongPasswords: true,
     mechanisms,
     begin(channel, mechanism, inTurn = (task) => task()) {
       if (!mechanisms(channel).includes(mechanism)) return undefined;
       const prove: Prove = (account, sent) => inTurn(async () => {
-        const prepared = preparePassword(sent);
+        const prepared = prepareAnyLength(sent);
         if (!prepared.ok) return false;
         const username = account.slice(0, account.lastIndexOf('@'));
         // Nothing but true lets in: a function without types may give back a user, or an error.
@@ -54,7 +56,7 @@ export function passwordAuthenticator(check: PasswordCheck, { store }: PasswordO
         await settle(store, account);
         return true;
       });
-      return runExchange(plain(channel, prove));
+      return runExchange(plain(channel, prove, longestToken));
     },
   };
 }

@@ -15,6 +15,9 @@ export type PreparedPassword =
 /** The most bytes of UTF-8 that a password may have; RFC 4616 §2 asks for at least 255. */
 export const longestPassword = 1024;
 
+/** The most bytes of an application's token, which is sent in place of a password and never hashed. */
+export const longestToken = 8192;
+
 /** Mapped to nothing (RFC 4013 §2.1: RFC 3454 table B.1). */
 const nothing = /[\u00ad\u034f\u1806\u180b-\u180d\u200b-\u200d\u2060\ufe00-\ufe0f\ufeff]/g;
 
@@ -35,6 +38,11 @@ export function preparePassword(password: string): PreparedPassword {
   if (Buffer.byteLength(password) > longestPassword) {
     return { ok: false, reason: `A password has at most ${longestPassword} bytes of UTF-8.` };
   }
+  return prepareAnyLength(password);
+}
+
+/** Prepares a password or a token whose length the caller has limited. */
+export function prepareAnyLength(password: string): PreparedPassword {
   const mapped = saslprep(password);
   if (mapped === '') return { ok: false, reason: 'A password must not be empty.' };
   const prepared = enforceOpaqueString(mapped);

@@ -19,15 +19,16 @@ const grammar = /^([^\0]*)\0([^\0]+)\0([^\0]+)$/;
 export type Prove = (account: BareJid, password: string) => Promise<boolean | Failure | undefined>;
 
 /** Begins a PLAIN exchange.
+ *  @param maxBytes the longest password that `prove` is given
  *  @spec RFC 4616 §2 */
-export function plain(channel: SaslChannel, prove: Prove): Step {
+export function plain(channel: SaslChannel, prove: Prove, maxBytes = longestPassword): Step {
   return clientFirst(async (message) => {
     const [, authzid, authcid = '', passwd = ''] = grammar.exec(message) ?? [];
     if (authzid === undefined) return failure('malformed-request');
     const account = accountOf(authcid, channel);
     if (account === undefined) return failure('not-authorized');
     if (!mayActAs(account, authzid === '' ? undefined : authzid, channel)) return failure('invalid-authzid');
-    if (Buffer.byteLength(passwd) > longestPassword) return failure('not-authorized');
+    if (Buffer.byteLength(passwd) > maxBytes) return failure('not-authorized');
     const isProven = await prove(account, passwd);
     if (isProven === undefined) return failure('aborted');
     if (typeof isProven === 'object') return isProven;

@@ -5,18 +5,19 @@
  *  bytes. Not here: how one is shown (hashed-token.ts). @module */
 import { createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { UserAgent } from '../../core/effect.ts';
 import type { LoginToken } from '../../core/input.ts';
-import { keysIn } from '../../core/store/keys.ts';
-import type { Credentials, Store } from '../../core/store/store.ts';
+import type { Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../account-queue.ts';
 import type { SaslExchange } from '../authenticator.ts';
 import { encodeBase64 } from './base64.ts';
+import type { BearerProof, BearerVerifier } from './bearer.ts';
 import type { Redeem } from './hashed-token.ts';
-import { H, HMAC } from './hash.ts';
+import { HMAC } from './hash.ts';
+import { bearerFingerprintOf, expiryOf, fingerprintOf, isLike, isOf, keptIn, space, xmlOf } from './token-records.ts';
+import type { Basis, Kept } from './token-records.ts';
 
 /** What tokens are made with. */
 export interface TokenOptions {
@@ -30,26 +31,12 @@ export interface TokenOptions {
   readonly entropy: (bytes: number) => Uint8Array;
   /** Milliseconds since the epoch. */
   readonly clock: () => number;
-}
-
-/** What is kept of a token. */
-interface Kept {
-  /** The installation of the client that has it. */
-  readonly client: string;
-  readonly mechanism: string;
-  readonly salt: string;
-  /** When it was made. */
-  readonly at: number;
-  /** A fingerprint of the password that it stands for. */
-  readonly password: string;
-  /** The client has shown it, so that it has got it. */
-  readonly isUsed: boolean;
-  /** What the client has called its software and device. */
-  readonly name?: string | undefined;
+  /** Without it, tokens that stand for an application's token are refused. */
+  readonly bearer?: BearerVerifier | undefined;
 }
 
 /** A client's installation that can log in with a token. */
-export interface Device {
+export interface Device extends Pick<Kept, 'bearer'> {
   /** The digest of the installation. */
   readonly id: string;
   readonly name: string | undefined;
@@ -59,10 +46,6 @@ export interface Device {
 
 /** After this time a client that shows its token gets another (XEP-0484 §3.5). */
 const renewalMs = 86_400_000;
-const space = 'urn:xmpp:fast:0';
-
-/** Tells one password from another, by the stored key of either mechanism. */
-const fingerprintOf = (storedKey: string): string => encodeBase64(H('sha256', Buffer.from(storedKey)).subarray(0, 12));
 
 const queues = new WeakMap<Store, AccountQueue>();
 
@@ -81,7 +64,7 @@ export async function devicesOf(store: Store, account: BareJid): Promise<readonl
   ]);
   const valid = keptIn(xml).filter((kept) => isOf(credentials, kept));
   // The tokens are kept oldest first, so the newest of each device remains.
-  return [...new Map(valid.map(({ client, name, at }) => [client, { id: client, name, at }])).values()];
+  return [...new Map(valid.map(({ client, name, at, bearer }) => [client, { id: client, name, at, bearer }])).values()];
 }
 
 /** Ends all tokens of a device.
@@ -109,24 +92,24 @@ export class Tokens {
     this.#key = createSecretKey(Buffer.from(options.secret));
   }
 
-  /** Gives a token to a client that has proved to know the password (§3.3).
-   *  @param storedKey what the password was checked by, if it was; the account may have another by the time the client
-   *  gets the token */
+  /** Gives a token to a client that has logged in by other means (§3.3).
+   *  @param proof its bearer token, or the stored key that its password was checked by; the account may have another
+   *  by the time the client gets the token */
   after(
     exchange: SaslExchange,
     { digest, name }: UserAgent,
     mechanism: string,
-    storedKey: () => string | undefined,
+    proof: () => BearerProof | string | undefined,
   ): SaslExchange {
-    const issue = async (account: BareJid, checked: string): Promise<{ readonly token?: LoginToken }> => {
-      const made = this.#make(digest, mechanism, fingerprintOf(checked), name);
+    const issue = async (account: BareJid, checked: BearerProof | string): Promise<{ readonly token?: LoginToken }> => {
+      const made = this.#make(digest, mechanism, await this.#basisOf(account, checked), name);
       const given = await this.#change(account, digest, ({ isUsed }) => isUsed, made);
       return given === undefined ? {} : { token: this.#shown(given) };
     };
     return {
       async respond(data) {
         const outcome = await exchange.respond(data);
-        const checked = storedKey();
+        const checked = proof();
         return outcome.type !== 'success' || checked === undefined
           ? outcome
           : { ...outcome, ...(await issue(outcome.account, checked)) };
@@ -139,33 +122,42 @@ export class Tokens {
   redeemer(mechanism: string, { digest, fast, name }: UserAgent, tokenFor: string | undefined): Redeem {
     const isLast = fast?.invalidate === true;
     return async (account, isShown) => {
-      const { store } = this.#options;
+      const { store, bearer } = this.#options;
       const [xml, credentials] = await Promise.all([
         this.#read(account),
         store.perform({ op: 'credentials.read', account }),
       ]);
       const own = keptIn(xml).filter((kept) => kept.client === digest && kept.mechanism === mechanism);
       // Who has no token is refused as slowly as who has another.
-      const found = (own.length === 0 ? [this.#make(digest, mechanism, '')] : own).find((kept) =>
+      const found = (own.length === 0 ? [this.#make(digest, mechanism, { password: '' })] : own).find((kept) =>
         isShown(this.#tokenOf(kept)),
       );
-      if (found === undefined || !this.#isYounger(found, this.#options.lifetimeMs) || !isOf(credentials, found))
-        return undefined;
+      if (found === undefined || !this.#isUnexpired(found) || !isOf(credentials, found)) return undefined;
+      const trust = found.bearer === undefined || (await bearer?.trusts(account, found.bearer));
+      if (trust !== true) return trust || undefined;
       const wanted = tokenFor ?? (isLast || this.#isYounger(found, renewalMs) ? undefined : mechanism);
-      const token = this.#tokenOf(found);
-      if (wanted === undefined && !isLast && found.isUsed) return { token };
+      const limit = found.bearer && bearer && { expiry: found.bearer.expiry + bearer.graceMs };
+      const login = { token: this.#tokenOf(found), ...limit };
+      if (wanted === undefined && !isLast && found.isUsed) return login;
       // What this client had before ends now; what it gets ends nothing before it comes back with it (§3.5).
-      const next = wanted === undefined ? undefined : this.#make(digest, wanted, found.password, name ?? found.name);
+      const next = wanted === undefined ? undefined : this.#make(digest, wanted, found, name ?? found.name);
       const made = await this.#change(account, digest, ({ salt }) => !isLast && salt === found.salt, next, found);
-      return { token, ...(made && { next: this.#shown(made) }) };
+      return { ...login, ...(made && { next: this.#shown(made) }) };
     };
   }
 
-  #make(client: string, mechanism: string, password: string, name?: string): Kept {
+  async #basisOf(account: BareJid, proof: BearerProof | string): Promise<Basis> {
+    if (typeof proof === 'string') return { password: fingerprintOf(proof) };
+    const credentials = await this.#options.store.perform({ op: 'credentials.read', account });
+    return { password: bearerFingerprintOf(credentials), bearer: proof };
+  }
+
+  #make(client: string, mechanism: string, { password, bearer }: Basis, name?: string): Kept {
     return {
       client,
       mechanism,
       password,
+      bearer,
       salt: encodeBase64(this.#options.entropy(18)),
       at: this.#options.clock(),
       isUsed: false,
@@ -179,7 +171,15 @@ export class Tokens {
   }
 
   #shown(kept: Kept): LoginToken {
-    return { token: this.#tokenOf(kept), expiry: kept.at + this.#options.lifetimeMs };
+    return { token: this.#tokenOf(kept), expiry: this.#expiryOf(kept) };
+  }
+
+  #expiryOf(kept: Kept): number {
+    return expiryOf(kept, this.#options.lifetimeMs, this.#options.bearer?.graceMs);
+  }
+
+  #isUnexpired(kept: Kept): boolean {
+    return this.#options.clock() < this.#expiryOf(kept);
   }
 
   #isYounger({ at }: Kept, ms: number): boolean {
@@ -202,7 +202,7 @@ export class Tokens {
     made: Kept | undefined,
     shown?: Kept,
   ): Promise<Kept | undefined> {
-    const { store, limit, lifetimeMs } = this.#options;
+    const { store, limit } = this.#options;
     return this.#changes.run(account, async () => {
       const [before, mark] = await Promise.all([this.#read(account), made && store.perform(readDisabled(account))]);
       // The guard refuses this login (../logins/guard.ts), and a token that nobody gets could displace another.
@@ -221,7 +221,7 @@ export class Tokens {
       ];
       const xml = xmlOf(
         after
-          .filter((kept) => this.#isYounger(kept, lifetimeMs))
+          .filter((kept) => this.#isUnexpired(kept))
           .sort((one, other) => one.at - other.at)
           .slice(-limit),
       );
@@ -229,33 +229,4 @@ export class Tokens {
       return given;
     });
   }
-}
-
-const isLike = (one: Kept, other: Kept): boolean =>
-  one.mechanism === other.mechanism && one.password === other.password;
-
-const isOf = (credentials: Credentials | null, { password }: Kept): boolean =>
-  Object.values(keysIn(credentials)).some(({ storedKey }) => fingerprintOf(storedKey) === password);
-
-function keptIn(xml: string | null): readonly Kept[] {
-  return xml === null
-    ? []
-    : parse(xml)
-        .getChildren('token')
-        .map(({ attrs: { client = '', mechanism = '', salt = '', at, password = '', used, name } }) => ({
-          client,
-          mechanism,
-          salt,
-          at: Number(at),
-          password,
-          isUsed: used === 'true',
-          name,
-        }));
-}
-
-function xmlOf(all: readonly Kept[]): string {
-  const tokens = new Element('tokens', { xmlns: space });
-  for (const { isUsed, at, name, ...rest } of all)
-    tokens.c('token', { ...rest, at: String(at), used: String(isUsed), ...(name !== undefined && { name }) });
-  return tokens.toString();
 }

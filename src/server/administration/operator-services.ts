@@ -64,7 +64,7 @@ export async function startOperatorServices(
         const [status, keys, ofLogins] = await Promise.all([
           engine.status(),
           keyStatus(store, config),
-          operated.ldap?.problem(),
+          (operated.ldap ?? operated.jwt)?.problem(),
         ]);
         return { ...status, ...keys, problems: status.problems.concat(ofLogins ?? []) };
       },

@@ -4,6 +4,7 @@ import type { OpenedStore } from '../data/store.ts';
 import { checkCertificate } from './certificate.ts';
 import { checkDns, PublicDns } from './dns.ts';
 import type { Finding } from './finding.ts';
+import { checkJwt } from './jwt.ts';
 import { checkLdap } from './ldap.ts';
 import { checkNamedFiles } from './named-files.ts';
 import { checkPorts } from './ports.ts';
@@ -30,6 +31,7 @@ export async function checkAll(config: Config, options: CheckOptions): Promise<r
     ...(store === undefined && { Ports: checkPorts(config, isRunning) }),
     Store: checkStore(config, store),
     LDAP: checkLdap(config),
+    JWT: checkJwt(config),
     Proxy: checkProxy(config, dns, isRunning),
   };
   const found = Object.entries(checks).map(async ([subject, check]) =>

@@ -1,5 +1,5 @@
 /** Checks the files that a configuration names: secrets, groups and trusted authorities. Not here: the server's own
- *  certificate (certificate.ts). @module */
+ *  certificate (certificate.ts), the keys for JWTs (jwt.ts). @module */
 import { accessSync, constants, statSync } from 'node:fs';
 import type { Groups } from '../../core/groups.ts';
 import { pathText, type KeyPath } from '../../config/config-schema.ts';
@@ -14,7 +14,7 @@ import { causeOf, error, warning, type Finding } from './finding.ts';
 export const accessFix = "Correct the path, or let the server's user read the file and enter its folders.";
 
 export async function checkNamedFiles(config: Config): Promise<readonly Finding[]> {
-  const files = filesIn({ ...config, tls: {} }, []);
+  const files = filesIn({ ...config, tls: {}, jwt: {} }, []);
   const findings = (await Promise.all(files.map(([key, file]) => checkFile(key, file)))).flat();
   try {
     await authoritiesOf(config);

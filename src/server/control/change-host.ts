@@ -3,13 +3,15 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
-import type { Change, Changed, ChangeHost } from '../../core/accounts/changes.ts';
+import { addAccount, type Change, type Changed, type ChangeHost } from '../../core/accounts/changes.ts';
 import { StanzaError } from '../../core/stanzas/error.ts';
+import { credentialsFrom } from '../../core/store/keys.ts';
 import { awaiting, runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 import type { Engine } from '../engine/engine.ts';
 import { BackendError } from '../operations/backend-error.ts';
+import { succeeds } from '../operations/calls.ts';
 import { within } from '../operations/nodes.ts';
 import { storedSpellingOf } from '../engine/start-nodeprep.ts';
 import type { AuditTrail } from './audit.ts';
@@ -25,8 +27,10 @@ export interface ChangedServer {
 
 const removalMs = 60_000;
 
-export const passwordPolicyOf = ({ ldap }: Config): ChangeHost['policy'] =>
-  ldap === undefined ? {} : { hasExternalPasswords: true };
+export const passwordPolicyOf = ({ ldap, jwt }: Config): ChangeHost['policy'] => ({
+  ...(ldap && { hasExternalPasswords: true }),
+  ...(jwt && { hasJwtLogins: true }),
+});
 
 export const backendErrorOf = ({ condition, text = condition }: StanzaError): BackendError =>
   new BackendError(condition, text);
@@ -64,6 +68,13 @@ export async function makeChange<Arguments extends readonly unknown[]>(
   const outcome = await runTask(server.store, change(changeHostOf(server, caller), ...given));
   if (outcome instanceof StanzaError) throw backendErrorOf(outcome);
   return outcome;
+}
+
+/** Creates the account of a user whom a directory or an application has let in, unless it exists. It has no keys, so
+ *  no password opens it once that authority is taken out of the configuration. */
+export async function ensureAccount(server: ChangedServer, account: BareJid): Promise<void> {
+  if ((await server.store.perform({ op: 'account.read', account })).exists) return;
+  await succeeds(makeChange(server, undefined, addAccount, account, credentialsFrom({})), 'conflict');
 }
 
 /** A shard request waits for a home however long that takes; an operator gets an error instead. */

@@ -20,7 +20,7 @@ export interface Invitations {
   revoke(domain: string, id: string): Promise<boolean>;
 }
 
-const invitationsOff = 'The running server accepts no invitations: see its keys invitations.enabled and ldap.';
+const invitationsOff = 'The running server accepts no invitations: see its keys invitations.enabled, jwt and ldap.';
 
 export function invitationsOf({ store, audit, config }: ChangedServer, caller: Caller): Invitations {
   return {
@@ -54,9 +54,9 @@ interface Terms {
 /** Makes a token and its invitation, which is not stored yet.
  *  @returns a sentence instead, if the terms are wrong or invitations are off */
 export function draftInvitation(config: Config, terms: Terms): { token: string; invitation: Invitation } | string {
-  const { domain, invitations, ldap } = config;
+  const { domain, invitations, ldap, jwt } = config;
   if (invitations?.enabled !== true)
-    return `Invitations are off: see the key ${ldap === undefined ? 'invitations.enabled' : 'ldap'}.`;
+    return `Invitations are off: see the key ${ldap ? 'ldap' : jwt ? 'jwt' : 'invitations.enabled'}.`;
   const wrong = [terms.name, terms.contact].find((text) => text !== undefined && nameIn(text, domain) === undefined);
   if (wrong !== undefined) return `${JSON.stringify(wrong)} is not the name of an account at ${domain}.`;
   const [name, contact] = [terms.name, terms.contact].map((text) => text && nameIn(text, domain));

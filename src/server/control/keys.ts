@@ -14,7 +14,7 @@ const surveyMs = 3_000;
 const batchSize = 256;
 
 /** The part of a status that counts accounts without keys; empty if there are none, or the store doesn't tell. */
-export async function keyStatus(store: Store, { domain, auth, ldap }: Config): Promise<Pick<Status, 'keys'>> {
+export async function keyStatus(store: Store, { domain, auth, ldap, jwt }: Config): Promise<Pick<Status, 'keys'>> {
   if (ldap !== undefined) return {};
   const survey = surveyKeys(store, domain)?.catch(() => undefined);
   const groups = (await Promise.race([survey, sleep(surveyMs, undefined, { ref: false })])) ?? [];
@@ -23,7 +23,8 @@ export async function keyStatus(store: Store, { domain, auth, ldap }: Config): P
   const missing = familiesFor(auth.mechanisms)
     .map((family) => [family, count((group) => !isLocked(group) && !(family in group.shapes))] as const)
     .filter(([, accounts]) => accounts > 0);
-  const locked = count(isLocked);
+  // An account without keys is not locked for a JWT.
+  const locked = jwt === undefined ? count(isLocked) : 0;
   return missing.length === 0 && locked === 0 ? {} : { keys: { missing: Object.fromEntries(missing), locked } };
 }
 

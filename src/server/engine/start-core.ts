@@ -163,9 +163,9 @@ function federationOf({
 
 /** @param hasOwnLogins whether a program's authenticator decides who logs in */
 export function featuresOf(config: Config, hasOwnLogins = false): readonly Feature[] {
-  // A directory or a program has the passwords, and users change them there.
+  // A directory or a program has the passwords, and users change them there. A password would outlive a JWT.
   const setsPasswords = config.registration || config.invitations?.enabled === true;
-  const hasPasswords = config.ldap === undefined && (!hasOwnLogins || setsPasswords);
+  const hasPasswords = config.ldap === undefined && config.jwt === undefined && (!hasOwnLogins || setsPasswords);
   return [
     ...standardFeatures.filter(({ name }) => config.without?.includes(name) !== true),
     ...(hasPasswords ? [config.registration ? register(registrationOf(config)) : passwordChange] : []),

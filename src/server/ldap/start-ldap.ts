@@ -1,7 +1,5 @@
 /** The parts of a server for the key `ldap`. This file and the LDAP library are loaded only when it is set. @module */
 import { readFile } from 'node:fs/promises';
-import { addAccount } from '../../core/accounts/changes.ts';
-import { credentialsFrom } from '../../core/store/keys.ts';
 import type { NodeStore } from '../../core/store/node-operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Authenticator } from '../../runtime/authenticator.ts';
@@ -9,10 +7,9 @@ import { ldapAuthenticator } from '../../runtime/ldap/authenticator.ts';
 import { Directory } from '../../runtime/ldap/directory.ts';
 import { certificatesOf } from '../../runtime/tls/pem.ts';
 import type { LdapSettings } from '../../config/config-logins.ts';
-import { makeChange, type ChangedServer } from '../control/change-host.ts';
+import { ensureAccount, type ChangedServer } from '../control/change-host.ts';
 import { DirectorySync, type SyncHost } from './ldap-sync.ts';
 import { readSecret } from '../../config/secret.ts';
-import { succeeds } from '../operations/calls.ts';
 
 /** The server that the parts are for. */
 export interface LdapHost extends Omit<SyncHost, 'store'> {
@@ -62,9 +59,7 @@ export async function startLdap(settings: LdapSettings, host: LdapHost): Promise
     directory,
     timeoutMs,
     async admit(account) {
-      // The account has no keys, so no password opens it once the directory is taken out of the configuration.
-      if (!(await store.perform({ op: 'account.read', account })).exists)
-        await succeeds(makeChange(await host.server, undefined, addAccount, account, credentialsFrom({})), 'conflict');
+      await ensureAccount(await host.server, account);
       await sync?.noteLogin(account);
     },
   });

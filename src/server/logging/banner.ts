@@ -60,6 +60,7 @@ const linesOf = (rows: readonly Row[]): readonly string[] =>
 function accountsLine(config: Config, { program, storeOptions }: Invocation): string {
   const add = [program, 'account add', `juliet@${config.domain}`, ...storeOptions].join(' ');
   const register = `register at ${config.domain} from your client`;
+  if (config.jwt !== undefined) return `created at the first login with a JWT of ${config.jwt.issuer}`;
   if (!config.memory) return config.registration ? `${register}, or: ${add}` : add;
   if (config.registration) return register;
   if (config.auth.anonymous) return 'not needed: anybody can log in';
@@ -73,6 +74,8 @@ function warnings(config: Config): readonly string[] {
     webSocket.behindProxy && ports.http !== false && exposed.length > 0
       && `  ports.http accepts unencrypted passwords on ${exposed.join(', ')} (webSocket.behindProxy): `
         + 'make sure that only the proxy can reach it, for example with httpHost.',
+    config.jwt !== undefined && ports.http !== false && exposed.length === 0 && !webSocket.behindProxy && !insecurePlain
+      && '  ports.http accepts no JWT, since it has no TLS: set webSocket.behindProxy, or insecurePlain for tests.',
     insecurePlain && '  Passwords may be unencrypted (insecurePlain): use this only for tests on this machine.',
     s2s.enabled && !s2s.requireTls && '  Connections with other servers may be unencrypted (s2s.requireTls).',
     ports.component !== false && !componentHost.every(isLoopback) && '  Connections of components are unencrypted (ports.component): make sure that nobody else can reach that port.',

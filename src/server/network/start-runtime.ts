@@ -4,8 +4,9 @@ import type { Store } from '../../core/store/store.ts';
 import { lingerOf } from '../../runtime/limits.ts';
 import type { ListenerAddress, ListenerKind } from '../../runtime/listeners/listener.ts';
 import type { CountAttempt, ThrottleOptions } from '../../runtime/logins/throttle.ts';
-import { saslAuthenticator } from '../../runtime/sasl/authenticator.ts';
+import { authenticatorWith } from '../../runtime/sasl/authenticator.ts';
 import type { SaslOptions } from '../../runtime/sasl/authenticator.ts';
+import type { BearerVerifier } from '../../runtime/sasl/bearer.ts';
 import { deriveCredentials } from '../../runtime/sasl/credentials.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import { httpHostOf } from '../../config/addresses.ts';
@@ -27,6 +28,7 @@ export async function runtimeOptionsOf(
   secret: string | undefined,
   // One count for the ports of clients and the console.
   count: CountAttempt,
+  bearer?: BearerVerifier,
 ): Promise<Omit<ServerOptions, 'core' | 'log'> & Required<Pick<ServerOptions, 'loginProtection'>>> {
   const { auth, domain, limits, insecurePlain, webSocket, bosh, proxyProtocol } = config;
   return {
@@ -37,7 +39,7 @@ export async function runtimeOptionsOf(
     webSocket,
     ...(bosh && { bosh }),
     ...(proxyProtocol && { proxyProtocol }),
-    authenticator: saslAuthenticator(saslOptionsOf(config, store, secret)),
+    authenticator: authenticatorWith(saslOptionsOf(config, store, secret), bearer),
     loginProtection: { ...throttleOptionsOf(config), secret: secret ?? makeSecret(), count },
     deriveCredentials: (password) => deriveCredentials(password, auth.iterations, undefined, auth.mechanisms),
     listeners: listenersOf(config),

@@ -75,7 +75,11 @@ export const accountOperations = {
     description: 'Creates an account.',
     input: object(
       { account: accountName },
-      { password: text('The password. Without one, nobody can log in until one is set.', { writeOnly: true }) },
+      {
+        password: text('The password. Without one, only a JWT or a directory can open the account.', {
+          writeOnly: true,
+        }),
+      },
     ),
     output: object({ account: address }, { warning: text('Why no password opens the account.') }),
     ...sameAs('add-user'),
@@ -85,7 +89,8 @@ export const accountOperations = {
       const added = await makeChange(context, context, addAccount, account, credentials);
       if (password !== undefined) return { account, ...added };
       // The change warns that a password has no effect. Then the account needs none.
-      return { account, ...(added.warning === undefined && { warning: 'The account has no password yet.' }) };
+      const needsPassword = added.warning === undefined && context.jwt === undefined;
+      return { account, ...(needsPassword && { warning: 'The account has no password yet.' }) };
     },
   }),
   remove: operation({

@@ -1,5 +1,6 @@
 /** Operations on devices: the installations of clients that log in with a token in place of the password.
  *  Spec: XEP-0484. @module */
+import { expiryOf } from '../../runtime/sasl/token-records.ts';
 import { devicesOf, revokeTokens } from '../../runtime/sasl/tokens.ts';
 import { tokenLifetimeOf } from '../network/start-runtime.ts';
 import { accountName, existingAccountIn } from './addresses.ts';
@@ -38,10 +39,11 @@ export const deviceOperations = {
       ]);
       const lifetimeMs = tokenLifetimeOf(context.config());
       const items = devices
-        .filter(({ at }) => at + lifetimeMs > Date.now())
-        .map(({ id, name: client, at }) => {
+        .map((device) => ({ ...device, expiry: expiryOf(device, lifetimeMs, context.jwt?.verifier.graceMs) }))
+        .filter(({ expiry }) => expiry > Date.now())
+        .map(({ id, name: client, at, expiry }) => {
           const session = sessions.find(({ device }) => device === id)?.jid;
-          const times = { issued: timeText(at), expires: timeText(at + lifetimeMs) };
+          const times = { issued: timeText(at), expires: timeText(expiry) };
           return { device: id, ...times, ...(client && { client }), ...(session && { session }) };
         });
       return { ...cutPage(items, ({ device }) => device, page), silent };

@@ -12,6 +12,7 @@ import type { NodeQueries } from '../monitoring/queries.ts';
 import type { ServerParts } from '../server-parts.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
 import type { RunningLdap } from '../ldap/start-ldap.ts';
+import type { RunningJwt } from '../network/start-jwt.ts';
 import type { Calls } from './calls.ts';
 import type { Schema } from './schema.ts';
 
@@ -26,6 +27,7 @@ export interface OperatedServer extends ServerParts {
   readonly audit: AuditTrail;
   readonly groups: GroupRegistry;
   readonly ldap?: RunningLdap | undefined;
+  readonly jwt?: RunningJwt | undefined;
   /** Whether the server runs inside a program, whose code may cause warnings. */
   readonly isEmbedded?: boolean | undefined;
   readonly log: Log;

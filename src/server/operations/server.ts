@@ -81,7 +81,7 @@ async function setupProblems(config: Config): Promise<readonly string[]> {
 
 const findingItem = object(
   {
-    subject: text('Configuration, Certificate, DNS, Store, LDAP or Proxy.'),
+    subject: text('Configuration, Certificate, DNS, Store, LDAP, JWT or Proxy.'),
     level: oneOf('error: users are kept out, or the next start fails.', ['ok', 'warning', 'error']),
     text: text('What was found.'),
   },
@@ -116,7 +116,7 @@ export const serverOperations = {
         context.askNodes('server.health', null),
         storageOf(context.config()),
         outageOf(context.store),
-        context.ldap?.problem(),
+        (context.ldap ?? context.jwt)?.problem(),
         setupProblems(context.config()),
       ]);
       const all = [...answers.values()];

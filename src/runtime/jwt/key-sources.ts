@@ -1,0 +1,94 @@
+/** Where the keys for JWTs come from: the configuration, a file, or a provider's JWK Set. @module */
+import { createReadStream } from 'node:fs';
+import { isDamaged, savedText } from '../saved-text.ts';
+import type { KeySource } from './key-cache.ts';
+import { keysOfFile, keysOfSet, secretKeyOf, type VerificationKey } from './keys.ts';
+
+/** Exactly one of the first four is given. */
+export interface KeySourceOptions {
+  readonly secret?: string;
+  readonly secretFile?: string;
+  readonly keyFile?: string;
+  readonly jwksUrl?: string;
+  readonly refreshSeconds: number;
+  readonly timeoutMs: number;
+}
+
+type Parse = (bytes: Buffer) => readonly VerificationKey[];
+
+const maxBytes = 1_048_576;
+const providerCooldownMs = 2_000;
+
+/** @param stopped ends requests to the provider, and prevents further ones */
+export function keySourceOf(options: KeySourceOptions, stopped?: AbortSignal): KeySource {
+  const { secret = '', secretFile, keyFile, jwksUrl, refreshSeconds, timeoutMs } = options;
+  if (keyFile !== undefined) return localSource(`${keyFile} (jwt.keyFile)`, () => readFile(keyFile), keysOfFile);
+  if (secretFile !== undefined)
+    return localSource(`${secretFile} (jwt.secretFile)`, () => readFile(secretFile), keysOfSecret);
+  if (jwksUrl === undefined) return localSource('jwt.secret', () => Promise.resolve(Buffer.from(secret)), keysOfSecret);
+  return {
+    // The query may have an API key.
+    name: `${jwksUrl.replace(/\?.*/, '')} (jwt.jwksUrl)`,
+    maxAgeMs: refreshSeconds * 1000,
+    cooldownMs: providerCooldownMs,
+    load: async () => keysOfSet(await download(jwksUrl, timeoutMs, stopped)),
+  };
+}
+
+/** A source that is read for every login, so that a new key needs no reload. It is parsed only when it has changed. */
+function localSource(name: string, read: () => Promise<Buffer>, parse: Parse): KeySource {
+  let last: { readonly bytes: Buffer; readonly keys: readonly VerificationKey[] } | undefined;
+  return {
+    name,
+    maxAgeMs: 0,
+    cooldownMs: 0,
+    async load() {
+      const bytes = await read();
+      if (last?.bytes.equals(bytes) !== true) last = { bytes, keys: parse(bytes) };
+      return last.keys;
+    },
+  };
+}
+
+function keysOfSecret(bytes: Buffer): readonly VerificationKey[] {
+  const text = savedText(bytes);
+  if (isDamaged(text)) throw new Error('is no text in UTF-8; put a binary secret into jwt.keyFile, as a JWK');
+  return [secretKeyOf(text.replace(/[\r\n]+$/, ''))];
+}
+
+const readFile = (file: string): Promise<Buffer> =>
+  collect(createReadStream(file)).catch((cause: Error) => {
+    throw new Error(`can't be read (${reasonOf(cause)})`, { cause });
+  });
+
+async function download(url: string, timeoutMs: number, stopped: AbortSignal | undefined): Promise<Buffer> {
+  const timeout = AbortSignal.timeout(timeoutMs);
+  try {
+    const { status, body } = await fetch(url, {
+      signal: stopped === undefined ? timeout : AbortSignal.any([timeout, stopped]),
+      headers: { accept: 'application/jwk-set+json, application/json' },
+      // A redirect could lead away from TLS.
+      redirect: 'manual',
+    });
+    if (status === 200 && body !== null) return await collect(body);
+    await body?.cancel();
+    throw new Error(`HTTP status ${status}`);
+  } catch (cause) {
+    const reason = timeout.aborted ? `no answer in ${timeoutMs} ms` : reasonOf(cause as Error);
+    throw new Error(`can't be fetched (${reason})`, { cause });
+  }
+}
+
+async function collect(stream: AsyncIterable<Uint8Array>): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of stream) {
+    length += chunk.length;
+    if (length > maxBytes) throw new Error('more than 1 MiB');
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+const reasonOf = ({ cause, code, message }: NodeJS.ErrnoException): string =>
+  cause instanceof Error ? reasonOf(cause) : (code ?? message);

@@ -1,0 +1,141 @@
+/** Checks a JWT that a client has sent in place of a password. Spec: RFC 7519 §7.2, RFC 8725 §3. Not here: what ends
+ *  when it expires (../driver/performer.ts, ../sasl/tokens.ts). @module */
+import { hash } from 'node:crypto';
+import { decodeProtectedHeader, errors, jwtVerify, type JWTPayload, type ProtectedHeaderParameters } from 'jose';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { BearerProof, BearerVerifier } from '../sasl/bearer.ts';
+import { failure, type Failure } from '../sasl/exchange.ts';
+import type { KeyCache } from './key-cache.ts';
+import type { VerificationKey } from './keys.ts';
+import { nameFault, type NameRules } from './names.ts';
+
+export interface JwtRules extends NameRules {
+  readonly issuer: string;
+  readonly audience: string;
+  readonly algorithms: readonly string[];
+  readonly graceSeconds: number;
+}
+
+/** What the verifier needs of the server's accounts. */
+export interface JwtAccounts {
+  isAdmin(account: BareJid): Promise<boolean>;
+  /** Creates the account unless it exists. */
+  admit(account: BareJid): Promise<void>;
+}
+
+interface Verified {
+  readonly claims: JWTPayload;
+  readonly key: VerificationKey;
+}
+
+/** How far the issuer's clock may be ahead, for `nbf`. An expiry gets no tolerance. */
+const clockToleranceSeconds = 60;
+/** A larger `exp` was meant in milliseconds, and would be valid for 30,000 years. */
+const latestExpiry = 1e12;
+
+/** The refusal of a token with a good signature. */
+const refusal = (text: string, condition: Failure['condition'] = 'not-authorized'): Failure => ({
+  ...failure(condition, text),
+  isAuthentic: true,
+});
+const expired = refusal('The token has expired.', 'credentials-expired');
+const unavailable = failure('temporary-auth-failure', "The keys for tokens can't be loaded. Try again later.");
+
+export class JwtVerifier implements BearerVerifier {
+  readonly graceMs: number;
+  readonly #rules: JwtRules;
+  readonly #keys: KeyCache;
+  readonly #accounts: JwtAccounts;
+
+  constructor(rules: JwtRules, keys: KeyCache, accounts: JwtAccounts) {
+    this.graceMs = rules.graceSeconds * 1000;
+    this.#rules = rules;
+    this.#keys = keys;
+    this.#accounts = accounts;
+  }
+
+  recognizes(text: string): boolean {
+    return typeof headerOf(text.trim()).alg === 'string';
+  }
+
+  async verify(account: BareJid, token: string): Promise<BearerProof | Failure> {
+    const verified = await this.#verifyWithAnyKey(token.trim());
+    if ('condition' in verified) return verified;
+    const { exp = 0 } = verified.claims;
+    const expiry = Math.floor(exp * 1000);
+    if (exp >= latestExpiry) return refusal('The token\'s claim "exp" must be in seconds.');
+    if (expiry <= Date.now()) return expired;
+    const fault = nameFault(verified.claims, account, this.#rules);
+    if (fault !== undefined) return refusal(fault);
+    // An administrator can make passwords and API tokens, and any user of the application might choose her name.
+    if (await this.#accounts.isAdmin(account))
+      return refusal('An administrator logs in with a password, not with a token.');
+    await this.#accounts.admit(account);
+    return { expiry, signer: this.#signerOf(verified.key) };
+  }
+
+  async trusts(account: BareJid, { signer }: BearerProof): Promise<boolean | Failure> {
+    if (await this.#accounts.isAdmin(account)) return false;
+    const isSigner = (key: VerificationKey): boolean => this.#signerOf(key) === signer;
+    // Another process may have seen a newer key.
+    if ((await this.#keys.current()).some(isSigner) || (await this.#keys.refresh()).some(isSigner)) return true;
+    return this.#keys.problem === undefined ? false : unavailable;
+  }
+
+  async #verifyWithAnyKey(token: string): Promise<Verified | Failure> {
+    const { alg = '', kid } = headerOf(token);
+    if (!this.#rules.algorithms.includes(alg))
+      return failure('not-authorized', "The token's algorithm is not among jwt.algorithms.");
+    const fits = ({ id, algorithms }: VerificationKey): boolean =>
+      algorithms.includes(alg) && (id === undefined || kid === undefined || id === kid);
+    const verified =
+      (await this.#verifyWith((await this.#keys.current()).filter(fits), token))
+      ?? (await this.#verifyWith((await this.#keys.refresh()).filter(fits), token));
+    if (verified !== undefined) return verified;
+    if (this.#keys.problem !== undefined) return unavailable;
+    return failure('not-authorized', "The token's signature matches no key.");
+  }
+
+  /** @returns undefined if none of these keys has signed the token */
+  async #verifyWith(keys: readonly VerificationKey[], token: string): Promise<Verified | Failure | undefined> {
+    const { issuer, audience, algorithms } = this.#rules;
+    const options = {
+      issuer,
+      audience,
+      algorithms: [...algorithms],
+      requiredClaims: ['exp'],
+      clockTolerance: clockToleranceSeconds,
+    };
+    for (const key of keys) {
+      try {
+        return { key, claims: (await jwtVerify(token, key.key, options)).payload };
+      } catch (error) {
+        if (!(error instanceof errors.JOSEError)) throw error;
+        if (!(error instanceof errors.JWSSignatureVerificationFailed)) return failureOf(error);
+      }
+    }
+    return undefined;
+  }
+
+  #signerOf({ fingerprint }: VerificationKey): string {
+    const { issuer, audience, nameClaim, ignoreCase } = this.#rules;
+    const terms = JSON.stringify([fingerprint, issuer, audience, nameClaim, ignoreCase]);
+    return hash('sha256', terms, 'base64url').slice(0, 16);
+  }
+}
+
+/** jose checks the claims only after the signature. */
+function failureOf(error: errors.JOSEError): Failure {
+  if (error instanceof errors.JWTExpired) return expired;
+  if (!(error instanceof errors.JWTClaimValidationFailed)) return failure('not-authorized', 'The token is malformed.');
+  if (error.claim === 'nbf') return refusal('The token is not valid yet.');
+  return refusal(`The token's claim "${error.claim}" is ${error.reason === 'missing' ? 'missing' : 'wrong'}.`);
+}
+
+function headerOf(text: string): ProtectedHeaderParameters {
+  try {
+    return decodeProtectedHeader(text);
+  } catch {
+    return {};
+  }
+}
