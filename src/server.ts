@@ -23,6 +23,7 @@ export type { ConfigErrorCode } from './config/config-error.ts';
 export type {
   ComponentSettings, FilesSettings, OtherDomains, PubsubSettings, S2sConfig,
 } from './config/config-federation.ts';
+export type { WebhookSettings } from './config/config-webhooks.ts';
 export type { ConsoleSettings } from './config/config-console.ts';
 export type { JwtSettings } from './config/config-jwt.ts';
 export type { InvitationSettings, LdapSettings } from './config/config-logins.ts';

@@ -85,6 +85,7 @@ const valueAt = (value: unknown, path: KeyPath): unknown =>
 /** A value in a message; what may hold a secret is not shown. */
 function shownAt(path: KeyPath, { value }: ConfigSource, root: KeyPath): string {
   if (root.length > 0) return shown(valueAt(value, path));
+  if (path[0] === 'webhooks' && [undefined, 'url', 'secret'].some((key) => key === path[1])) return 'wrong';
   const mayBeSecret = (path[0] === 'components' && path.at(-1) !== 'domain') || (path[0] === 'calls' && !path.includes('host') && !path.includes('ports'));
   const mayBeUrl = path[0] === 'store' && path[1] !== 'synchronous' && path[1] !== 'patienceMs';
   const mayBeEither = path[0] === 'nodes' && !['name', 'shards', 'leaseMs'].includes(String(path[1]));

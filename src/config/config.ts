@@ -22,6 +22,7 @@ import { fileSource, optionSource, settingsText, wholeFile } from './config-sour
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import { checkStoreKeys, storeIn } from './config-store.ts';
 import { asMeant, type Warn } from './config-typed.ts';
+import { webhooksOf, type WebhookSettings } from './config-webhooks.ts';
 import { environmentSources, misspelledVariables } from './environment.ts';
 
 /** A port to listen on; 0 is any free one, false is none. */
@@ -123,6 +124,8 @@ export interface Config extends OtherDomains {
   /** The STUN and TURN server that clients are told of; none without a host. It has at most one of the two secrets. */
   readonly calls?: CallsSettings;
   readonly contacts?: ContactAddresses;
+  /** Only where events are sent to an application. */
+  readonly webhooks?: WebhookSettings;
   /** Every session is recorded when there is a directory; an absolute path. */
   readonly record: { readonly directory?: string; readonly bodies: boolean; readonly maxBytes: number };
   /** `port` is false when it is off; 0 is any free one. */
@@ -201,7 +204,7 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);
-  const { $schema, nodes, ldap, jwt, httpHost, console: writtenConsole, proxyProtocol, ...settings } =
+  const { $schema, nodes, ldap, jwt, httpHost, console: writtenConsole, proxyProtocol, webhooks, ...settings } =
     [defaults(), 'jwt' in given ? defaultsWithJwt : {}, given].reduce(merge);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
@@ -220,6 +223,7 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
   const complete: Config = {
     ...config,
     ...others,
+    ...webhooksOf(webhooks as WebhookSettings, sources),
     ...nodesOf(nodes as WrittenNodes, config, sources),
     ...jwtOf(jwt as JwtSettings, config, sources, warn),
     ...ldapOf(ldap as LdapSettings, config, sources),
@@ -352,6 +356,7 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
     ...(isObject(jwt) && { jwt: absolute(jwt, 'secretFile', 'keyFile') }),
     ...(isObject(s2s) && { s2s: absolute(s2s, 'ca') }),
     ...(Array.isArray(components) && { components: components.map((component: JsonObject) => absolute(component, 'secretFile')) }),
+    ...(isObject(value['webhooks']) && { webhooks: absolute(value['webhooks'], 'secretFile') }),
     ...(isObject(record) && { record: absolute(record, 'directory') }),
   };
 }

@@ -727,6 +727,37 @@ export interface ServerSettings {
         readonly secretFile?: string | undefined;
       }
     | undefined;
+  /** Signed HTTP requests that tell your application of messages, logins, logouts, joins and leaves:
+   *  docs/reference/webhooks.md. */
+  readonly webhooks?:
+    | {
+        /** The HTTP or HTTPS address of your endpoint. Without it, webhooks are off. */
+        readonly url?: string | undefined;
+        /** The key that signs requests: whsec_ and at least 24 random bytes in base64. To change it, give both
+         *  keys for a while, with a space between them. */
+        readonly secret?: string | undefined;
+        /** A file that contains the secret. Set either this or webhooks.secret. */
+        readonly secretFile?: string | undefined;
+        /** The types of events that are sent. Default:
+         *  `["message.sent","session.started","session.ended","room.joined","room.left"]`. */
+        readonly events?:
+          readonly ('message.sent' | 'session.started' | 'session.ended' | 'room.joined' | 'room.left')[] | undefined;
+        /** Whether the event of a message has its text. Default: `false`. */
+        readonly text?: boolean | undefined;
+        /** The most events in one request. Default: `100`. */
+        readonly batchSize?: number | undefined;
+        /** The most first attempts at a time. Retries run beside them. Default: `4`. */
+        readonly concurrency?: number | undefined;
+        /** How long the endpoint may take to answer. Default: `15000`. */
+        readonly timeoutMs?: number | undefined;
+        /** For how many days a request is repeated before its events are dropped. Default: `3`. */
+        readonly retryDays?: number | undefined;
+        /** The most events that wait for the endpoint. Beyond it, the oldest are dropped. Default: `1000000`. */
+        readonly backlogLimit?: number | undefined;
+        /** The most bytes of the events that wait. Beyond it, the oldest are dropped. Default: `536870912`. */
+        readonly backlogBytes?: number | undefined;
+      }
+    | undefined;
   /** Addresses of the people who are responsible for the server. Everybody can read them (XEP-0157). Each
    *  address is a URI. */
   readonly contacts?:

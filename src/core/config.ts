@@ -2,6 +2,7 @@
  *  (runtime), the configuration file (cli). @module */
 import type { ArchiveConfig, CallsConfig, FilesConfig, PubsubConfig, RoomsConfig } from './config-services.ts';
 import type { OfferedOperation } from './operation.ts';
+import type { ChatEventType } from './chat-event.ts';
 import { defaultSizes, type Sizes } from './sizes.ts';
 
 export * from './config-services.ts';
@@ -183,6 +184,9 @@ export interface CoreConfig extends AccountLimits {
    *  core, such as the time of the start. With `acrossRestarts`, a stop saves resumable sessions and rooms for the next
    *  core. A home of a cluster keeps notes in any case. */
   readonly recovery?: { readonly epoch: number; readonly acrossRestarts?: boolean };
+  /** Set by `waystate serve` for webhooks: the events that the core writes to the store, and whether those of messages
+   *  have the text. It needs one of the package's own stores. */
+  readonly events?: { readonly types: readonly ChatEventType[]; readonly text: boolean };
   /** Who administers the server from a client (XEP-0133): bare JIDs of accounts of the domain, prepared and enforced. Nobody unless given. */
   readonly admins?: readonly string[];
   /** Further commands for administrators, which the driver's `performOperation` carries out. */

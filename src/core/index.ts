@@ -13,6 +13,8 @@ export { defaultConfig, defaultFederation, defaultPubsubLimits, defaultResumptio
 export type { AccountLimits, ArchiveConfig, CallsConfig, ComponentConfig, ContactAddresses, CoreConfig, Delays, FederationConfig, FilesConfig, PrivacyLimits, PubsubConfig, PubsubLimits, ResumptionLimits, RoomLimits, RoomsConfig } from './config.ts';
 export type { InvitationsConfig, ReloadableConfig } from './config.ts';
 export type { Call, CallResult } from './call.ts';
+export type { ChatEvent, ChatEventData, ChatEventType } from './chat-event.ts';
+export type { MessageEventData, RoomEventData, SessionEventData } from './chat-event.ts';
 export type { OfferedOperation } from './operation.ts';
 export type { CallAnswer, EnteringMessage, LinkFailureReport } from './kernel/observer.ts';
 export type { LinkCause } from './kernel/link-cause.ts';

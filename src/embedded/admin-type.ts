@@ -886,6 +886,24 @@ export interface ServerAdmin {
       };
       /** When the certificate expires; with nodes, the first of them. */
       readonly certificateExpires?: string | undefined;
+      readonly webhooks?:
+        | {
+            /** How many events the endpoint has not accepted yet. */
+            readonly backlog: number;
+            /** How many may wait; beyond that the oldest are dropped. */
+            readonly limit: number;
+            /** The age of the oldest of them; 0 without any. */
+            readonly oldestSeconds: number;
+            /** How many events were accepted since the sending process took over. */
+            readonly delivered: number;
+            /** How many were given up since then. */
+            readonly dropped: number;
+            /** How many requests have failed since then. */
+            readonly failedRequests: number;
+            /** Why the last request failed, while any waits to be repeated. */
+            readonly lastFailure?: string | undefined;
+          }
+        | undefined;
       readonly lastBackup?:
         | {
             /** When the last waystate store backup began that succeeded. */

@@ -1,5 +1,6 @@
 /** The events of a server. A listener runs after the core's step, so it may call the server, and its failure hurts
  *  nobody. @module */
+import { chatEventTypes, type ChatEventType } from '../core/chat-event.ts';
 import type { Fate, Observer } from '../core/kernel/observer.ts';
 import { pack, unpack } from '../core/xml/packed.ts';
 import type { Log } from '../runtime/log.ts';
@@ -24,19 +25,39 @@ const observers: { readonly [E in keyof ServerEvents]: (emit: (value: ServerEven
   accountRemoved: (emit) => ({ onRemoval: ({ account, outcome }) => void (outcome === 'removed' && emit(account)) }),
 };
 
+type ObserverOf = (emit: (value: unknown) => void) => Observer;
+
+/** Each listener gets a copy, which it may change. */
+const chatObserver =
+  (type: ChatEventType): ObserverOf =>
+  (emit) => ({ onEvent: (event) => void (event.type === type && emit(JSON.parse(JSON.stringify(event)))) });
+
+const observersByEvent: ReadonlyMap<string, ObserverOf> = new Map<string, ObserverOf>([
+  ...Object.entries(observers),
+  ...chatEventTypes.map((type) => [type, chatObserver(type)] as const),
+]);
+
 const copyOf = (stanza: Message['stanza']): Message['stanza'] => unpack(structuredClone(pack(stanza)));
 
 /** Adds a listener.
  *  @returns the function that removes it
  *  @internal */
-export function listen<E extends keyof ServerEvents>(
+export function listen(
   { observe, log }: { readonly observe: (observer: Observer) => () => void; readonly log: Log },
-  event: E,
-  listener: (value: ServerEvents[E]) => unknown,
+  event: string,
+  listener: (value: never) => unknown,
 ): () => void {
-  if (!Object.hasOwn(observers, event))
-    throw new TypeError(`there is no event '${event}'; these are: ${Object.keys(observers).join(', ')}`);
+  const observerOf = observersByEvent.get(event);
+  if (observerOf === undefined)
+    throw new TypeError(`there is no event '${event}'; these are: ${[...observersByEvent.keys()].join(', ')}`);
   if (typeof listener !== 'function') throw new TypeError('a listener is a function');
   const failed = (error: unknown): void => log.error({ err: error, event }, 'a listener has failed');
-  return observe(observers[event]((value) => void Promise.resolve(value).then(listener).catch(failed)));
+  return observe(
+    observerOf(
+      (value) =>
+        void Promise.resolve(value as never)
+          .then(listener)
+          .catch(failed),
+    ),
+  );
 }

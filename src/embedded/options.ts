@@ -9,6 +9,7 @@ import { combine, sourcesIn, type Config } from '../config/config.ts';
 import { programSource } from '../config/program-source.ts';
 import type { ServerSettings } from '../config/settings.ts';
 import type { AsyncFeature } from '../core/kernel/feature.ts';
+import { keepsEvents } from '../core/store/event-operations.ts';
 import type { Store } from '../core/store/store.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
 import { longLoginLimits } from '../runtime/limits.ts';
@@ -126,6 +127,8 @@ export function configOf(
     conflict(sourceOf('nodes'), ['nodes'], 'contradicts a store of your own', 'Set store to the URL of PostgreSQL.');
   if (config.ldap?.sync === true && !('keepsNodes' in store))
     conflict(sourceOf('ldap'), ['ldap', 'sync'], 'needs a store that keeps nodes', 'Use such a store, or remove it.');
+  if (config.webhooks !== undefined && !keepsEvents(store))
+    conflict(sourceOf('webhooks'), ['webhooks'], 'contradicts a store of your own', 'Use server.on() instead.');
   return withinMeansOf(store, config);
 }
 

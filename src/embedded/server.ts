@@ -2,6 +2,7 @@
 import type { Element } from 'ltx';
 import type { ServerSettings } from '../config/settings.ts';
 import type { Reloaded } from '../server/reload.ts';
+import type { ChatEvent, ChatEventType } from '../core/chat-event.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { ListenerKind } from '../runtime/listeners/listener.ts';
 import type { ServerAccounts } from './accounts.ts';
@@ -36,6 +37,10 @@ export interface EmbeddedServer {
   /** Sends any stanza, from the server's domain unless it has a `from` of this server. It reports no result.
    *  @throws TypeError when it is not one well-formed stanza, or would join a room; Error after `stop` */
   send(stanza: string | Element): void;
+  /** Calls a function with each event of a type that webhooks have, whether those are on or not. Messages have their
+   *  text. It is called once, in the process where the event occurs: a crash or a failure of yours repeats nothing.
+   *  @returns the function that removes the listener */
+  on<T extends ChatEventType>(type: T, listener: (event: ChatEvent<T>) => unknown): () => void;
   /** Calls a function at each event. The server doesn't wait for it; what it throws or rejects with is logged.
    *  @returns the function that removes the listener */
   on<E extends keyof ServerEvents>(event: E, listener: (value: ServerEvents[E]) => unknown): () => void;

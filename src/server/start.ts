@@ -116,7 +116,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const isCounted = hasHealthPort(config) || program?.isCounted === true;
   const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));
   const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop };
-  const engine = watchingStore(await startEngine(config, cluster, parts), store);
+  const watched = watchingStore(await startEngine(config, cluster, parts), store);
+  const engine = await withWebhooks(config, watched, store, parts);
   const health = servesOperators ? await startHealth(config, engine, log) : undefined;
   atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);
@@ -217,6 +218,11 @@ async function startEngine(config: Config, cluster: Cluster | undefined, parts: 
   // Loaded only here: one process needs nothing of a cluster.
   if (cluster === undefined) return startAlone(config, parts);
   return (await import('./engine/start-member.ts')).startMember(config, cluster, parts);
+}
+
+async function withWebhooks({ webhooks }: Config, engine: Engine, store: object, parts: EngineParts): Promise<Engine> {
+  // Loaded only here: a server without webhooks needs no HTTP client.
+  return webhooks ? (await import('./webhooks/start.ts')).startWebhooks(webhooks, engine, store, parts) : engine;
 }
 
 async function startHealth(config: Config, engine: Engine, log: Log): Promise<Health | undefined> {

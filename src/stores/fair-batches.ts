@@ -26,7 +26,8 @@ export function ownersOf(request: AnyRequest): readonly string[] | undefined {
       if ('shard' in request && 'owner' in request) return [`notes of ${request.owner}`, request.owner];
       if ('account' in request) return [request.account];
       if ('room' in request) return [request.room];
-      return 'owner' in request ? [request.owner] : undefined;
+      if ('owner' in request) return [request.owner];
+      return /^(event|batch)\./.test(request.op) ? ['the sender of webhooks'] : undefined;
   }
 }
 

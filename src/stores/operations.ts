@@ -2,6 +2,7 @@
  *  store; what the operations mean is said in core/store/store.ts, core/store/archive-operations.ts and core/store/node-operations.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { PagingOperations } from '../core/store/account-pages.ts';
+import type { EventOperations } from '../core/store/event-operations.ts';
 import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
 import type { NoteOperations } from '../core/shards.ts';
@@ -12,7 +13,7 @@ import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 /** The operations of the stores of this package.
  *  @internal */
 export interface KnownOperations
-  extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations {}
+  extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations, EventOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -77,6 +78,11 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'item.read': false,
   'item.last': false,
   'item.remove': true,
+  'event.append': true,
+  'event.read': false,
+  'batch.replace': true,
+  'batch.list': false,
+  'batch.read': false,
   'note.write': true,
   'note.remove': true,
   'note.list': false,

@@ -9,7 +9,8 @@ import type { Reply } from './operations.ts';
  *  @internal */
 export type Outcome<Failure = unknown> = { readonly reply: Reply } | { readonly error: Failure };
 
-/** A request; or the time and the text of a message, and then the owner and the peer of each of its entries.
+/** A request; or the time and the text of a message, and then the owner and the peer of each of its entries, and
+ *  the event of the last entry if it has one.
  *  @internal */
 export type PackedRequest = AnyRequest | [at: number, xml: string, ...addresses: string[]];
 
@@ -23,8 +24,10 @@ export function packRequest(request: AnyRequest): PackedRequest {
   if (request.op !== 'archive.append' || first === undefined) return request;
   const packed: PackedRequest = [first.at, first.xml];
   for (const entry of request.entries) {
-    if (entry.at !== first.at || entry.xml !== first.xml || Object.keys(entry).length > 4) return request;
+    const event = entry === request.entries.at(-1) ? entry.eventJson : undefined;
+    if (entry.at !== first.at || entry.xml !== first.xml || Object.keys(entry).length > (event ? 5 : 4)) return request;
     packed.push(entry.owner, entry.peer);
+    if (event) packed.push(event);
   }
   return packed;
 }
@@ -34,8 +37,11 @@ export function unpackRequest(packed: PackedRequest): AnyRequest {
   if (!Array.isArray(packed)) return packed;
   const [at, xml] = packed;
   const entries: ArchiveEntry[] = [];
-  for (let index = 2; index < packed.length; index += 2)
-    entries.push({ owner: packed[index] as BareJid, peer: packed[index + 1] as string, at, xml });
+  for (let index = 2; index + 1 < packed.length; index += 2) {
+    const [owner, peer] = [packed[index] as BareJid, packed[index + 1] as string];
+    const eventJson = index + 3 === packed.length ? (packed[index + 2] as string) : undefined;
+    entries.push(eventJson === undefined ? { owner, peer, at, xml } : { owner, peer, at, xml, eventJson });
+  }
   return { op: 'archive.append', entries };
 }
 

@@ -21,6 +21,8 @@ export const tables = [
   'node',
   'item',
   'note',
+  'event',
+  'event_batch',
 ] as const;
 
 /** @internal */
@@ -34,10 +36,10 @@ export type Row = Readonly<Record<string, string | number | null>>;
 export const pageRows = 250;
 
 /** Gives a row if the store has anything. `origin` and `retired` have their one row from the beginning, and a server
- *  without accounts leaves notes too.
+ *  without accounts leaves notes and events too.
  *  @internal */
 export const anyRow = `${tables
-  .filter((table) => table !== 'origin' && table !== 'retired' && table !== 'note')
+  .filter((table) => !['origin', 'retired', 'note', 'event', 'event_batch'].includes(table))
   .map((table) => `SELECT 1 FROM ${table}`)
   .join(' UNION ALL ')} LIMIT 1`;
 

@@ -18,6 +18,7 @@ import type { Result } from './report.ts';
 import { installed, killAll, pinning } from './server.ts';
 import type { Ensemble, Pin, Recipe, Terms } from './server.ts';
 import { ejabberd } from './servers/ejabberd.ts';
+import { openEndpoint, type BenchEndpoint } from './servers/endpoint.ts';
 import { least } from './servers/least.ts';
 import { nodes } from './servers/nodes.ts';
 import { prosody } from './servers/prosody.ts';
@@ -49,6 +50,7 @@ const command = {
     ejabberd: { type: 'boolean', about: 'measure ejabberd as well' },
     workers: { type: 'integer', min: 2, about: 'measure Waystate with N workers as well' },
     nodes: { type: 'integer', min: 1, about: 'measure Waystate as N nodes as well, with PostgreSQL and NATS' },
+    webhooks: { type: 'boolean', about: 'measure each Waystate with webhooks as well' },
     before: { type: 'string', value: 'DIR', about: 'measure another checkout as well; with --perf, only that one' },
     together: { type: 'boolean', about: 'the servers work at the same time, on the same core, instead of in turn' },
     json: { type: 'string', value: 'FILE', about: 'write all results' },
@@ -92,14 +94,29 @@ function temporaryFolder(): string {
   return folder;
 }
 
+interface Layout {
+  readonly workers: number | undefined;
+  readonly nodes: number | undefined;
+  readonly memory: boolean;
+}
+
 /** Waystate in several processes, where the options ask for it. */
-function spread(options: { readonly workers: number | undefined; readonly nodes: number | undefined; readonly memory: boolean }): (Recipe | Ensemble)[] {
-  const withWorkers = (workers: number): Recipe => ({ ...waystate({ memory: options.memory, name: `${workers} workers`, settings: { workers } }), cores: workers });
+function spread(options: Layout, more?: object): (Recipe | Ensemble)[] {
+  const withWorkers = (workers: number): Recipe => ({
+    ...waystate({ memory: options.memory, name: `${workers} workers`, settings: { workers, ...more } }),
+    cores: workers,
+  });
   return [
     ...(options.workers === undefined ? [] : [withWorkers(options.workers)]),
-    ...(options.nodes === undefined ? [] : [nodes(options.nodes)]),
+    ...(options.nodes === undefined ? [] : [nodes(options.nodes, more)]),
   ];
 }
+
+/** Each Waystate once more, with webhooks. */
+const withWebhooks = (options: Layout, { settings }: BenchEndpoint): (Recipe | Ensemble)[] =>
+  [waystate({ memory: options.memory, settings }), ...spread(options, settings)]
+    .filter((recipe) => recipe.missing() === undefined)
+    .map((recipe) => ({ ...recipe, name: `${recipe.name} with webhooks` }));
 
 /** The servers of a list that can run here; says of the others why they can't. */
 function usable(
@@ -231,6 +248,8 @@ async function main(): Promise<void> {
   };
   const runs = options.runs;
   const recipes = usable(options.profile || options.perf ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], spread(options), options);
+  const endpoint = options.webhooks ? await openEndpoint() : undefined;
+  if (endpoint !== undefined) recipes.push(...withWebhooks(options, endpoint));
   const { pin, warning } = pinning();
   if (warning !== undefined) say(`careful: ${warning}`);
   const folder = temporaryFolder();
@@ -247,12 +266,14 @@ async function main(): Promise<void> {
   const bench: Bench = { chosen, sizes, accounts, runs, isTogether: options.together, folder, pin, terms };
   if (options.profile) return profile(bench);
   if (options.perf) return divide(bench, options.workers ?? 1, options.before);
-  const results = await compare(bench, recipes, options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [])
+  const forgetful = options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [];
+  const results = await compare(bench, recipes, forgetful.flatMap((name) => [name, `${name} with webhooks`]))
     .finally(() => Promise.all(recipes.filter((recipe) => 'dispose' in recipe).map((recipe) => recipe.dispose())));
   const servers = recipes.map((recipe) => recipe.name);
   const hasGoals = options.tls && options.archive && delayMs === undefined;
   const tables = [comparison(chosen, servers, results, hasGoals), indications(chosen, servers, results)];
   if (results.some(({ figures }) => figures.records !== undefined)) tables.push(counts(chosen, servers, results));
+  if (endpoint !== undefined) tables.push(endpoint.summary());
   process.stdout.write(`\n${tables.join('\n\n')}\n`);
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify({ node: process.version, sizes, results }, null, 2)}\n`);
 }

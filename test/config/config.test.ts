@@ -119,7 +119,10 @@ describe('configuration: what holds', () => {
         const ldap = { ...directory, sync: true, groupBase: 'o=a', [key.slice('ldap.'.length)]: value };
         const provider = { issuer: 'a', audience: 'b', algorithms: ['RS256'], jwksUrl: 'https://localhost' };
         const jwt = { ...provider, [key.slice('jwt.'.length)]: value };
-        const alone = key.startsWith('ldap.') ? { ldap } : key.startsWith('jwt.') ? { jwt } : nested(key, value);
+        const endpoint = { url: 'http://localhost', secret: `whsec_${'a'.repeat(32)}` };
+        const webhooks = { ...endpoint, [key.slice('webhooks.'.length)]: value };
+        const group = Object.entries({ ldap, jwt, webhooks }).find(([name]) => key.startsWith(`${name}.`));
+        const alone = group === undefined ? nested(key, value) : nested(...group);
         const text = JSON.stringify(isOfNode ? { store: 'postgres://localhost/waystate', nodes } : alone);
         // The file of a key alone is refused for the lack of the other, not for its value.
         if ((key.endsWith('File') && key !== 'store.passwordFile' && !isOfNode) || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');

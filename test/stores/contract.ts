@@ -8,6 +8,7 @@ import { clockContract } from './contract-clock.ts';
 import { formerIdContract } from './contract-former-ids.ts';
 import { keyContract } from './contract-keys.ts';
 import { itemContract, nodeContract } from './contract-nodes.ts';
+import { eventContract } from './contract-events.ts';
 import { noteContract } from './contract-notes.ts';
 import { asideContract, offlineContract, privacyContract, roomContract, rosterContract } from './contract-lists.ts';
 import { contentOf, create, fill, jid, juliet, listing, nothing, record, romeo, roomRecord, verona } from './fixtures.ts';
@@ -45,6 +46,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     clockContract(perform);
     formerIdContract(perform);
     nodeContract(perform);
+    eventContract(perform as never);
     noteContract(perform as never);
     itemContract(perform);
     orderContract(perform);

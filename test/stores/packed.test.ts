@@ -13,6 +13,8 @@ const append = (more: object): AnyRequest => ({
 
 test.each<[string, AnyRequest, boolean]>([
   ['a message for both sides', append({}), true],
+  ['a message with its event', append({ eventJson: '{}' }), true],
+  ['an event on the first entry', { op: 'archive.append', entries: [{ ...hers, eventJson: '{}' }, hers] }, false],
   ['entries with different texts', append({ xml: '<other/>' }), false],
   ['entries with different times', append({ at: 2 }), false],
   ['a message that waits', append({ offline: { limit: Infinity } }), false],

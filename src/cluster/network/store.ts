@@ -30,6 +30,7 @@ export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'f
     pagesAccounts: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,
+    keepsEvents: true,
     perform: (request) => present().store.perform(request),
     domains: () => present().store.domains(),
     problem: () => present().store.problem(),

@@ -141,6 +141,7 @@ export class RemoteStore implements FullStore, AccountLocks {
   readonly pagesAccounts = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
+  readonly keepsEvents = true;
   readonly #call: Call<StoreCalls>;
   readonly #tell: Tell<StoreCalls>;
   readonly #pending = new Map<number, Pending>();

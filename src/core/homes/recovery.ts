@@ -9,6 +9,7 @@ import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
 import { deliver } from '../kernel/destination.ts';
+import { endNoteName } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { askNode } from '../kernel/home.ts';
 import type { Notes, RecoveryNote } from '../kernel/notes.ts';
@@ -173,6 +174,11 @@ function debtorOf(
       return (resources?.size ?? 0) > 0 ? [watchOn(kernel, notes, owner, content), ''] : undefined;
     case 'push':
       return resource?.push && [resource, 'push'];
+    case 'end-event': {
+      const { session } = content.data;
+      const debtor = room?.sessions.get(session) ?? resources?.get(session.slice(owner.length + 1));
+      return debtor && [debtor, endNoteName(content.data)];
+    }
     case 'outbound':
       return undefined;
   }
@@ -212,6 +218,9 @@ function sayGoodbyes(
     const to = 'to' in content ? parseJid(content.to) : undefined;
     if (content.type === 'shown') for (const subscriber of subscribers) sayGone(content.from, subscriber);
     else if (content.type === 'directed') sayGone(content.from, to);
+    // A late recovery must not date the end behind a new start of the same session.
+    else if (content.type === 'end-event')
+      kernel.events.reportEnd(undefined, { ...content.data, recovered: true }, isLate ? kernel.startedAt : kernel.at);
     else if (content.type === 'push') kernel.push?.recovered(owner, content);
     else if (content.type === 'occupant' && to !== undefined && !(isLate && hasEnteredAgain(kernel, owner, content.to)))
       deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);

@@ -7,7 +7,7 @@ export type ChoiceHost = Readonly<Pick<Kernel, 'config' | 'accounts' | 'isInRoom
 
 /** Reports go to the observers. */
 export type ReportHost = Readonly<
-  Pick<Kernel, 'config' | 'onDecision' | 'onFate' | 'onFollowUp' | 'onMessage' | 'copied' | 'refused'>
+  Pick<Kernel, 'config' | 'onDecision' | 'onFate' | 'onFollowUp' | 'copied' | 'refused'>
 >;
 
 /** Running a machine takes the time, and timers. */

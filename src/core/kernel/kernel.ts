@@ -8,6 +8,7 @@ import { stepShutdown } from '../../../machines/shutdown.ts';
 import type { Wire } from '../../../machines/wires.ts';
 import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
+import type { ChatEvent } from '../chat-event.ts';
 import { defaultDelays, defaultResumption } from '../config.ts';
 import type { CoreConfig, Delays, ResumptionLimits } from '../config.ts';
 import type {
@@ -18,6 +19,7 @@ import { invariant } from '../invariant.ts';
 import { Home } from './home.ts';
 import type { RoomsAtHome } from './home.ts';
 import { Notes } from './notes.ts';
+import { Events } from './events.ts';
 import { Extensions } from './extensions.ts';
 import type { Feature, Host, Question } from './feature.ts';
 import { Reading } from './reading.ts';
@@ -117,7 +119,9 @@ export class Kernel extends TaskRunner implements Host {
   onRefusal: ((refusal: Refusal) => void) | undefined;
   /** Told of each accepted message; costs nothing while it is not set. */
   onMessage: ((message: EnteringMessage) => void) | undefined;
-  /** The messages that were bounced or dropped, as long as `onMessage` is set. */
+  onEvent: ((event: ChatEvent) => void) | undefined;
+  readonly events: Events = new Events(this);
+  /** The messages that were bounced or dropped. */
   readonly refused = new WeakSet<Element>();
   /** Told the result of each call of backend code. */
   onCallResult: ((answer: CallAnswer) => void) | undefined;

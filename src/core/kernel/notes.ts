@@ -2,6 +2,7 @@
  *  after a restart, or on another node. Spec: THEOREMS T11, T15. Not here: what the next core does with them
  *  (homes/recovery.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { SessionEventData } from '../chat-event.ts';
 import type { HomeConfig, Note, NoteRequest } from '../shards.ts';
 import type { StoreRequest } from '../store/store.ts';
 import { STORE_RETRY_MS } from '../store/task.ts';
@@ -18,6 +19,8 @@ export type RecoveryNote =
   | { readonly type: 'occupant'; readonly nick: string; readonly to: string }
   | UnreceivedNote
   | PushNote
+  /** The application is owed the event that this session, or its visit to a room, has ended (events.ts). */
+  | { readonly type: 'end-event'; readonly data: SessionEventData }
   /** This message or goodbye, accepted at this time, may not have reached another server or a component. */
   | { readonly type: 'outbound'; readonly xml: string; readonly at: number };
 
@@ -98,7 +101,7 @@ export class Notes {
     const note = { owner, text, key: known?.key ?? `${epoch} ${shard} ${(this.#lastNote += 1)}` };
     this.#owed.set(debtor, notes.set(name, note));
     // The task of a message waits for its own note.
-    const mayLag = content.type === 'unreceived' || content.type === 'outbound' || content.type === 'push';
+    const mayLag = content.type !== 'shown' && content.type !== 'directed' && content.type !== 'occupant';
     // A failure is in the log, and changes nothing here: on a full disk people go on talking.
     this.#ask({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) }, ignore, ignore);
   }

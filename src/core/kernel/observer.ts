@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid, MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Reach } from '../../../machines/whether.ts';
 import type { CallResult } from '../call.ts';
+import type { ChatEvent } from '../chat-event.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { ResourceView } from '../state/resource-view.ts';
 import type { DenyingItem, FateReason } from './reason.ts';
@@ -23,6 +24,8 @@ export interface Observer {
   onRefusal?(refusal: Refusal): void;
   /** Told of each message that a client, another server or a component has sent and the server has accepted. */
   onMessage?(message: EnteringMessage): void;
+  /** Told of messages, logins, logouts, joins and leaves, as webhooks are. */
+  onEvent?(event: ChatEvent): void;
   /** Told the result of each order `call.made`. */
   onCallResult?(answer: CallAnswer): void;
   /** Told of each resource that a stored account binds. `at` is in milliseconds since the epoch. */

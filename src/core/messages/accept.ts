@@ -21,6 +21,7 @@ import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
 import { hasBeenStored } from './deliver.ts';
 import { admit, advanceEntry, noteRefused, sharedOf } from './entries.ts';
+import { accountEvent, reportOutcome, reportUnarchived, reportUnlessRefused } from './events.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
@@ -46,7 +47,8 @@ export function accept(
     return acceptError(kernel, message, to);
   if (!isForArchive(kernel, message)) {
     if (author !== undefined) copySent(kernel, author, message, to, () => serialize(message));
-    return isHere ? deliverMessage(kernel, message, to) : forwardMessage(kernel, message, to);
+    const task = isHere ? deliverMessage(kernel, message, to) : forwardMessage(kernel, message, to);
+    return reportUnarchived(kernel, message, to, task);
   }
   const shared = author === undefined && isHere ? sharedOf(kernel, message, to) : undefined;
   if (shared !== undefined) return acceptShared(kernel, message, to, shared);
@@ -59,7 +61,7 @@ export function accept(
   const theirs = isHere ? entryFor(kernel, message, to, xml, position) : undefined;
   if (own ?? theirs) return archive(kernel, message, to, { author, own, theirs, xml, position });
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
-  return passOn(kernel, message, to);
+  return reportUnarchived(kernel, message, to, passOn(kernel, message, to));
 }
 
 /** Sends on a message that no archive of this home takes for its recipient. One that reached nobody when it came may do
@@ -150,14 +152,18 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   else if (theirs !== undefined) watchOver(kernel, to.bare);
   if (isStoring && entry !== undefined) advanceEntry(kernel, entry, { type: 'store.asked' });
   const { kept } = kernel.inboxes;
+  const last = (theirs ?? own) as ArchiveEntry;
+  const event = theirs !== undefined || !isOfDomain(kernel, to) ? accountEvent(kernel, message, to) : undefined;
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
-    const entries = own && theirs ? [own, theirs] : [(own ?? theirs) as ArchiveEntry];
+    const withEvent = kernel.events.attach(last, event);
+    const entries = own && theirs ? [own, withEvent] : [withEvent];
     outcomes = yield* ask({ op: 'archive.append', entries });
   } catch (failure) {
     // On a full disk people go on talking; what can't wait for somebody either is answered with an error then.
     if (!(failure instanceof StoreFailure)) throw failure;
   }
+  const owesEvent = event !== undefined && !reportOutcome(kernel, event, last.owner, outcomes.at(-1));
   const [first, second] = outcomes;
   const ownId = own && first;
   if (author !== undefined) copySent(kernel, author, message, to, () => numbered(kernel, xml, author.account, ownId));
@@ -169,6 +175,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   try {
     const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to, position);
     if (rest !== undefined) yield* rest;
+    if (owesEvent) reportUnlessRefused(kernel, message, to, event);
   } finally {
     if (entry !== undefined) scheduleNext(kernel, entry);
     takeTurns(kernel);

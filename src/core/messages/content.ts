@@ -97,7 +97,8 @@ const receipts: ReadonlySet<string> = new Set([
   ...['received', 'displayed', 'acknowledged'].map((name) => `urn:xmpp:chat-markers:0 ${name}`),
 ]);
 
-const isReceipt = ({ name, attrs }: Element): boolean => receipts.has(`${attrs.xmlns} ${name}`);
+/** Whether a child of a message is a receipt or a marker. */
+export const isReceipt = ({ name, attrs }: Element): boolean => receipts.has(`${attrs.xmlns} ${name}`);
 
 /** The type by which a message is routed. A receipt or marker without a type is routed as chat: it names the session
  *  that wrote the message, which may have ended long ago, and RFC 6121 §8.5.3.2.1 would refuse it then. */

@@ -90,7 +90,7 @@ export function reportRefusal(
   const jid = parseJid(address);
   const to = jid?.full ?? jid?.bare ?? address;
   if (stanza.name === 'message') {
-    if (kernel.onMessage !== undefined) kernel.refused.add(stanza);
+    kernel.refused.add(stanza);
     // No archive has it, whichever identifier its sender has put into it.
     kernel.onFate?.({ ...aboutOf(kernel, stanza, undefined), to, ...refusalOf(stanza, condition, reason) });
   } else if (stanza.name === 'iq' && (type === 'get' || type === 'set')) {
@@ -112,7 +112,7 @@ export const rejectUnprocessed = (kernel: Kernel, stanza: Element): void =>
 /** Tells what became of a message. */
 export function settle(kernel: ReportHost, message: Element, to: Jid, ending: Ending): undefined {
   const isRefused = ending.fate === 'bounced' || ending.fate === 'dropped';
-  if (isRefused && kernel.onMessage !== undefined) kernel.refused.add(message);
+  if (isRefused) kernel.refused.add(message);
   kernel.onFate?.(fateOf(aboutOf(kernel, message, to), to, ending));
 }
 

@@ -93,6 +93,7 @@ class Rooms implements Service, RoomsAtHome {
       retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config), sizes: kernel.sizes,
       transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event),
       serverDomain: kernel.config.domain,
+      events: kernel.events,
       isServerAdmin: (user) => user === kernel.config.domain || kernel.config.admins?.includes(user) === true,
       // What the server does in its own name is reported as the command that has asked for it.
       audit: (actor, change) => void (actor.local !== undefined && audit(kernel, actor, change)),

@@ -181,6 +181,7 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
   account.resources.delete(resourcepart);
   if (account.resources.size === 0) kernel.reconciler?.unwatch(account.jid);
   kernel.draining.delete(resource);
+  kernel.events.reportEnd(resource, { user: account.jid, session: resource.jid });
   if (resource.outbox !== undefined && resource.stream.state.value !== 'closed') {
     // Or the client sends again what was handled (XEP-0198 §4).
     kernel.send(resource.stream, ackXml(resource.outbox.state.context.handled));

@@ -17,6 +17,8 @@ export interface ArchiveEntry {
   /** The id that an imported message had on its former server, by which clients know it. It is unique in its archive,
    *  and has at most 256 characters. A store may ignore it: the message then gets an id of this server. */
   readonly formerId?: string;
+  /** The event for webhooks, which is kept if and only if the entry is. Only a store with `keepsEvents` gets one. */
+  readonly eventJson?: string;
   /** It waits for the account as well, as `offline.append` has it. Its text is kept once. With `required` the entry
    *  is not archived either when `limit` messages wait already. A store may ignore `required`: the core then lets the
    *  message wait beyond the limit. */

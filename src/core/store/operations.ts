@@ -20,6 +20,8 @@ export interface FullStore extends ArchivingStore, NodeStore {
   readonly keepsOrigin?: true;
   /** The package's own stores also keep the notes from which a server recovers its messages after a restart. */
   readonly keepsRecoveryNotes?: true;
+  /** They also keep the events that wait for a webhook. */
+  readonly keepsEvents?: true;
   perform<O extends keyof AllOperations>(
     request: { readonly op: O } & AllOperations[O]['request'],
   ): Promise<AllOperations[O]['reply']>;

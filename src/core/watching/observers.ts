@@ -10,6 +10,7 @@ export interface Watched {
   onFollowUp: ((followUp: FollowUp) => void) | undefined;
   onRefusal: ((refusal: Refusal) => void) | undefined;
   onMessage: Observer['onMessage'];
+  onEvent: Observer['onEvent'];
   onCallResult: Observer['onCallResult'];
   onLogin: Observer['onLogin'];
   onRemoval: ((removal: Removal) => void) | undefined;
@@ -31,6 +32,7 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onFollowUp = toEach(all.flatMap((each) => each.onFollowUp?.bind(each) ?? []));
     watched.onRefusal = toEach(all.flatMap((each) => each.onRefusal?.bind(each) ?? []));
     watched.onMessage = toEach(all.flatMap((each) => each.onMessage?.bind(each) ?? []));
+    watched.onEvent = toEach(all.flatMap((each) => each.onEvent?.bind(each) ?? []));
     watched.onCallResult = toEach(all.flatMap((each) => each.onCallResult?.bind(each) ?? []));
     watched.onLogin = toEach(all.flatMap((each) => each.onLogin?.bind(each) ?? []));
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));

@@ -77,6 +77,7 @@ function redactedField(name: string, field: unknown, redaction: Redaction): unkn
 
 function redactedText(name: string, text: string, redaction: Redaction): unknown {
   if (secretName.test(name)) return secretOf(text);
+  if (name === 'eventJson') return REDACTED;
   if (name === 'stanzaId') return timeAlone(text);
   if (name === 'entropy') return shortened(text, 32);
   if (name === 'subject' && !redaction.keepBodies) return dotsFor(text); // of a room, as it is kept

@@ -6,11 +6,11 @@ export const REDACTED = 'redacted';
 
 const harmless: ReadonlySet<string> = new Set(['type', 'op', 'shard', 'errand', 'stream', 'to', 'account', 'owner']);
 
-/** Whether something is an errand that arrives, a note, or what a home asks of its node. */
+/** Whether something is an errand that arrives, a note, an event for the store, or what a home asks of its node. */
 export const isSealed = (value: object): boolean =>
   ('type' in value && value.type === 'errand.arrived')
   || ('owner' in value && 'key' in value && 'text' in value)
-  || ('op' in value && /^(home|note)\./.test(String(value.op)));
+  || ('op' in value && /^(home|note|event)\./.test(String(value.op)));
 
 /** A copy that keeps only the kind of a value and the addresses that it concerns. */
 export function sealed(value: object): object {

@@ -4,6 +4,7 @@ import { accessSync, constants, statSync } from 'node:fs';
 import type { Groups } from '../../core/groups.ts';
 import { pathText, type KeyPath } from '../../config/config-schema.ts';
 import { settingsText } from '../../config/config-source.ts';
+import { signingKeysOf } from '../../config/config-webhooks.ts';
 import type { Config } from '../../config/config.ts';
 import { readSecret } from '../../config/secret.ts';
 import { authoritiesOf } from '../network/certificates.ts';
@@ -19,6 +20,7 @@ export async function checkNamedFiles(config: Config): Promise<readonly Finding[
   try {
     await authoritiesOf(config);
     groupsOf(config);
+    if (config.webhooks !== undefined) await signingKeysOf(config.webhooks);
   } catch (failure) {
     // A file that can't be read has its finding already.
     if ((failure as NodeJS.ErrnoException).syscall === undefined)

@@ -64,6 +64,7 @@ export async function openPostgres(
     pagesAccounts: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,
+    keepsEvents: true,
     failure: store.failure,
     perform: (request) => store.perform(request),
     domains: () => store.domains(),

@@ -13,6 +13,7 @@ import type { Metric } from '../../runtime/driver/metrics.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import type { OpenedStore } from '../data/store.ts';
 import type { Config } from '../../config/config.ts';
+import type { WebhookStatus } from '../webhooks/status.ts';
 
 export type Phase = Exclude<NodeState, 'without lease'>;
 
@@ -50,6 +51,8 @@ export interface Engine {
   /** The status of the whole server. */
   status(): Promise<Status>;
   metrics(): Promise<readonly Metric[]>;
+  /** With webhooks, their status in the whole server; null while no process sends them. */
+  webhooks?(): Promise<WebhookStatus | null>;
   /** The homes of all processes, where there are several. */
   readonly homes?: {
     /** Has them fill their groups again. */

@@ -66,6 +66,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...(push !== undefined && { push }),
     ...(config.pushText && { pushText: config.pushText }),
     ...(pubsub?.enabled === true && { pubsub: pubsubOf(pubsub, config) }),
+    ...(config.webhooks && { events: { types: config.webhooks.events, text: config.webhooks.text } }),
     ...externals,
     ...(contacts && { contacts }),
     strangersMayAsk,

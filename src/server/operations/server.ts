@@ -8,6 +8,7 @@ import { checkNamedFiles } from '../check/named-files.ts';
 import { filesBytes, storeBytes } from '../monitoring/storage.ts';
 import { outageOf } from '../monitoring/store-outage.ts';
 import type { Warning } from '../monitoring/warnings.ts';
+import { webhookProblem, webhookStatus } from '../webhooks/status.ts';
 import { BackendError } from './backend-error.ts';
 import { gatheredPageOf, silentNodes, timeText, within } from './nodes.ts';
 import { operation } from './operation.ts';
@@ -53,6 +54,7 @@ const health = object(
   },
   {
     certificateExpires: time('When the certificate expires; with nodes, the first of them.'),
+    webhooks: webhookStatus,
     lastBackup: object({
       time: time('When the last waystate store backup began that succeeded.'),
       directory: text('Where it was written.'),
@@ -111,13 +113,14 @@ export const serverOperations = {
     output: health,
     worksWithoutStore: true,
     async run(context) {
-      const [status, { answers }, used, outage, ofLogins, ofSetup] = await Promise.all([
+      const [status, { answers }, used, outage, ofLogins, ofSetup, webhooks] = await Promise.all([
         context.engine.status(),
         context.askNodes('server.health', null),
         storageOf(context.config()),
         outageOf(context.store),
         (context.ldap ?? context.jwt)?.problem(),
         setupProblems(context.config()),
+        context.engine.webhooks?.(),
       ]);
       const all = [...answers.values()];
       const [expires] = all.flatMap(({ certificateExpires }) => certificateExpires ?? []).sort((a, b) => a - b);
@@ -125,7 +128,7 @@ export const serverOperations = {
       // A synchronization fails with the directory and with the store, which is no second problem.
       const ofSync = (outage ?? ofLogins) === undefined ? all.map(({ syncProblem }) => syncProblem) : [];
       const found = [outage, ...status.problems, ofLogins, ...ofSync, ...certificateProblems(expires), ...ofSetup];
-      const problems = [...new Set(found)].filter((problem) => problem !== undefined);
+      const problems = [...new Set(found), webhookProblem(webhooks)].filter((problem) => problem !== undefined);
       const nodes = status.nodes.map(({ name, release, state, sessions, connections }) => {
         return { name, release, state, sessions, connections };
       });
@@ -140,6 +143,7 @@ export const serverOperations = {
         storage: used,
         ...(expires !== undefined && { certificateExpires: timeText(expires) }),
         ...(lastBackup && { lastBackup }),
+        ...(webhooks && { webhooks }),
       };
     },
   }),

@@ -7,6 +7,8 @@ import type { FullStore } from '../../core/store/operations.ts';
 import type { Aside, Credentials, OfflineMessage, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
 import { Archives } from './memory-archive.ts';
 import type { Kept } from './memory-archive.ts';
+import { memoryOutbox } from './memory-events.ts';
+import type { EventOutbox } from '../events.ts';
 import { Nodes } from './memory-nodes.ts';
 import { groupsOf } from '../key-survey.ts';
 import { noteOperations } from './memory-notes.ts';
@@ -61,6 +63,7 @@ export function memoryStore(): FullStore {
     pagesAccounts: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,
+    keepsEvents: true,
     async perform(request) {
       if (closed) throw storeClosed();
       return carryOut(operations, request);
@@ -75,6 +78,7 @@ export function memoryStore(): FullStore {
  *  @internal */
 export function memoryOperations(): Operations {
   const memory: Memory = { accounts: new Map(), rooms: new Map(), archives: new Archives(), nodes: new Nodes(), retiredVersion: 0, retiredSequence: 0 };
+  const outbox = memoryOutbox();
   return {
     ...accountOperations(memory),
     ...rosterOperations(memory),
@@ -82,7 +86,8 @@ export function memoryOperations(): Operations {
     ...documentOperations(memory),
     ...privacyOperations(memory),
     ...roomOperations(memory),
-    ...archiveOperations(memory),
+    ...archiveOperations(memory, outbox),
+    ...outbox.operations,
     ...nodeOperations(memory),
     ...noteOperations(),
     'origin.read': () => newOrigin,
@@ -256,21 +261,29 @@ function privacyOperations(memory: Memory): OperationsOf<'privacy'> {
   };
 }
 
-function archiveOperations({ accounts, rooms, archives }: Memory): OperationsOf<'archive'> {
+function archiveOperations({ accounts, rooms, archives }: Memory, outbox: EventOutbox): OperationsOf<'archive'> {
+  const archive: Archives['append'] = (entry) => {
+    const kept = archives.append(entry);
+    if (entry.eventJson !== undefined) outbox.append(entry.owner, entry.at, entry.eventJson, kept.id);
+    return kept;
+  };
   return {
     'archive.append': ({ entries }) => entries.map(({ offline, ...entry }) => {
       const account = accounts.get(entry.owner);
       if (account === undefined && !rooms.has(entry.owner)) return 'no-owner';
-      if (offline === undefined) return { id: archives.append(entry).id };
+      if (offline === undefined) return { id: archive(entry).id };
       if (account !== undefined && account.privacy !== null && offline.screened !== true) return 'guarded';
       const isRefused = offline.required === true && account !== undefined && isFull(account, offline);
       if (isRefused) return { id: 0, waits: false };
-      const kept = archives.append(entry);
+      const kept = archive(entry);
       return { id: kept.id, waits: append(account, { at: entry.at, xml: '', ...offline }, kept) === 'stored' };
     }),
     'archive.read': (query) => archives.read(query),
     'archive.replace': ({ owner, id, xml }) => archives.replace(owner, id, xml),
-    'archive.expire': ({ before, limit }) => archives.expire(before, limit),
+    'archive.expire': ({ before, limit }) => {
+      const count = archives.expire(before, limit);
+      return count + outbox.expire(before, limit - count);
+    },
   };
 }
 

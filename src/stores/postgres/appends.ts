@@ -22,13 +22,14 @@ export interface Sendable {
 export function rowsOf(entries: readonly ArchiveEntry[]): Sendable | undefined {
   if (entries.length === 0 || entries.some(({ offline, at }) => offline !== undefined || !Number.isSafeInteger(at)))
     return undefined;
-  const rows = entries.map(({ owner, peer, sender, xml, formerId, at }, index) => {
+  const rows = entries.map(({ owner, peer, sender, xml, formerId, at, eventJson }, index) => {
     // UTF-8 has no lone surrogates.
     const [bare, resource] = partsOf(peer.toWellFormed());
     // The two sides of a message have one text, and to parse it is much of what a row costs.
     const text = xml === entries[index - 1]?.xml ? null : xml.toWellFormed();
     const [own, author, former] = [owner.toWellFormed(), sender?.toWellFormed(), formerId?.toWellFormed()];
-    return [own, bare, resource, author, text, former, at, firstAt(at)];
+    const row = [own, bare, resource, author, text, former, at, firstAt(at)];
+    return eventJson === undefined ? row : [...row, eventJson];
   });
   return { text: JSON.stringify(rows).slice(1, -1), rows: rows.length };
 }
@@ -80,10 +81,11 @@ export const appendFunction = (use: Use): string =>
     `
     DECLARE
       _owner_jids text[]; _peer_jids text[]; _texts text[]; _leasts bigint[]; _owners bigint[]; _peers bigint[];
-      _ids bigint[]; _count bigint; _id bigint; _last bigint;
+      _ids bigint[]; _count bigint; _id bigint; _last bigint; _has_events boolean;
     BEGIN
-      SELECT array_agg(value->>0), array_agg(value->>1), array_agg(value->>4), array_agg((value->7)::bigint)
-      INTO _owner_jids, _peer_jids, _texts, _leasts FROM jsonb_array_elements(_rows);
+      SELECT array_agg(value->>0), array_agg(value->>1), array_agg(value->>4), array_agg((value->7)::bigint),
+        bool_or(jsonb_array_length(value) > 8)
+      INTO _owner_jids, _peer_jids, _texts, _leasts, _has_events FROM jsonb_array_elements(_rows);
       _owners := ${numbersOf('owner', use)};
       IF array_position(_owners, NULL) IS NOT NULL THEN
         INSERT INTO owner (jid) SELECT DISTINCT wanted FROM unnest(_owner_jids, _owners) AS entry (wanted, known)
@@ -119,6 +121,11 @@ export const appendFunction = (use: Use): string =>
       FROM ROWS FROM (jsonb_array_elements(_rows), unnest(_ids), unnest(_owners), unnest(_peers), unnest(_texts))
         AS entry (value, id, owner, peer, xml)
       WHERE id IS NOT NULL;
+      IF _has_events THEN
+        INSERT INTO event (owner, at, archived, body) SELECT value->>0, (value->6)::bigint, id, value->>8
+        FROM ROWS FROM (jsonb_array_elements(_rows), unnest(_ids)) AS entry (value, id)
+        WHERE id IS NOT NULL AND jsonb_array_length(value) > 8;
+      END IF;
       RETURN to_jsonb(_ids);
     END`,
   );

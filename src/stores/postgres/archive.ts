@@ -130,6 +130,9 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       INSERT INTO archive (id, owner, peer, resource, sender, xml, former_id, accepted)
       VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml', r->>'formerId',
         CASE WHEN ${timeOfSql('_id')} - (r->'at')::bigint > ${toleranceMs} THEN (r->'at')::bigint END);
+      IF r ? 'eventJson' THEN
+        INSERT INTO event (owner, at, archived, body) VALUES (_jid, (r->'at')::bigint, _id, r->>'eventJson');
+      END IF;
       RETURN jsonb_strip_nulls(jsonb_build_object('id', _id, 'waits', _queued = 'stored'));
     END`,
   ),
@@ -205,8 +208,9 @@ export const archiveProcedures: ProceduresOf<'archive'> = {
         _count := _count + clear_nodes(_limit - _count);
         _count := _count + remove_messages(ARRAY(
           SELECT id FROM archive WHERE id < (r->'before')::bigint ORDER BY id LIMIT _limit - _count));
-        RETURN to_jsonb(_count + remove_messages(ARRAY(
-          SELECT id FROM archive WHERE accepted < (r->'time')::bigint ORDER BY accepted LIMIT _limit - _count)));
+        _count := _count + remove_messages(ARRAY(
+          SELECT id FROM archive WHERE accepted < (r->'time')::bigint ORDER BY accepted LIMIT _limit - _count));
+        RETURN to_jsonb(_count + expire_events((r->'time')::bigint, _limit - _count));
       END`,
   },
 };

@@ -6,6 +6,7 @@ import { accountProcedures } from './accounts.ts';
 import { appendFunction, rowsOf } from './appends.ts';
 import type { Sendable } from './appends.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';
+import { eventFunctions, eventProcedures } from './events.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
 import { noteProcedures } from './notes.ts';
 import { offlineFunctions, offlineProcedures } from './offline.ts';
@@ -21,6 +22,7 @@ const procedures: { readonly [O in Operation]: Procedure<O> } = {
   ...accountProcedures,
   ...nodeProcedures,
   ...roomProcedures,
+  ...eventProcedures,
   'origin.read': { sql: one(`SELECT recorded FROM (${originQuery()}) AS recorded`) },
 };
 
@@ -49,6 +51,7 @@ export function functionsOf(use: Use, more: Readonly<Record<string, { readonly s
     ...archiveFunctions(use),
     appendFunction(use),
     ...nodeFunctions,
+    ...eventFunctions,
     ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
     define(
       'carry_out(r jsonb) RETURNS jsonb',

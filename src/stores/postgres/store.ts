@@ -39,6 +39,7 @@ export class GroupedStore implements FullStore {
   readonly pagesAccounts = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
+  readonly keepsEvents = true;
   readonly #failed = Promise.withResolvers<Error>();
   readonly failure = this.#failed.promise;
   readonly #fence: Fence;

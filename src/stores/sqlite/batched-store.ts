@@ -59,6 +59,7 @@ export class BatchedStore implements FullStore {
   readonly pagesAccounts = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
+  readonly keepsEvents = true;
   /** Settles when the thread has opened the store, or could not. */
   readonly opened: Promise<void>;
   /** Settles when the thread has ended without having been told to, or amid that; never otherwise. */

@@ -187,6 +187,24 @@ export const migrations: readonly string[] = [
   CREATE TABLE origin (defaults INTEGER PRIMARY KEY) STRICT;
   INSERT INTO origin SELECT 1 FROM pragma_user_version WHERE user_version = 0;
   `,
+  `
+  -- What waits for a webhook (core/store/event-operations.ts). An event outlives its owner and its message.
+  CREATE TABLE event (
+    number INTEGER PRIMARY KEY,
+    owner TEXT NOT NULL,
+    at INTEGER NOT NULL,
+    archived INTEGER,
+    body TEXT NOT NULL
+  ) STRICT;
+  CREATE TABLE event_batch (
+    id TEXT PRIMARY KEY,
+    at INTEGER NOT NULL,
+    events INTEGER NOT NULL,
+    bytes INTEGER NOT NULL,
+    body TEXT NOT NULL
+  ) STRICT;
+  CREATE INDEX event_batch_at ON event_batch (at);
+  `,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

@@ -4,6 +4,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchiveOutcome } from '../../core/store/archive-operations.ts';
 import { firstAt, messageTimeSql, numberAt, numbersIn, ownTime, partsOf, periodOf, rangeOf } from '../archive.ts';
+import type { EventOutbox } from '../events.ts';
 import { fitting } from '../operations.ts';
 import type { OperationsOf } from '../operations.ts';
 import { lastNumber } from './sqlite-known.ts';
@@ -17,15 +18,16 @@ export function archiveOperations(
   database: DatabaseSync,
   queue: OfflineQueue,
   known: IdCache,
+  outbox: EventOutbox,
 ): OperationsOf<'archive'> {
   const replace = database.prepare(
     'UPDATE archive SET xml = ? WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)',
   );
   return {
-    'archive.append': appending(database, queue, known),
+    'archive.append': appending(database, queue, known, outbox),
     'archive.read': reading(database, known),
     'archive.replace': ({ owner, id, xml }) => replace.run(xml, id, owner).changes === 1,
-    'archive.expire': expiring(database, known),
+    'archive.expire': expiring(database, known, outbox),
   };
 }
 
@@ -33,11 +35,13 @@ function appending(
   database: DatabaseSync,
   queue: OfflineQueue,
   known: IdCache,
+  outbox: EventOutbox,
 ): OperationsOf<'archive'>['archive.append'] {
   const insert = database.prepare(
     'INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted, former_id) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
   );
-  const append = ({ owner: jid, peer, at, xml, sender, formerId, offline }: ArchiveEntry): ArchiveOutcome => {
+  const append = (entry: ArchiveEntry): ArchiveOutcome => {
+    const { owner: jid, peer, at, xml, sender, formerId, offline, eventJson } = entry;
     const owner = known.ensureOwner(jid);
     if (owner === undefined) return 'no-owner';
     const place = offline && queue.reserve({ account: jid, ...offline });
@@ -46,6 +50,7 @@ function appending(
     const [bare, resource] = partsOf(peer);
     const id = (known.last = numberAt(at, known.last));
     insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml, ownTime(id, at), formerId ?? null);
+    if (eventJson !== undefined) outbox.append(jid, at, eventJson, id);
     if (place === undefined) return { id };
     if (typeof place === 'string') return { id, waits: false };
     queue.fill(place, { at, xml: '', archived: id, ...offline });
@@ -200,7 +205,11 @@ function clearing(database: DatabaseSync, known: IdCache): (limit: number) => nu
   };
 }
 
-function expiring(database: DatabaseSync, known: IdCache): OperationsOf<'archive'>['archive.expire'] {
+function expiring(
+  database: DatabaseSync,
+  known: IdCache,
+  outbox: EventOutbox,
+): OperationsOf<'archive'>['archive.expire'] {
   const clear = clearing(database, known);
   // The items of deleted accounts are cleared in the same batches.
   const clearNodes = nodeClearing(database);
@@ -210,7 +219,8 @@ function expiring(database: DatabaseSync, known: IdCache): OperationsOf<'archive
     const messages = clear(limit);
     const cleared = messages + clearNodes(limit - messages);
     const count = cleared + remove(firstAt(before), limit - cleared);
-    return count + removeByTime(before, limit - count);
+    const removed = count + removeByTime(before, limit - count);
+    return removed + outbox.expire(before, limit - removed);
   };
 }
 

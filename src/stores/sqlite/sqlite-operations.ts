@@ -8,6 +8,7 @@ import { groupsOf } from '../key-survey.ts';
 import { noAccount } from '../operations.ts';
 import type { Operations, OperationsOf as Of } from '../operations.ts';
 import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
+import { sqliteOutbox } from './sqlite-events.ts';
 import { IdCache } from './sqlite-known.ts';
 import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
@@ -25,6 +26,7 @@ export interface SqliteOperations extends Operations {
 export function sqliteOperations(database: DatabaseSync): SqliteOperations {
   const queue = offlineQueue(database);
   const known = new IdCache(database);
+  const outbox = sqliteOutbox(database);
   const removeArchive = archiveRemoval(database, known);
   return {
     ...accountOperations(database, removeArchive),
@@ -34,7 +36,8 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...documentOperations(database),
     ...privacyOperations(database),
     ...roomOperations(database, removeArchive),
-    ...archiveOperations(database, queue, known),
+    ...archiveOperations(database, queue, known, outbox),
+    ...outbox.operations,
     ...nodeOperations(database),
     ...noteOperations(database),
     'origin.read': () => originIn(database),

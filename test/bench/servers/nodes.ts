@@ -13,8 +13,9 @@ import { waystate } from './waystate.ts';
 const SHARDS = 12;
 const BALANCE_MS = 120_000;
 
-/** The CPU time of PostgreSQL and NATS counts as that of the server. */
-export function nodes(count: number): Ensemble {
+/** The CPU time of PostgreSQL and NATS counts as that of the server.
+ *  @param more settings beside those of the benchmark */
+export function nodes(count: number, more?: object): Ensemble {
   // With PostgreSQL's own settings: it waits for the disk, as SQLite does.
   const [postgres, nats, secret] = [new Cluster([]), new Nats(), makeSecret()];
   let engines: readonly number[] | undefined;
@@ -28,6 +29,7 @@ export function nodes(count: number): Ensemble {
       const running = await Promise.all(
         Array.from({ length: count }, (_, n) => {
           const settings = {
+            ...more,
             store: postgres.url(),
             nodes: { nats: nats.url, name: `node${n}`, secret, shards: SHARDS },
           };

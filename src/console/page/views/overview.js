@@ -106,8 +106,23 @@ function healthOf([health, { findings }]) {
           ),
     ),
     nodes.length > 1 && table('Nodes', nodeColumns, nodes),
+    health.webhooks && webhooksOf(health.webhooks),
     section('Checks', table('Checks', findingColumns, findings)),
   ];
+}
+
+/** @param {NonNullable<Health['webhooks']>} webhooks */
+function webhooksOf({ backlog, limit, oldestSeconds, delivered, dropped, failedRequests, lastFailure }) {
+  const oldest = backlog > 0 && `The oldest: ${fromNow(new Date(Date.now() - oldestSeconds * 1000).toISOString())}`;
+  return section(
+    'Webhooks',
+    facts(
+      fact('Backlog', `${count(backlog)} of ${count(limit)}`, oldest),
+      fact('Delivered events', count(delivered)),
+      fact('Failed requests', count(failedRequests), lastFailure, lastFailure ? 'warn' : undefined),
+      fact('Dropped events', count(dropped), undefined, dropped > 0 ? 'bad' : undefined),
+    ),
+  );
 }
 
 /** @param {string | undefined} expires */

@@ -4,6 +4,7 @@ import { Element, parse } from 'ltx';
 import { stepOccupant } from '../../../../machines/occupant.ts';
 import type { OccupantEvent } from '../../../../machines/occupant.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import type { RoomEventData } from '../../chat-event.ts';
 import { serialize } from '../../xml/writer.ts';
 import type { HistoryLimits } from './history.ts';
 import { occupantIdOf } from './identifiers.ts';
@@ -66,6 +67,7 @@ export function add(room: Room, { nick, key }: Nick, { from }: Received, content
   room.occupants.set(key, occupant);
   room.sessions.set(addressOf(from), occupant);
   show(occupant, session);
+  room.surroundings.events?.reportStart(occupant, visitOf(room, occupant, addressOf(from)));
   return { occupant, session, isNew: present === undefined };
 }
 
@@ -84,8 +86,15 @@ export function show(occupant: Occupant, session: Session): void {
 /** Takes one session out of an occupant; the machine has yet to be told. */
 export function detach(room: Room, occupant: Occupant, session: Session): void {
   occupant.sessions.delete(addressOf(session.jid));
-  room.sessions.delete(addressOf(session.jid));
+  endVisit(room, occupant, addressOf(session.jid));
 }
+
+function endVisit(room: Room, occupant: Occupant, session: string): void {
+  if (room.sessions.delete(session)) room.surroundings.events?.reportEnd(occupant, visitOf(room, occupant, session));
+}
+
+const visitOf = ({ jid }: Room, { user, nick }: Occupant, session: string): RoomEventData =>
+  ({ user, session, room: jid.bare, nick });
 
 /** An event says that an occupant goes without a reason of the room's: 0. */
 function withStatus(word: Word, status: number): Word {
@@ -94,7 +103,7 @@ function withStatus(word: Word, status: number): Word {
 
 function remove(room: Room, occupant: Occupant): void {
   for (const [key, each] of room.occupants) if (each === occupant) room.occupants.delete(key);
-  for (const address of occupant.sessions.keys()) room.sessions.delete(address);
+  for (const address of occupant.sessions.keys()) endVisit(room, occupant, address);
 }
 
 /** One session of several goes; where the service goes, all of them. The others are told what is shown now. */

@@ -8,6 +8,7 @@ import { stepRoom } from '../../../../machines/room.ts';
 import type { Step, Stepper } from '../../../../machines/step.ts';
 import type { Affiliation, BareJid, FullJid, Role, StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { AuditedChange } from '../../kernel/audit.ts';
+import type { Events } from '../../kernel/events.ts';
 import type { FateReason } from '../../kernel/reason.ts';
 import type { ArchiveIds } from '../../archive/ids.ts';
 import type { Secrets } from '../../kernel/secrets.ts';
@@ -31,6 +32,8 @@ export interface Sent {
   readonly isResult?: boolean;
   /** Who has really said it, where it is archived before it goes out; then it gets its identifier (XEP-0359). */
   readonly archive?: BareJid;
+  /** Who has really said it, where it is a message for everybody. */
+  readonly author?: BareJid;
   /** Why the stanza that the room has received is refused, where this is its error. */
   readonly refusal?: { readonly of: Element; readonly condition: StanzaErrorCondition; readonly reason: FateReason };
 }
@@ -106,6 +109,8 @@ export interface Surroundings {
   isServerAdmin?(user: BareJid): boolean;
   /** Reports what a user has done to a room as an administrator of the server. */
   audit?(actor: Jid, change: AuditedChange): void;
+  /** Reports joins and leaves to the application. */
+  readonly events?: Pick<Events, 'reportStart' | 'reportEnd'>;
   /** Advances a machine, in sight of whoever watches. */
   transit<M extends AnyStateMachine>(machine: string, of: string, step: Stepper<M>, state: SnapshotFrom<M>, event: EventFrom<M>): Step<M>;
 }

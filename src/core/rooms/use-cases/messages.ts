@@ -40,7 +40,7 @@ export function claimsModeration(message: Element): boolean {
 
 /** Sends a message to all occupants: through the archive, or with an id of the room's own. */
 export function broadcast(room: Room, message: Element, author: BareJid, at: number): Sent {
-  const sent = { stanza: message, to: everybody(room) };
+  const sent = { stanza: message, to: everybody(room), author };
   if (isArchiving(room) && isForArchive(message)) return { ...sent, archive: author };
   const id = identify(room, message, at);
   if (room.subject !== undefined && isSubjectChange(message)) room.subject = { ...room.subject, stanzaId: id };

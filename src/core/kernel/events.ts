@@ -1,0 +1,99 @@
+/** Makes the events for applications, and gives them to the store and to observers. Not here: which messages have one
+ *  (messages/events.ts), what they look like (../chat-event.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { ChatEvent, ChatEventData, ChatEventType, RoomEventData, SessionEventData } from '../chat-event.ts';
+import type { CoreConfig } from '../config.ts';
+import { stampOf } from '../stanzas/time.ts';
+import type { ArchiveEntry } from '../store/archive-operations.ts';
+import type { StoreRequest } from '../store/store.ts';
+import type { Notes } from './notes.ts';
+import type { Observer } from './observer.ts';
+import type { TaskRunner } from './task-runner.ts';
+
+interface Host extends Pick<TaskRunner, 'ask'> {
+  readonly config: CoreConfig;
+  readonly at: number;
+  readonly notes: Notes | undefined;
+  readonly onEvent: Observer['onEvent'];
+}
+
+/** The name of the note for an end event. No address has a line feed, so no other note of its debtor has this name. */
+export const endNoteName = ({ session }: SessionEventData): string => `end\n${session}`;
+
+const endTypeOf = (data: SessionEventData): ChatEventType => ('room' in data ? 'room.left' : 'session.ended');
+
+const ownerOf = (data: SessionEventData | RoomEventData): BareJid =>
+  ('room' in data ? data.room : data.user) as BareJid;
+
+export class Events {
+  readonly #host: Host;
+  #count = 0;
+  /** What the events of one millisecond share. To write it takes longer than the rest of an event. */
+  #moment = { at: NaN, timestamp: '', idPrefix: '' };
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  /** Whether the store or an observer takes events of this type. */
+  wants(type: ChatEventType): boolean {
+    return this.#host.onEvent !== undefined || this.#isStored(type);
+  }
+
+  create<T extends ChatEventType>(type: T, data: ChatEventData[T], at = this.#host.at): ChatEvent<T> {
+    if (at !== this.#moment.at) {
+      const { home, startedAt = 0 } = this.#host.config;
+      const parts = [Math.floor(at), home?.epoch ?? startedAt, home?.shard ?? 0].map((part) => part.toString(36));
+      this.#moment = { at, timestamp: stampOf(at), idPrefix: `evt_${parts.join('_')}_` };
+    }
+    const { idPrefix, timestamp } = this.#moment;
+    return { id: idPrefix + (this.#count += 1), type, timestamp, data };
+  }
+
+  /** The entry with the event of its message, so that one transaction keeps both or neither. */
+  attach(entry: ArchiveEntry, event: ChatEvent | undefined): ArchiveEntry {
+    return event !== undefined && this.#isStored(event.type) ? { ...entry, eventJson: this.#jsonOf(event) } : entry;
+  }
+
+  /** Tells observers of an attached event, once its entry is archived. */
+  reportArchived(event: ChatEvent<'message.sent'>, archiveId: () => string): void {
+    this.#host.onEvent?.({ ...event, data: { ...event.data, archiveId: archiveId() } });
+  }
+
+  /** Reports an event that no archive entry has. Nobody waits for the store, whose failure is in the log. */
+  report(owner: BareJid, event: ChatEvent): void {
+    if (this.#isStored(event.type)) {
+      const request = { op: 'event.append', owner, at: this.#host.at, json: this.#jsonOf(event) };
+      this.#host.ask(request as unknown as StoreRequest, ignore, ignore);
+    }
+    this.#host.onEvent?.(event);
+  }
+
+  /** Reports a login or a join. A note has the next core report its end, should this one crash.
+   *  @param debtor the resource or the occupant */
+  reportStart(debtor: object, data: SessionEventData | RoomEventData): void {
+    if (this.#isStored(endTypeOf(data)))
+      this.#host.notes?.owe(debtor, ownerOf(data), endNoteName(data), { type: 'end-event', data });
+    const type = 'room' in data ? 'room.joined' : 'session.started';
+    if (this.wants(type)) this.report(ownerOf(data), this.create(type, data));
+  }
+
+  /** Reports a logout or a leave.
+   *  @param debtor undefined where a former core had the session */
+  reportEnd(debtor: object | undefined, data: SessionEventData | RoomEventData, at?: number): void {
+    const type = endTypeOf(data);
+    if (this.wants(type)) this.report(ownerOf(data), this.create(type, data, at));
+    if (debtor !== undefined) this.#host.notes?.release(debtor, endNoteName(data));
+  }
+
+  #isStored(type: ChatEventType): boolean {
+    return this.#host.config.events?.types.includes(type) === true;
+  }
+
+  #jsonOf(event: ChatEvent): string {
+    const isWhole = event.type !== 'message.sent' || this.#host.config.events?.text === true;
+    return JSON.stringify(isWhole ? event : { ...event, data: { ...event.data, body: undefined } });
+  }
+}
+
+const ignore = (): void => {};

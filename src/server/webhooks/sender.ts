@@ -1,0 +1,186 @@
+/** Moves the store's events into batches, and those to the endpoint. A batch is stored before its first attempt and
+ *  removed after its last, so a successor repeats it under the same id. A sender lasts as long as its process is the
+ *  one that sends. Not here: when a batch is tried (backlog.ts), which process sends (start.ts). @module */
+import type { WebhookSettings } from '../../config/config-webhooks.ts';
+import type { EventBatch, EventStore, StoredEvent } from '../../core/store/event-operations.ts';
+import type { Log } from '../../runtime/log.ts';
+import { Backlog, type Waiting } from './backlog.ts';
+import { batchMaker, groupsOf, halvesOf } from './batches.ts';
+import type { Endpoint, Failure } from './endpoint.ts';
+import type { WebhookStatus } from './status.ts';
+
+export interface SenderParts {
+  readonly settings: WebhookSettings;
+  readonly store: EventStore;
+  readonly endpoint: Endpoint;
+  /** The core's secret. */
+  readonly secret: string;
+  readonly log: Log;
+  /** Whether this process is the one that sends. */
+  readonly isLeader: () => boolean;
+}
+
+/** What one step reads. It is more than any batch holds, and takes the store a few milliseconds. */
+const page = { limit: 2_000, maxLength: 1_000_000 };
+/** After so many failures one of a batch's events may be the cause, and the batch is halved. */
+const splitAfter: Readonly<Record<Failure['kind'], number>> = { refused: 3, unavailable: 6, unreachable: Infinity };
+/** A batch that has grown old while the server was stopped still gets so many attempts. */
+const leastAttempts = 10;
+/** How often the store's batches are listed: during a handover the former sender may have added one. */
+const listMs = 60_000;
+/** The least time between two equal warnings. */
+const warningMs = 60_000;
+const dayMs = 86_400_000;
+
+export class Sender {
+  readonly #parts: SenderParts;
+  readonly #backlog: Backlog;
+  readonly #makeBatch: (group: readonly StoredEvent[]) => EventBatch;
+  readonly #attempts = new Set<Promise<void>>();
+  /** Batches that have left the backlog, and that the next step removes from the store. */
+  readonly #finished = new Set<string>();
+  readonly #counts = { delivered: 0, dropped: 0, failedRequests: 0 };
+  readonly #warnedAt = new Map<string, number>();
+  /** The events that the last step has left for a fuller batch. */
+  #unbatched: readonly StoredEvent[] = [];
+  #lastFailure: string | undefined;
+  #listedAt = -Infinity;
+  #isClosed = false;
+
+  constructor(parts: SenderParts) {
+    this.#parts = parts;
+    this.#backlog = new Backlog(parts.settings);
+    this.#makeBatch = batchMaker(parts.secret);
+  }
+
+  get status(): WebhookStatus {
+    const { events, oldestAt, hasFailed } = this.#backlog;
+    const oldest = Math.min(oldestAt, this.#unbatched[0]?.at ?? Infinity);
+    return {
+      ...this.#counts,
+      backlog: events + this.#unbatched.length,
+      limit: this.#parts.settings.backlogLimit,
+      oldestSeconds: Math.max(0, Math.floor((Date.now() - oldest) / 1000)),
+      ...(hasFailed && this.#lastFailure !== undefined && { lastFailure: this.#lastFailure }),
+    };
+  }
+
+  /** Batches new events, and begins the attempts that are due. Never rejects; steps must not overlap.
+   *  @returns whether the store has more events */
+  async step(): Promise<boolean> {
+    const hasMore = await this.#collect().catch((error: unknown) => void this.#warnOfStore(error));
+    const bytes = this.#unbatched.reduce((sum, { json }) => sum + Buffer.byteLength(json), 0);
+    for (const batch of this.#backlog.excess({ events: this.#unbatched.length, bytes }))
+      this.#drop(batch, 'the backlog of webhooks is full; its oldest events are dropped');
+    this.#beginAttempts();
+    return hasMore === true;
+  }
+
+  /** Settles when no attempt is under way. */
+  async idle(): Promise<void> {
+    while (this.#attempts.size > 0) await Promise.all(this.#attempts);
+  }
+
+  /** Begins nothing more, and removes what is finished from the store. Never rejects. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    // A failure only means that a successor repeats these batches.
+    await this.#replace([], []).catch(() => {});
+  }
+
+  get #isActive(): boolean {
+    return !this.#isClosed && this.#parts.isLeader();
+  }
+
+  async #collect(): Promise<boolean> {
+    const { store, settings } = this.#parts;
+    if (performance.now() - this.#listedAt >= listMs) {
+      const stored = await store.perform({ op: 'batch.list' });
+      for (const batch of stored) if (!this.#finished.has(batch.id)) this.#backlog.add(batch);
+      this.#listedAt = performance.now();
+    }
+    const events = await store.perform({ op: 'event.read', ...page });
+    if (!this.#isActive) return false;
+    const hasMore =
+      events.length === page.limit || events.reduce((sum, { json }) => sum + json.length, 0) >= page.maxLength;
+    const groups = groupsOf(events, Math.min(settings.batchSize, settings.backlogLimit));
+    // While the endpoint is busy the last group goes on filling, so a slower endpoint gets larger batches.
+    const rest = hasMore || this.#backlog.isReady(performance.now()) ? [] : (groups.pop() ?? []);
+    const batches = groups.map(this.#makeBatch);
+    await this.#replace(groups.flat(), batches);
+    for (const batch of batches) this.#backlog.add(batch);
+    this.#unbatched = rest;
+    return hasMore;
+  }
+
+  /** Stores new batches in the place of their events. The removal of finished batches shares that commit. */
+  async #replace(events: readonly StoredEvent[], by: readonly EventBatch[]): Promise<void> {
+    const batches = [...this.#finished];
+    if (batches.length + by.length === 0) return;
+    await this.#parts.store.perform({ op: 'batch.replace', events: events.map(({ number }) => number), batches, by });
+    for (const id of batches) this.#finished.delete(id);
+  }
+
+  #beginAttempts(): void {
+    while (this.#isActive) {
+      const batch = this.#backlog.take(performance.now());
+      if (batch === undefined) return;
+      const attempt = this.#attempt(batch)
+        .catch((error: unknown) => {
+          this.#warnOfStore(error);
+          this.#backlog.noteFailed(batch, {}, performance.now());
+        })
+        .finally(() => {
+          this.#attempts.delete(attempt);
+          this.#beginAttempts();
+        });
+      this.#attempts.add(attempt);
+    }
+  }
+
+  /** @throws (rejects) when the store fails; then the batch is still under way */
+  async #attempt(batch: Waiting): Promise<void> {
+    const { store, endpoint } = this.#parts;
+    const body = batch.body ?? (await store.perform({ op: 'batch.read', id: batch.id }));
+    if (body === null) return this.#backlog.remove(batch);
+    if (this.#isClosed) return;
+    const failure = await endpoint.post(batch.id, body);
+    if (failure !== undefined) return this.#isClosed ? undefined : this.#fail(batch, body, failure);
+    this.#counts.delivered += batch.events;
+    this.#backlog.noteAccepted(batch);
+    this.#finished.add(batch.id);
+  }
+
+  async #fail(batch: Waiting, body: string, failure: Failure): Promise<void> {
+    const { store, settings } = this.#parts;
+    const { id, at, events, failures } = batch;
+    this.#counts.failedRequests += 1;
+    this.#lastFailure = failure.reason;
+    this.#warn({ reason: failure.reason, webhookId: id, events }, 'the endpoint has not accepted a webhook');
+    const halves = events > 1 && failures + 1 >= splitAfter[failure.kind] ? halvesOf(body) : undefined;
+    if (halves !== undefined) await store.perform({ op: 'batch.replace', events: [], batches: [id], by: halves });
+    this.#backlog.noteFailed(batch, failure, performance.now());
+    if (halves !== undefined) {
+      this.#backlog.remove(batch);
+      for (const half of halves) this.#backlog.add(half, failures);
+    } else if (batch.failures >= leastAttempts && Date.now() - at > settings.retryDays * dayMs)
+      this.#drop(batch, 'a webhook was not accepted within webhooks.retryDays; its events are dropped');
+  }
+
+  #drop(batch: Waiting, warning: string): void {
+    this.#backlog.remove(batch);
+    this.#finished.add(batch.id);
+    this.#counts.dropped += batch.events;
+    this.#warn({ webhookId: batch.id, droppedSoFar: this.#counts.dropped }, warning);
+  }
+
+  #warnOfStore(error: unknown): void {
+    if (this.#isActive) this.#warn({ err: error }, 'webhooks wait, because the store has failed');
+  }
+
+  #warn(facts: Readonly<Record<string, unknown>>, sentence: string): void {
+    if (performance.now() - (this.#warnedAt.get(sentence) ?? -Infinity) < warningMs) return;
+    this.#warnedAt.set(sentence, performance.now());
+    this.#parts.log.warn(facts, sentence);
+  }
+}

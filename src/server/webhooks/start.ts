@@ -1,0 +1,94 @@
+/** Starts the webhooks of a process. Every core writes its events to the store; the process that has the first shard
+ *  sends them all, so those of a node that never returns are sent too. Not here: the sending (sender.ts). @module */
+import { signingKeysOf, type WebhookSettings } from '../../config/config-webhooks.ts';
+import { invariant } from '../../core/invariant.ts';
+import { keepsEvents } from '../../core/store/event-operations.ts';
+import type { Engine, EngineParts } from '../engine/engine.ts';
+import { within } from '../operations/nodes.ts';
+import { httpEndpoint } from './endpoint.ts';
+import { Sender, type SenderParts } from './sender.ts';
+import { webhookMetrics, type WebhookStatus } from './status.ts';
+
+/** How often the store is asked for events. Those of one interval share a request and a commit. */
+const pollMs = 200;
+/** How long a stop waits for the endpoint. */
+const stopMs = 2_000;
+/** How long the status waits for a node. */
+const queryMs = 3_000;
+
+interface Queries {
+  'webhooks.status'(given: null): WebhookStatus | null;
+}
+
+/** @returns the engine, with the status and the metrics of webhooks
+ *  @throws (rejects) when the secret can't be read */
+export async function startWebhooks(
+  settings: WebhookSettings,
+  engine: Engine,
+  store: object,
+  { coreConfig: { secret }, log, atStop }: EngineParts,
+): Promise<Engine> {
+  invariant(keepsEvents(store) && secret !== undefined, 'a server with webhooks keeps events, and has a secret');
+  const endpoint = httpEndpoint(settings.url, await signingKeysOf(settings), settings.timeoutMs);
+  const poller = new Poller({ settings, store, endpoint, secret, log, isLeader: () => engine.isFirst?.() !== false });
+  atStop(() => poller.stop());
+  const ask = engine.openQueries?.<Queries>({ 'webhooks.status': () => poller.status }, queryMs);
+  const webhooks = async (): Promise<WebhookStatus | null> =>
+    poller.status ?? [...((await ask?.('webhooks.status', null))?.answers.values() ?? [])].find(Boolean) ?? null;
+  return {
+    ...engine,
+    webhooks,
+    async metrics() {
+      const [others, status] = await Promise.all([engine.metrics(), webhooks()]);
+      return status === null ? others : [...others, ...webhookMetrics(status)];
+    },
+  };
+}
+
+/** Steps a sender while this process is the one that sends. */
+export class Poller {
+  readonly #parts: SenderParts;
+  #sender: Sender | undefined;
+  #polling: Promise<void>;
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(parts: SenderParts) {
+    this.#parts = parts;
+    this.#polling = this.#poll();
+  }
+
+  /** Null while another process sends. */
+  get status(): WebhookStatus | null {
+    return this.#currentSender()?.status ?? null;
+  }
+
+  /** Sends the last events, such as the logouts of the stop, if the endpoint is quick. The rest stays in the store. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+    await within(stopMs, this.#flush(), '').catch(() => {});
+    // The store carries out what it was asked before it closes.
+    void this.#sender?.close();
+    this.#parts.endpoint.close();
+  }
+
+  async #flush(): Promise<void> {
+    await this.#polling;
+    await this.#sender?.idle();
+    while (await this.#sender?.step());
+    await this.#sender?.idle();
+  }
+
+  async #poll(): Promise<void> {
+    const hasMore = await this.#currentSender()?.step();
+    if (!this.#isStopped) this.#timer = setTimeout(() => void (this.#polling = this.#poll()), hasMore ? 0 : pollMs);
+  }
+
+  /** What a sender knows of the store is out of date once another process has sent, so each term has a new one. */
+  #currentSender(): Sender | undefined {
+    if (this.#parts.isLeader()) return (this.#sender ??= new Sender(this.#parts));
+    void this.#sender?.close();
+    return (this.#sender = undefined);
+  }
+}

@@ -1,0 +1,47 @@
+/** What operators see of webhooks, in the server's health and in its metrics. @module */
+import { counted } from '../../counted.ts';
+import type { Metric } from '../../runtime/driver/metrics.ts';
+import { integer, object, text, type ValueOf } from '../operations/schema.ts';
+
+export const webhookStatus = object(
+  {
+    backlog: integer('How many events the endpoint has not accepted yet.'),
+    limit: integer('How many may wait; beyond that the oldest are dropped.'),
+    oldestSeconds: integer('The age of the oldest of them; 0 without any.'),
+    delivered: integer('How many events were accepted since the sending process took over.'),
+    dropped: integer('How many were given up since then.'),
+    failedRequests: integer('How many requests have failed since then.'),
+  },
+  { lastFailure: text('Why the last request failed, while any waits to be repeated.') },
+);
+
+export type WebhookStatus = ValueOf<typeof webhookStatus>;
+
+/** A shorter wait is a deploy of the endpoint, and needs no attention. */
+const overdueSeconds = 60;
+
+/** What needs attention, in a sentence.
+ *  @param status null if no process sends, undefined if webhooks are off */
+export function webhookProblem(status: WebhookStatus | null | undefined): string | undefined {
+  if (status === null) return 'No process sends webhooks: shard 0 has no home, or its node lacks the key webhooks.';
+  if (status === undefined || status.oldestSeconds < overdueSeconds) return undefined;
+  const { backlog, oldestSeconds, lastFailure = 'the endpoint is too slow' } = status;
+  const age = counted(Math.floor(oldestSeconds / 60), 'minute');
+  return `Webhooks are ${age} behind, with ${counted(backlog, 'event')}: ${lastFailure}.`;
+}
+
+const metrics = [
+  ['backlog', 'backlog_events', 'Events that the endpoint has not accepted yet.'],
+  ['oldestSeconds', 'backlog_age_seconds', 'The age of the oldest event that waits.'],
+  ['delivered', 'events_delivered_total', 'Events that the endpoint has accepted.'],
+  ['dropped', 'events_dropped_total', 'Events that were given up, at a limit of the backlog or for their age.'],
+  ['failedRequests', 'requests_failed_total', 'Requests that the endpoint has not accepted.'],
+] as const;
+
+export const webhookMetrics = (status: WebhookStatus): readonly Metric[] =>
+  metrics.map(([field, name, help]) => ({
+    name: `waystate_webhook_${name}`,
+    help,
+    type: name.endsWith('_total') ? 'counter' : 'gauge',
+    samples: [{ labels: {}, value: status[field] }],
+  }));
