@@ -1,4 +1,4 @@
-/** What releases 0.2.0 and 0.3.0 have stored, in SQLite, in PostgreSQL and in a backup, opens whole: today's server
+/** What 0.2.0, 0.3.0 and 741f7705 have stored, in SQLite, in PostgreSQL and in a backup, opens whole: today's server
  *  gives through the protocol what that release gave. How it was made: fill.ts in the folder of each. @module */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -6,7 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { createServer } from '../../src/server.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
+import { contactsOfStaff } from './data-741f7705/directory.ts';
+import { inventory as inventoryOf741f7705 } from './data-741f7705/inventory.ts';
 import { inventory as inventoryOfSchema6, serveStored } from './data-schema-6/inventory.ts';
 import type { Server } from './data-schema-6/inventory.ts';
 import { inventory as inventoryOfSchema9, sessionsIn } from './data-schema-9/inventory.ts';
@@ -15,6 +18,7 @@ type Kind = 'sqlite' | 'postgres';
 
 interface Release {
   readonly version: string;
+  readonly folder: string;
   /** The version of its SQLite schema. */
   readonly schema: number;
   readonly tables: readonly string[];
@@ -40,18 +44,21 @@ const tables = [
   'roster',
 ];
 
-const second: Release = { version: '0.2.0', schema: 6, tables, inventory: inventoryOfSchema6 };
+const second: Release = { version: '0.2.0', folder: 'data-schema-6', schema: 6, tables, inventory: inventoryOfSchema6 };
 const third: Release = {
   version: '0.3.0',
+  folder: 'data-schema-9',
   schema: 9,
   tables: [...tables, 'note'],
   inventory: inventoryOfSchema9,
   // Saved sessions and rooms expire after ten minutes.
   startsAt: (folder) => sessionsIn(folder).stoppedAt + 1_000,
 };
+const fourth: Release = { ...third, version: '741f7705', folder: 'data-741f7705', inventory: inventoryOf741f7705 };
+const releases = [second, third, fourth];
 
-const pathOf = ({ schema }: Release, ...names: readonly string[]): string =>
-  join(import.meta.dirname, `data-schema-${schema}`, ...names);
+const pathOf = ({ folder }: Release, ...names: readonly string[]): string =>
+  join(import.meta.dirname, folder, ...names);
 
 function emptyFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'waystate-released-'));
@@ -85,29 +92,43 @@ async function expectWhole(release: Release, kind: Kind, data: string, store?: s
   expect(JSON.parse(JSON.stringify(found))).toMatchObject(expected);
 }
 
-test.each([second, third])('data: the directory of $version has something in every table', (release) => {
+async function expectSnapshot(kind: Kind, store?: string): Promise<void> {
+  const expected = JSON.parse(readFileSync(pathOf(fourth, kind, 'directory.json'), 'utf8')) as object;
+  expect(await contactsOfStaff(createServer, copyOf(fourth, kind), store)).toMatchObject(expected);
+}
+
+test.each(releases)('data: the directory of $version has something in every table', (release) => {
   using database = new DatabaseSync(join(copyOf(release, 'sqlite'), 'waystate.db'));
   expect(database.prepare('PRAGMA user_version').get()?.['user_version']).toBe(release.schema);
   const isEmpty = (table: string): boolean => database.prepare(`SELECT 1 FROM ${table}`).get() === undefined;
   expect(release.tables.filter(isEmpty)).toEqual([]);
 });
 
-test.each([second, third])('data: all that is in the directory of $version is there', (release) =>
+test.each(releases)('data: all that is in the directory of $version is there', (release) =>
   expectWhole(release, 'sqlite', copyOf(release, 'sqlite')),
 );
 
-test('data: the backup of 0.3.0 is restored, and all of it is there', async () => {
+test('data: the LDAP snapshot of 741f7705 gives its names and groups', () => expectSnapshot('sqlite'));
+
+test.each([third, fourth])('data: the backup of $version is restored, and all of it is there', async (release) => {
   const [main, data] = [join(import.meta.dirname, '../../src/cli/main.ts'), emptyFolder()];
-  const backup = copyOf(third, 'sqlite', 'backup');
+  const backup = copyOf(release, 'sqlite', 'backup');
   execFileSync(process.execPath, [main, 'store', 'restore', backup, '--data', data, '--quiet']);
-  await expectWhole(third, 'sqlite', data);
+  await expectWhole(release, 'sqlite', data);
 });
 
 withPostgres('data: the PostgreSQL dump', (cluster) => {
-  test.each([second, third])('of $version has something in every table, and all of it is there', async (release) => {
-    const name = `released_${release.schema}`;
+  async function restored(release: Release, name: string): Promise<string> {
     const url = await cluster.database(name);
     await cluster.tool('psql', '--set=ON_ERROR_STOP=1', `--file=${pathOf(release, 'postgres/dump.sql')}`, name);
+    return url;
+  }
+
+  test('of 741f7705 has the LDAP snapshot', async () => expectSnapshot('postgres', await restored(fourth, 'ldap')));
+
+  test.each(releases)('of $version has something in every table, and all of it is there', async (release) => {
+    const name = release.folder.replaceAll('-', '_');
+    const url = await restored(release, name);
     for (const table of release.tables)
       expect(await cluster.sql(`SELECT 1 FROM ${table}`, name), table).not.toEqual([]);
     await expectWhole(release, 'postgres', copyOf(release, 'postgres'), url);

@@ -83,6 +83,9 @@ export async function fill({ address }: Server, preferences?: string): Promise<v
 export interface Making {
   /** Where it is kept: `sqlite` or `postgres`. */
   readonly folder: string;
+  /** The data directory, and the URL of the database if the store is not in it. */
+  readonly data: string;
+  readonly store: string | undefined;
   /** Runs a command of the release on the store. */
   readonly run: (...args: readonly string[]) => void;
   /** Runs the server of the release on the store, and stops it in order. */
@@ -114,7 +117,8 @@ async function make(main: string, { release, write, inventory }: Recipe, databas
     if (server.complaints.length > 0) throw new Error(server.complaints.join('\n'));
     return result;
   }
-  await write({ folder, withServer, run: (...args) => void execFileSync(process.execPath, [main, ...args, ...where]) });
+  const run: Making['run'] = (...args) => void execFileSync(process.execPath, [main, ...args, ...where]);
+  await write({ folder, data, store, withServer, run });
   // A backup leaves an empty write-ahead log behind.
   cpSync(data, join(folder, 'data'), { recursive: true, filter: (file) => !/-(wal|shm)$/.test(file) });
   if (database !== undefined) writeFileSync(join(folder, 'dump.sql'), await database.tool('pg_dump', 'waystate'));

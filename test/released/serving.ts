@@ -7,6 +7,8 @@ export interface Serving {
   readonly addresses: Readonly<Record<string, string>>;
   /** What it has logged as going wrong; what it warns of may be new. */
   readonly complaints: readonly string[];
+  /** The standard output so far. */
+  readonly output: () => string;
   /** Lets it say goodbye, and waits for its end. */
   stop(): Promise<number | null>;
 }
@@ -23,7 +25,7 @@ export async function serve(
     if (!['debug', 'info', 'warn'].includes(facts['level'] ?? '')) complaints.push(JSON.stringify(facts));
   };
   const server = spawnServer(options, { program: main, cwd, onLog });
-  return { addresses: await server.addresses, complaints, stop: () => server.stop() };
+  return { addresses: await server.addresses, complaints, output: server.output, stop: () => server.stop() };
 }
 
 /** Starts a server of `localhost` on a data directory.
