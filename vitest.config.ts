@@ -109,7 +109,7 @@ export default defineConfig(({ mode }) => {
     expect: { poll: { timeout: 25_000 } },
     pool: 'forks' as const,
     execArgv: isFull ? compilerFlags : [...compilerFlags, ...heapFlags],
-    setupFiles: ['test/compile-cache.ts'],
+    setupFiles: ['test/setup.ts'],
     // Without the cache each process and thread that a test starts strips the same sources of their types again.
     env: {
       WAYSTATE_TESTS: isFull ? 'full' : 'short',

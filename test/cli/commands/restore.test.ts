@@ -15,13 +15,14 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { expect, test, vi } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { Progress } from '../../../src/cli/terminal/progress.ts';
 import { backUp } from '../../../src/cli/commands/backup.ts';
 import { restore } from '../../../src/cli/commands/restore.ts';
 import { loadConfig } from '../../../src/config/config.ts';
 import { own } from '../../../src/stores/sqlite/owner.ts';
 import { openDatabase } from '../../../src/stores/sqlite/sqlite-database.ts';
+import { temporaryDirectory } from '../../stores/fixtures.ts';
 import { site } from '../site.ts';
 
 /** After so many more changes of a directory, all of them fail, as if the process had died. A folder `shared` stands
@@ -63,17 +64,26 @@ function marksIn(data: string): readonly unknown[] {
 const all = (mark: string) => Array(5).fill(mark);
 const replacedIn = (data: string) => readdirSync(data).filter((name) => name.startsWith('replaced-'));
 
-async function prepared() {
+/** Each test gets a copy of this backup, because making one starts several threads. */
+let goodBackup: string;
+beforeAll(async () => {
+  const folder = temporaryDirectory();
+  goodBackup = join(folder, 'backup');
+  fill(join(folder, 'former'), 'new', 1);
+  expect(await backUp(configOf(join(folder, 'former')), goodBackup)).toMatchObject({ exitCode: 0 });
+  return () => rmSync(folder, { recursive: true });
+});
+
+function prepared() {
   const { folder, data } = site();
   const backup = join(folder, 'backup');
-  fill(join(folder, 'former'), 'new', 1);
-  expect(await backUp(configOf(join(folder, 'former')), backup)).toMatchObject({ exitCode: 0 });
+  cpSync(goodBackup, backup, { recursive: true });
   fill(data, 'old', 2);
   return { folder, data, backup };
 }
 
 test('restore: wherever it stops, the next owner finds all of the old data or all of the new', async () => {
-  const { folder, data: original, backup } = await prepared();
+  const { folder, data: original, backup } = prepared();
   const found = new Set();
   for (let changes = 0, isDone = false; !isDone; changes += 1) {
     const data = join(folder, `data-${changes}`);
@@ -109,7 +119,7 @@ test.each<[string, (backup: string) => void]>([
   ['a newer release', (backup) => sql(backup, 'PRAGMA user_version = 999')],
   ['is not a store of Waystate', (backup) => sql(backup, 'PRAGMA application_id = 1')],
 ])('restore: says "%s", and changes nothing', async (words, damage) => {
-  const { data, backup } = await prepared();
+  const { data, backup } = prepared();
   damage(backup);
   for (const dryRun of [true, false]) {
     const { exitCode, complaint } = await restore(configOf(data), backup, { dryRun });
@@ -120,7 +130,7 @@ test.each<[string, (backup: string) => void]>([
 });
 
 test('restore: is refused while a program has the store open without its lock, but a dry run is not', async () => {
-  const { data, backup } = await prepared();
+  const { data, backup } = prepared();
   using embedded = openDatabase({ directory: data });
   embedded.exec('SELECT * FROM room');
   expect((await restore(configOf(data), backup, {})).complaint).toContain('Another program has');
@@ -130,7 +140,7 @@ test('restore: is refused while a program has the store open without its lock, b
 });
 
 test('restore: replaces a damaged store, and leaves a linked folder of files and foreign files in place', async () => {
-  const { folder, data, backup } = await prepared();
+  const { folder, data, backup } = prepared();
   renameSync(join(data, 'files'), join(folder, 'shared'));
   symlinkSync(join(folder, 'shared'), join(data, 'files'));
   for (const name of ['waystate.db', 'notes.txt']) writeFileSync(join(data, name), 'text');
@@ -140,7 +150,7 @@ test('restore: replaces a damaged store, and leaves a linked folder of files and
 });
 
 test('restore: can be undone when the files are on another file system', async () => {
-  const { folder, data, backup } = await prepared();
+  const { folder, data, backup } = prepared();
   renameSync(join(data, 'files'), join(folder, 'shared'));
   symlinkSync(join(folder, 'shared'), join(data, 'files'));
   expect((await restore(configOf(data), backup, {})).output).toContain(`and ${join(data, 'files/replaced-')}`);
@@ -149,7 +159,7 @@ test('restore: can be undone when the files are on another file system', async (
 });
 
 test('backup: overwrites nothing, and leaves nothing behind when the store is damaged or missing', async () => {
-  const { folder, data, backup } = await prepared();
+  const { folder, data, backup } = prepared();
   expect((await backUp(configOf(data), backup)).complaint).toContain('exists already');
   expect(marksIn(backup)).toEqual(all('new'));
   const target = join(folder, 'second');
