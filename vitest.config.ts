@@ -21,13 +21,12 @@ const waiting = [
   'peers/told.long.test.ts',
   'clients/returning.long.test.ts',
   'faults/restarts.long.test.ts',
+  'peers/in-doubt.test.ts',
 ];
 
 /** The files of `npm test` that take longest. Without recorded times, vitest would order them by their size. */
 const longestOfShort = [
   'test/types.test.ts',
-  'peers/in-doubt.test.ts',
-  'stores/sqlite/sqlite.test.ts',
   'properties/theorems.test.ts',
   'properties/web-socket.test.ts',
   'clients/javascript.test.ts',
@@ -45,14 +44,15 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** Files that take over four seconds of processor time each. `npm test` leaves them to the long tests, unless it is
- *  given their names. */
+/** Files that take over three seconds of processor time each, in areas that have shorter tests too. `npm test`
+ *  leaves them to the long tests, unless it is given their names. */
 const slow = [
   'test/cli/commands/account.test.ts',
   'test/clients/devices.test.ts',
   'test/docs/code.test.ts',
   'test/hostile/flood.test.ts',
   'test/inspector/play/against-actors.test.ts',
+  'test/peers/in-doubt.test.ts',
   'test/properties/acts.test.ts',
   'test/properties/campaign.test.ts',
   'test/properties/chat/hub.test.ts',
@@ -61,9 +61,12 @@ const slow = [
   'test/properties/counterexample.test.ts',
   'test/properties/false-alarms.test.ts',
   'test/properties/federated-schedules.test.ts',
+  'test/properties/models/beliefs.test.ts',
   'test/properties/operators.test.ts',
   'test/properties/prove.test.ts',
   'test/properties/regressions-losses.test.ts',
+  'test/properties/regressions-messages.test.ts',
+  'test/properties/regressions-repetitions.test.ts',
   'test/properties/regressions-sessions.test.ts',
   'test/properties/simulate.test.ts',
   'test/properties/specification-histories.test.ts',
@@ -71,6 +74,7 @@ const slow = [
   'test/properties/wrong-cores.test.ts',
   'test/runtime/kill.test.ts',
   'test/stores/model.test.ts',
+  'test/stores/sqlite/sqlite.test.ts',
   'test/verify/verify.test.ts',
 ];
 
