@@ -198,14 +198,14 @@ async function compare(bench: Bench, recipes: readonly (Recipe | Ensemble)[], fo
 
 /** Profiles Waystate, each scenario in a server of its own, so that nothing else is in its profile but
  *  the log-ins that it needs. */
-async function profile({ chosen, sizes, accounts, folder, pin, terms }: Bench): Promise<void> {
+async function profile({ chosen, sizes, accounts, folder, pin, terms }: Bench, settings: object = {}): Promise<void> {
   const plain = new Contestant(waystate({ memory: false }), folder, pin, terms);
   await plain.register(accounts, sizes);
   for (const { before } of chosen) if (before !== undefined) await prepare(plain, before, sizes);
   await plain.stop();
   for (const scenario of chosen) {
     const profiles = join(folder, 'profiles', scenario.name);
-    const profiled = new Contestant(waystate({ memory: false, profiles }), folder, pin, terms);
+    const profiled = new Contestant(waystate({ memory: false, profiles, settings }), folder, pin, terms);
     say(`profile: ${scenario.name} (${scenario.about})`);
     await profiled.start();
     const since = Number(process.hrtime.bigint() / 1000n);
@@ -217,10 +217,10 @@ async function profile({ chosen, sizes, accounts, folder, pin, terms }: Bench): 
 
 /** Samples the built server while it is measured as in a comparison.
  *  @param root another checkout, to be sampled in place of this one */
-async function divide(bench: Bench, workers: number, root?: string): Promise<void> {
+async function divide(bench: Bench, workers: number, root?: string, more?: object): Promise<void> {
   const { chosen, sizes, accounts, folder, pin, terms } = bench;
   if (!installed('perf')) throw new Error('--perf needs perf (Debian: linux-perf)');
-  const recipe = waystate({ memory: false, flags: perfFlags, settings: { workers }, ...(root && { root }) });
+  const recipe = waystate({ memory: false, flags: perfFlags, settings: { workers, ...more }, ...(root && { root }) });
   const contestant = new Contestant({ ...recipe, cores: workers }, folder, pin, terms);
   await contestant.register(accounts, sizes);
   for (const scenario of chosen) {
@@ -264,8 +264,8 @@ async function main(): Promise<void> {
   };
   const accounts = accountsFor(chosen, sizes);
   const bench: Bench = { chosen, sizes, accounts, runs, isTogether: options.together, folder, pin, terms };
-  if (options.profile) return profile(bench);
-  if (options.perf) return divide(bench, options.workers ?? 1, options.before);
+  if (options.profile) return profile(bench, endpoint?.settings);
+  if (options.perf) return divide(bench, options.workers ?? 1, options.before, endpoint?.settings);
   const forgetful = options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [];
   const results = await compare(bench, recipes, forgetful.flatMap((name) => [name, `${name} with webhooks`]))
     .finally(() => Promise.all(recipes.filter((recipe) => 'dispose' in recipe).map((recipe) => recipe.dispose())));
