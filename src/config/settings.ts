@@ -744,7 +744,7 @@ export interface ServerSettings {
           readonly ('message.sent' | 'session.started' | 'session.ended' | 'room.joined' | 'room.left')[] | undefined;
         /** Whether the event of a message has its text. Default: `false`. */
         readonly text?: boolean | undefined;
-        /** The most events in one request. Default: `100`. */
+        /** The most events in one request. Default: `250`. */
         readonly batchSize?: number | undefined;
         /** The most first attempts at a time. Retries run beside them. Default: `4`. */
         readonly concurrency?: number | undefined;

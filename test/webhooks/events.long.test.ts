@@ -1,11 +1,14 @@
 /** Which events a server makes, as its endpoint and the listeners of `createServer` get them. @module */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { replay } from '../../src/cli/commands/replay.ts';
 import { chatEventTypes } from '../../src/core/chat-event.ts';
 import { memoryStore, type ChatEvent, type EmbeddedServerOptions, type Store } from '../../src/index.ts';
+import { sqliteTables } from '../../src/stores/sqlite/sqlite-tables.ts';
+import { copyTables } from '../../src/stores/tables.ts';
 import { chat, drain, embedded, joining, ports, temporaryFolder, until } from '../embedded/embedded.ts';
+import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
 import { freePorts } from '../network/free-port.ts';
 import { eventually, Receiver } from './receiver.ts';
 
@@ -141,6 +144,36 @@ test('chat goes on while the endpoint never answers, and health and metrics show
   await until(juliet, 'word-19');
   await eventually(() => server.metrics()).toContain('waystate_webhook_backlog_events 22\n');
   expect((await server.admin.server.health()).webhooks).toMatchObject({ backlog: 22, limit: 1_000_000 });
+});
+
+test('a copy of the store, as a restored backup is one, has the backlog under the same ids', async () => {
+  const [data, copy] = [temporaryFolder(), temporaryFolder()];
+  const { server, online, receiver, heard } = await hooked({ data });
+  receiver.misbehave = (response) => response.writeHead(503, { 'retry-after': '300' }).end();
+  await online('juliet');
+  await eventually(async () => (await server.admin.server.health()).webhooks?.failedRequests).toBe(1);
+  await server.accounts.remove('juliet');
+  await server.stop();
+  const [from, to] = [sqliteTables(data), sqliteTables(copy)];
+  await copyTables(from, to);
+  await Promise.all([from.close(), to.close()]);
+  const next = await hooked({ data: copy });
+  expect(heard).toHaveLength(2);
+  await eventually(() => next.receiver.events).toEqual(heard);
+});
+
+describe.runIf(isInstalled)('in Chromium', () => {
+  const browser = browsing();
+
+  test('the console shows the backlog and the last failure', async () => {
+    const { server, online, receiver } = await hooked({ console: { port: 0 } });
+    receiver.misbehave = (response) => response.writeHead(500).end();
+    await online('juliet');
+    await eventually(async () => (await server.admin.server.health()).webhooks?.lastFailure).toBe('HTTP 500');
+    const page = await browser.open(server.console ?? '');
+    await eventually(() => page.textContent('main')).toMatch(/Backlog1 of 1,000,000.*Failed requests\d+HTTP 500/);
+    await page.close();
+  });
 });
 
 test('a trace has no text of events, and replays', async () => {

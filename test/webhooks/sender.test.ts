@@ -69,7 +69,7 @@ test('events share requests of bounded size, and leave the store once they are a
   scene.add(2_100);
   scene.add(4, '€'.repeat(12_000));
   await pass(1);
-  expect(scene.requests.map(({ events }) => events.length)).toEqual([...Array(21).fill(100), 2, 2]);
+  expect(scene.requests.map(({ events }) => events.length)).toEqual([...Array(8).fill(250), 102, 2]);
   expect([scene.accepted, await scene.store.perform({ op: 'batch.list' })]).toEqual([range(0, 2_104), []]);
 });
 

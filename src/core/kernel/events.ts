@@ -6,6 +6,7 @@ import type { CoreConfig } from '../config.ts';
 import { stampOf } from '../stanzas/time.ts';
 import type { ArchiveEntry } from '../store/archive-operations.ts';
 import type { StoreRequest } from '../store/store.ts';
+import { flat } from '../xml/detached.ts';
 import type { Notes } from './notes.ts';
 import type { Observer } from './observer.ts';
 import type { TaskRunner } from './task-runner.ts';
@@ -16,6 +17,10 @@ interface Host extends Pick<TaskRunner, 'ask'> {
   readonly notes: Notes | undefined;
   readonly onEvent: Observer['onEvent'];
 }
+
+/** An event whose message waits for the archive. Without observers only its JSON is kept, because the garbage collector
+ *  copies all that waits. */
+export type PendingEvent = ChatEvent<'message.sent'> | string;
 
 /** The name of the note for an end event. No address has a line feed, so no other note of its debtor has this name. */
 export const endNoteName = ({ session }: SessionEventData): string => `end\n${session}`;
@@ -50,18 +55,22 @@ export class Events {
     return { id: idPrefix + (this.#count += 1), type, timestamp, data };
   }
 
-  /** The entry with the event of its message, so that one transaction keeps both or neither. */
-  attach(entry: ArchiveEntry, event: ChatEvent | undefined): ArchiveEntry {
-    return event !== undefined && this.#isStored(event.type) ? { ...entry, eventJson: this.#jsonOf(event) } : entry;
+  /** Adds the event of its message to a new entry, so that one transaction keeps both or neither. */
+  attach(entry: ArchiveEntry, event: ChatEvent<'message.sent'> | undefined): PendingEvent | undefined {
+    if (event === undefined || !this.#isStored(event.type)) return event;
+    const eventJson = flat(this.#jsonOf(event));
+    Object.assign(entry, { eventJson });
+    return this.#host.onEvent === undefined ? eventJson : event;
   }
 
   /** Tells observers of an attached event, once its entry is archived. */
-  reportArchived(event: ChatEvent<'message.sent'>, archiveId: () => string): void {
-    this.#host.onEvent?.({ ...event, data: { ...event.data, archiveId: archiveId() } });
+  reportArchived(event: PendingEvent, archiveId: () => string): void {
+    if (typeof event !== 'string') this.#host.onEvent?.({ ...event, data: { ...event.data, archiveId: archiveId() } });
   }
 
   /** Reports an event that no archive entry has. Nobody waits for the store, whose failure is in the log. */
-  report(owner: BareJid, event: ChatEvent): void {
+  report(owner: BareJid, given: ChatEvent | PendingEvent): void {
+    const event = typeof given === 'string' ? (JSON.parse(given) as ChatEvent) : given;
     if (this.#isStored(event.type)) {
       const request = { op: 'event.append', owner, at: this.#host.at, json: this.#jsonOf(event) };
       this.#host.ask(request as unknown as StoreRequest, ignore, ignore);

@@ -21,7 +21,7 @@ import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
 import { hasBeenStored } from './deliver.ts';
 import { admit, advanceEntry, noteRefused, sharedOf } from './entries.ts';
-import { accountEvent, reportOutcome, reportUnarchived, reportUnlessRefused } from './events.ts';
+import { attachEvent, reportOutcome, reportUnarchived, reportUnlessRefused } from './events.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
@@ -153,11 +153,10 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   if (isStoring && entry !== undefined) advanceEntry(kernel, entry, { type: 'store.asked' });
   const { kept } = kernel.inboxes;
   const last = (theirs ?? own) as ArchiveEntry;
-  const event = theirs !== undefined || !isOfDomain(kernel, to) ? accountEvent(kernel, message, to) : undefined;
+  const event = attachEvent(kernel, message, to, last);
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
-    const withEvent = kernel.events.attach(last, event);
-    const entries = own && theirs ? [own, withEvent] : [withEvent];
+    const entries = own && theirs ? [own, theirs] : [last];
     outcomes = yield* ask({ op: 'archive.append', entries });
   } catch (failure) {
     // On a full disk people go on talking; what can't wait for somebody either is answered with an error then.

@@ -6,20 +6,22 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idsOf } from '../archive/marked.ts';
 import type { ChatEvent, MessageEventData } from '../chat-event.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
+import type { PendingEvent } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements, messageTypeOf, ownChildren } from '../stanzas/stanza.ts';
-import type { ArchiveOutcome } from '../store/archive-operations.ts';
+import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
 import type { Task } from '../store/task.ts';
 import { isPassing, isReceipt, isText } from './content.ts';
 
 type MessageEvent = ChatEvent<'message.sent'>;
 
+const isTextElement = (child: Element | string): boolean => typeof child !== 'string' && isText(child);
+
 /** Whether a message has an event. Errors, chat states, receipts and markers have none. */
 export function hasEvent({ events }: Kernel, message: Element): boolean {
   if (!events.wants('message.sent') || message.attrs.type === 'error') return false;
-  const children = childElements(message);
-  return children.some(isText) || !(isPassing(message) || children.some(isReceipt));
+  return message.children.some(isTextElement) || !(isPassing(message) || childElements(message).some(isReceipt));
 }
 
 /** The event of a message that has one. */
@@ -29,19 +31,21 @@ export function messageEvent(
   { from, to, nick, absent }: Pick<MessageEventData, 'from' | 'to' | 'nick' | 'absent'>,
 ): MessageEvent {
   const { id } = message.attrs;
-  const hasText = childElements(message).some(isText);
+  const hasText = message.children.some(isTextElement);
   const body = ownChildren(message, 'body')[0]?.getText();
   return events.create('message.sent', { from, to, type: messageTypeOf(message), id, nick, absent, hasText, body });
 }
 
 /** The event of a message from or for an account; undefined if it has none, or another part of the server makes it. */
-export function accountEvent(kernel: Kernel, message: Element, to: Jid): MessageEvent | undefined {
+function accountEvent(kernel: Kernel, message: Element, to: Jid): MessageEvent | undefined {
   if (!hasEvent(kernel, message)) return undefined;
   const isHere = isLocal(kernel, to);
   // A room reports what is said in it once, and not for each copy.
   const isOfRoom = message.attrs.type === 'groupchat' && (isHere || to.domain === kernel.config.rooms?.domain);
   if (isOfRoom || (!isHere && isOfDomain(kernel, to))) return undefined;
-  const [from = ''] = (message.attrs.from ?? '').split('/', 1);
+  const { from: sender = '' } = message.attrs;
+  const slash = sender.indexOf('/');
+  const from = slash < 0 ? sender : sender.slice(0, slash);
   const absent = isHere && !isConnected(kernel, to) ? [to.bare] : [];
   return messageEvent(kernel, message, { from, to: to.bare, absent });
 }
@@ -53,9 +57,15 @@ function isConnected({ accounts }: Kernel, to: Jid): boolean {
   return false;
 }
 
+/** Adds a message's event to its last entry, unless that is the sender's and the recipient's may yet follow. */
+export function attachEvent(kernel: Kernel, message: Element, to: Jid, entry: ArchiveEntry): PendingEvent | undefined {
+  if (entry.owner !== to.bare && isOfDomain(kernel, to)) return undefined;
+  return kernel.events.attach(entry, accountEvent(kernel, message, to));
+}
+
 /** Tells observers of an event that the store has taken with its entry.
  *  @returns false if the message may go on without the archive, so that the event is still owed */
-export function reportOutcome(kernel: Kernel, event: MessageEvent, owner: BareJid, outcome?: ArchiveOutcome): boolean {
+export function reportOutcome(kernel: Kernel, event: PendingEvent, owner: BareJid, outcome?: ArchiveOutcome): boolean {
   // A guarded message is accepted anew, with another event.
   if (typeof outcome !== 'object') return outcome === 'guarded';
   if (outcome.id !== 0) kernel.events.reportArchived(event, () => idsOf(kernel, owner).idOf(outcome.id));
@@ -63,7 +73,7 @@ export function reportOutcome(kernel: Kernel, event: MessageEvent, owner: BareJi
 }
 
 /** Reports a message that no archive has, unless it was bounced or dropped. */
-export function reportUnlessRefused(kernel: Kernel, message: Element, to: Jid, event: MessageEvent): undefined {
+export function reportUnlessRefused(kernel: Kernel, message: Element, to: Jid, event: PendingEvent): undefined {
   if (!kernel.refused.has(message)) kernel.events.report(to.bare, event);
 }
 

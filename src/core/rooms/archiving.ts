@@ -1,7 +1,6 @@
 /** Holds a room's messages until they are archived, and sends them in order. Spec: XEP-0313 §6.1.2, XEP-0359 §3. Not
  *  here: what is archived and who reads it (archive.ts), what comes for a room meanwhile (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ChatEvent } from '../chat-event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { roomMessageEvent } from './events.ts';
 import { entryOf } from './use-cases/archive.ts';
@@ -44,18 +43,20 @@ export class Archiving {
   send(room: Room, sent: readonly Sent[], at: number): void {
     const now: Sent[] = [];
     for (const each of sent) {
-      const event = roomMessageEvent(this.#kernel, room, each);
-      if (event !== undefined && each.archive === undefined) this.#kernel.events.report(room.jid.bare, event);
+      const event = each.archive === undefined ? roomMessageEvent(this.#kernel, room, each) : undefined;
+      if (event !== undefined) this.#kernel.events.report(room.jid.bare, event);
       if (each.archive === undefined) (this.#pending.get(room.jid.bare) ?? now).push(each);
-      else this.#archive(room, each, at, event);
+      else this.#archive(room, each, at);
     }
     this.#service.send(now);
   }
 
   /** The store answers in the order in which it was asked, so messages keep theirs (RFC 6120 §10.1). */
-  #archive(room: Room, message: Sent, at: number, event: ChatEvent<'message.sent'> | undefined): void {
+  #archive(room: Room, message: Sent, at: number): void {
     const { bare } = room.jid;
     const { events } = this.#kernel;
+    const entry = entryOf(room, message, at);
+    const event = events.attach(entry, roomMessageEvent(this.#kernel, room, message));
     const behind: Sent[] = [];
     this.#pending.set(bare, behind);
     const archived = (id?: string): void => {
@@ -72,7 +73,6 @@ export class Archiving {
       }
       this.#awaiting.get(behind)?.forEach((done) => done());
     };
-    const entry = events.attach(entryOf(room, message, at), event);
     this.#kernel.ask(
       { op: 'archive.append', entries: [entry] },
       ([outcome]) => archived(typeof outcome === 'object' ? room.archiveIds.idOf(outcome.id) : undefined),

@@ -30,6 +30,13 @@ export function groupsOf(events: readonly StoredEvent[], batchSize: number): Sto
   return groups;
 }
 
+/** The number of the row in which the last group begins. Rows are removed whole, so it is Infinity if that would leave
+ *  more than a batch. */
+export function firstRowToLeave(events: readonly StoredEvent[], batchSize: number): number {
+  const first = groupsOf(events, batchSize).at(-1)?.[0]?.number ?? Infinity;
+  return events.filter(({ number }) => number >= first).length <= batchSize ? first : Infinity;
+}
+
 /** Gives the function that makes a batch of a group.
  *  @param secret the core's, from which the ids of archived messages are made */
 export function batchMaker(secret: string): (group: readonly StoredEvent[]) => EventBatch {
@@ -41,7 +48,7 @@ export function batchMaker(secret: string): (group: readonly StoredEvent[]) => E
   };
   // The core writes an event before the store numbers its message. `data` is the last member, so no parsing is needed.
   const completed = ({ json, owner, archived }: StoredEvent): string =>
-    archived === null ? json : `${json.slice(0, -2)},"archiveId":"${idsOf(owner).idOf(archived)}"}}`;
+    archived === 0 ? json : `${json.slice(0, -2)},"archiveId":"${idsOf(owner).idOf(archived)}"}}`;
   return (group) => batchOf(group[0]?.at ?? 0, group.map(completed));
 }
 

@@ -31,7 +31,7 @@ export function httpEndpoint(address: string, keys: readonly Uint8Array[], timeo
   const isSecure = url.protocol === 'https:';
   const { Agent, request } = isSecure ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
   const agent = new Agent({ keepAlive: true, timeout: idleMs });
-  const attempt = (id: string, body: Buffer, settle: (failure: Failure | undefined) => void): void => {
+  const attempt = (id: string, body: string, settle: (failure: Failure | undefined) => void): void => {
     let kind: Failure['kind'] = 'unreachable';
     let answer: IncomingMessage | undefined;
     let reason: string | undefined;
@@ -55,7 +55,7 @@ export function httpEndpoint(address: string, keys: readonly Uint8Array[], timeo
   };
   return {
     post: (id, body) =>
-      new Promise<Failure | undefined>((settle) => attempt(id, Buffer.from(body), settle)).catch(() => ({
+      new Promise<Failure | undefined>((settle) => attempt(id, body, settle)).catch(() => ({
         kind: 'unreachable',
         reason: 'webhooks.url is malformed',
       })),
@@ -63,13 +63,13 @@ export function httpEndpoint(address: string, keys: readonly Uint8Array[], timeo
   };
 }
 
-function headersOf(keys: readonly Uint8Array[], id: string, body: Buffer): Record<string, string | number> {
+function headersOf(keys: readonly Uint8Array[], id: string, body: string): Record<string, string | number> {
   const timestamp = Math.floor(Date.now() / 1000);
   const sign = (key: Uint8Array): string =>
     `v1,${createHmac('sha256', key).update(`${id}.${timestamp}.`).update(body).digest('base64')}`;
   return {
     'content-type': 'application/json',
-    'content-length': body.length,
+    'content-length': Buffer.byteLength(body),
     'user-agent': `Waystate/${version}`,
     'webhook-id': id,
     'webhook-timestamp': timestamp,

@@ -2,10 +2,11 @@
  *  removed after its last, so a successor repeats it under the same id. A sender lasts as long as its process is the
  *  one that sends. Not here: when a batch is tried (backlog.ts), which process sends (start.ts). @module */
 import type { WebhookSettings } from '../../config/config-webhooks.ts';
-import type { EventBatch, EventStore, StoredEvent } from '../../core/store/event-operations.ts';
+import { eventsOf } from '../../core/store/event-operations.ts';
+import type { EventBatch, EventPage, EventStore, StoredEvent } from '../../core/store/event-operations.ts';
 import type { Log } from '../../runtime/log.ts';
 import { Backlog, type Waiting } from './backlog.ts';
-import { batchMaker, groupsOf, halvesOf } from './batches.ts';
+import { batchMaker, firstRowToLeave, groupsOf, halvesOf } from './batches.ts';
 import type { Endpoint, Failure } from './endpoint.ts';
 import type { WebhookStatus } from './status.ts';
 
@@ -20,8 +21,8 @@ export interface SenderParts {
   readonly isLeader: () => boolean;
 }
 
-/** What one step reads. It is more than any batch holds, and takes the store a few milliseconds. */
-const page = { limit: 2_000, maxLength: 1_000_000 };
+/** The characters that one step reads, which takes the store a few milliseconds. */
+const pageLength = 1_000_000;
 /** After so many failures one of a batch's events may be the cause, and the batch is halved. */
 const splitAfter: Readonly<Record<Failure['kind'], number>> = { refused: 3, unavailable: 6, unreachable: Infinity };
 /** A batch that has grown old while the server was stopped still gets so many attempts. */
@@ -93,31 +94,41 @@ export class Sender {
   }
 
   async #collect(): Promise<boolean> {
-    const { store, settings } = this.#parts;
+    const { store } = this.#parts;
     if (performance.now() - this.#listedAt >= listMs) {
       const stored = await store.perform({ op: 'batch.list' });
       for (const batch of stored) if (!this.#finished.has(batch.id)) this.#backlog.add(batch);
       this.#listedAt = performance.now();
     }
-    const events = await store.perform({ op: 'event.read', ...page });
+    const read = await store.perform({ op: 'event.read', maxLength: pageLength });
     if (!this.#isActive) return false;
-    const hasMore =
-      events.length === page.limit || events.reduce((sum, { json }) => sum + json.length, 0) >= page.maxLength;
-    const groups = groupsOf(events, Math.min(settings.batchSize, settings.backlogLimit));
-    // While the endpoint is busy the last group goes on filling, so a slower endpoint gets larger batches.
-    const rest = hasMore || this.#backlog.isReady(performance.now()) ? [] : (groups.pop() ?? []);
-    const batches = groups.map(this.#makeBatch);
-    await this.#replace(groups.flat(), batches);
+    const { numbers, batches, rest } = this.#cut(read);
+    await this.#replace(numbers, batches);
     for (const batch of batches) this.#backlog.add(batch);
     this.#unbatched = rest;
-    return hasMore;
+    return read.more;
+  }
+
+  /** While the endpoint is busy the last group goes on filling, so a slower endpoint gets larger batches. */
+  #cut(read: EventPage): { numbers: number[]; batches: EventBatch[]; rest: StoredEvent[] } {
+    const { batchSize, backlogLimit } = this.#parts.settings;
+    const size = Math.min(batchSize, backlogLimit);
+    const events = eventsOf(read.rows);
+    const isBusy = !read.more && !this.#backlog.isReady(performance.now());
+    const firstLeft = isBusy ? firstRowToLeave(events, size) : Infinity;
+    const isTaken = ({ number }: { readonly number: number }): boolean => number < firstLeft;
+    return {
+      numbers: read.rows.filter(isTaken).map(({ number }) => number),
+      batches: groupsOf(events.filter(isTaken), size).map(this.#makeBatch),
+      rest: events.filter((event) => !isTaken(event)),
+    };
   }
 
   /** Stores new batches in the place of their events. The removal of finished batches shares that commit. */
-  async #replace(events: readonly StoredEvent[], by: readonly EventBatch[]): Promise<void> {
+  async #replace(events: readonly number[], by: readonly EventBatch[]): Promise<void> {
     const batches = [...this.#finished];
     if (batches.length + by.length === 0) return;
-    await this.#parts.store.perform({ op: 'batch.replace', events: events.map(({ number }) => number), batches, by });
+    await this.#parts.store.perform({ op: 'batch.replace', events, batches, by });
     for (const id of batches) this.#finished.delete(id);
   }
 

@@ -1,15 +1,15 @@
 /** The outbox for webhooks, in memory. Not here: what it means (src/core/store/event-operations.ts). @module */
-import type { EventBatch, StoredEvent } from '../../core/store/event-operations.ts';
+import { eventLine, type EventBatch, type EventRow } from '../../core/store/event-operations.ts';
 import { eventPageOf, type EventOutbox } from '../events.ts';
 
 /** @internal */
 export function memoryOutbox(): EventOutbox {
-  const events = new Map<number, StoredEvent>();
+  const events = new Map<number, EventRow>();
   const batches = new Map<string, EventBatch>();
   let number = 0;
   const append: EventOutbox['append'] = (owner, at, json, archived) => {
     number += 1;
-    events.set(number, { number, owner, at, archived, json });
+    events.set(number, { number, at, lines: eventLine(owner, archived, json) });
   };
   return {
     append,
@@ -18,8 +18,8 @@ export function memoryOutbox(): EventOutbox {
       return count + removeOlder(batches, before, limit - count);
     },
     operations: {
-      'event.append': ({ owner, at, json }) => (append(owner, at, json, null), null),
-      'event.read': (page) => eventPageOf(events.values(), page),
+      'event.append': ({ owner, at, json }) => (append(owner, at, json, 0), null),
+      'event.read': ({ maxLength }) => eventPageOf(events.values(), maxLength),
       'batch.replace'(change) {
         for (const each of change.events) events.delete(each);
         for (const id of change.batches) batches.delete(id);

@@ -3,6 +3,7 @@
 import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
 import { firstAt, partsOf, timeOfSql, toleranceMs } from '../archive.ts';
 import { drawNumbers, held, lastNumber } from './archive.ts';
+import { eventLineSql } from './events.ts';
 import { define } from './procedure.ts';
 import type { Use } from './procedure.ts';
 
@@ -122,9 +123,10 @@ export const appendFunction = (use: Use): string =>
         AS entry (value, id, owner, peer, xml)
       WHERE id IS NOT NULL;
       IF _has_events THEN
-        INSERT INTO event (owner, at, archived, body) SELECT value->>0, (value->6)::bigint, id, value->>8
+        INSERT INTO event (at, lines)
+        SELECT min((value->6)::bigint), string_agg(${eventLineSql('value->>0', 'id', 'value->>8')}, '')
         FROM ROWS FROM (jsonb_array_elements(_rows), unnest(_ids)) AS entry (value, id)
-        WHERE id IS NOT NULL AND jsonb_array_length(value) > 8;
+        WHERE id IS NOT NULL AND jsonb_array_length(value) > 8 HAVING count(*) > 0;
       END IF;
       RETURN to_jsonb(_ids);
     END`,

@@ -4,6 +4,7 @@ import type { ArchivedMessage } from '../../core/store/archive-operations.ts';
 import { firstAt, messageTimeSql, numbersIn, partsOf, periodOf, rangeOf, timeOfSql, toleranceMs } from '../archive.ts';
 import { fitting } from '../operations.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
+import { eventLineSql } from './events.ts';
 import { lockKeys } from './ownership.ts';
 import { define, found, pagingBy, texts } from './procedure.ts';
 import type { ProceduresOf, Use } from './procedure.ts';
@@ -131,7 +132,7 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml', r->>'formerId',
         CASE WHEN ${timeOfSql('_id')} - (r->'at')::bigint > ${toleranceMs} THEN (r->'at')::bigint END);
       IF r ? 'eventJson' THEN
-        INSERT INTO event (owner, at, archived, body) VALUES (_jid, (r->'at')::bigint, _id, r->>'eventJson');
+        INSERT INTO event (at, lines) VALUES ((r->'at')::bigint, ${eventLineSql('_jid', '_id', "r->>'eventJson'")});
       END IF;
       RETURN jsonb_strip_nulls(jsonb_build_object('id', _id, 'waits', _queued = 'stored'));
     END`,

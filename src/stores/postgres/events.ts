@@ -1,10 +1,12 @@
 /** The outbox for webhooks, in PL/pgSQL. Not here: what it means (src/core/store/event-operations.ts), the events that
  *  come with archive entries (archive.ts, appends.ts). @module */
-import type { BareJid } from '../../../machines/vocabulary.ts';
 import { all, define, one, texts } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 
-type EventRow = readonly [number: number, owner: BareJid, at: number, archived: number | null, json: string];
+/** `eventLine` in SQL.
+ *  @internal */
+export const eventLineSql = (owner: string, archived: string, json: string): string =>
+  `concat(${owner}, chr(9), ${archived}, chr(9), ${json}, chr(10))`;
 
 /** @internal */
 export const eventFunctions: readonly string[] = [
@@ -28,24 +30,21 @@ export const eventProcedures: ProceduresOf<'event' | 'batch'> = {
   'event.append': {
     sql: `
       BEGIN
-        INSERT INTO event (owner, at, body) VALUES (r->>'owner', (r->'at')::bigint, r->>'json');
+        INSERT INTO event (at, lines) VALUES ((r->'at')::bigint, ${eventLineSql("r->>'owner'", '0', "r->>'json'")});
         RETURN NULL;
       END`,
   },
   'event.read': {
     sql: `
-      DECLARE
-        _row event; _page jsonb[] := '{}'; _left bigint := (r->'maxLength')::bigint;
+      DECLARE _row event; _rows jsonb[] := '{}'; _left bigint := (r->'maxLength')::bigint;
       BEGIN
-        FOR _row IN SELECT * FROM event ORDER BY number LIMIT (r->'limit')::bigint LOOP
-          _page := array_append(_page, jsonb_build_array(_row.number, _row.owner, _row.at, _row.archived, _row.body));
-          _left := _left - length(_row.body);
-          EXIT WHEN _left <= 0;
+        FOR _row IN SELECT * FROM event ORDER BY number LOOP
+          IF _left <= 0 THEN RETURN jsonb_build_object('rows', _rows, 'more', true); END IF;
+          _rows := array_append(_rows, to_jsonb(_row));
+          _left := _left - octet_length(_row.lines);
         END LOOP;
-        RETURN to_jsonb(_page);
+        RETURN jsonb_build_object('rows', _rows, 'more', false);
       END`,
-    reply: (rows: readonly EventRow[]) =>
-      rows.map(([number, owner, at, archived, json]) => ({ number, owner, at, archived, json })),
   },
   'batch.replace': {
     sql: `

@@ -191,10 +191,8 @@ export const migrations: readonly string[] = [
   -- What waits for a webhook (core/store/event-operations.ts). An event outlives its owner and its message.
   CREATE TABLE event (
     number INTEGER PRIMARY KEY,
-    owner TEXT NOT NULL,
     at INTEGER NOT NULL,
-    archived INTEGER,
-    body TEXT NOT NULL
+    lines TEXT NOT NULL
   ) STRICT;
   CREATE TABLE event_batch (
     id TEXT PRIMARY KEY,

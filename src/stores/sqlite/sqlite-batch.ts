@@ -38,6 +38,7 @@ export function batchRunner(database: DatabaseSync, operations: SqliteOperations
       let outcomes: Outcome[];
       try {
         outcomes = batch.map((request) => ({ reply: carryOut(operations, request) }));
+        operations.flush();
       } catch {
         // That is rare; so only then each pays for being undone alone.
         undoAll();
@@ -62,6 +63,7 @@ function attemptOn(database: DatabaseSync, operations: SqliteOperations): (reque
     savepoint.run();
     try {
       const reply = carryOut(operations, request);
+      operations.flush();
       release.run();
       return { reply };
     } catch (error) {

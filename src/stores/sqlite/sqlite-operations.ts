@@ -19,6 +19,8 @@ import { originIn } from './sqlite-origin.ts';
  *  @internal */
 export interface SqliteOperations extends Operations {
   forget(): void;
+  /** Writes the events that have gathered. To be called before a commit, and before a savepoint is released. */
+  flush(): void;
 }
 
 /** Prepares every statement of the store.
@@ -41,7 +43,11 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...nodeOperations(database),
     ...noteOperations(database),
     'origin.read': () => originIn(database),
-    forget: () => known.forget(),
+    flush: () => outbox.flush(),
+    forget() {
+      known.forget();
+      outbox.forget();
+    },
   };
 }
 
