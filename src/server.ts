@@ -9,7 +9,7 @@ export type { ServerAccounts } from './embedded/accounts.ts';
 export type { ServerAdmin } from './embedded/admin-type.ts';
 export type { HistoryMessage, HistoryOptions, HistoryPage, ServerArchive } from './embedded/archive.ts';
 export { BackendError } from './server/operations/backend-error.ts';
-export type { Contact, ServerContacts } from './embedded/contacts.ts';
+export type { Contact, ServerContacts } from './server/control/contacts.ts';
 export type { ServerEvents } from './embedded/events.ts';
 export type { Message, MessageContent, MessageFilter, OutgoingMessage, SentMessage } from './embedded/messages.ts';
 export type { RoomSettings } from './server/control/room-settings.ts';

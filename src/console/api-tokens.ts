@@ -9,6 +9,7 @@ import type { ItemRecord } from '../core/store/node-operations.ts';
 import { ServerList } from '../core/store/server-list.ts';
 import type { Store } from '../core/store/store.ts';
 import { serialize } from '../core/xml/writer.ts';
+import { scopesOf, type Scope } from './scopes.ts';
 
 export const maxTokens = 200;
 
@@ -18,6 +19,7 @@ export interface ApiToken {
   readonly id: string;
   readonly digest: string;
   readonly name: string;
+  readonly scopes?: readonly Scope[] | undefined;
   /** Who has made it, as the log names callers, and when, in milliseconds since the epoch. */
   readonly by: string;
   readonly at: number;
@@ -49,16 +51,20 @@ export class ApiTokens {
   }
 
   /** Makes a token. Its prefix lets scanners recognize one that has leaked. */
-  async create({ name, by, grant }: Pick<ApiToken, 'name' | 'by' | 'grant'>): Promise<{ id: string; token: string }> {
+  async create(given: Omit<ApiToken, 'id' | 'digest' | 'at'>): Promise<{ id: string; token: string }> {
     const token = `waystate_${randomBytes(32).toString('base64url')}`;
     const { id, digest } = hashesOf(token);
-    await this.write({ id, digest, name, by, at: Date.now(), grant });
+    await this.write({ ...given, id, digest, at: Date.now() });
     return { id, token };
   }
 
   /** Stores a token, or replaces the one with its id. */
-  async write({ id, digest, name, by, at, grant }: ApiToken): Promise<void> {
-    const xml = serialize(new Element('token', { xmlns: node, digest, name, by, ...grant }));
+  async write({ id, digest, name, by, at, grant, scopes }: ApiToken): Promise<void> {
+    // A node of an earlier release takes every token for an administrator's, so it must not recognize another.
+    const proof = scopesOf({ scopes }).includes('admin') ? { digest } : { scopedDigest: digest };
+    const xml = serialize(
+      new Element('token', { xmlns: node, ...proof, scopes: scopes?.join(' '), name, by, ...grant }),
+    );
     await this.#items.write({ id, at, xml });
   }
 
@@ -78,7 +84,8 @@ export class ApiTokens {
 }
 
 function tokenIn({ id, at, xml }: ItemRecord): ApiToken {
-  const { digest = '', name = '', by = '', account, password = '', lockout = '', generation } = parse(xml).attrs;
+  const { scopedDigest = '', digest = scopedDigest, scopes, name = '', by = '', ...rest } = parse(xml).attrs;
+  const { account, password = '', lockout = '', generation } = rest;
   const grant = account === undefined ? undefined : { account: account as BareJid, password, lockout, generation };
-  return { id, digest, name, by, at, grant };
+  return { id, digest, name, by, at, grant, scopes: scopes?.split(' ') as Scope[] | undefined };
 }

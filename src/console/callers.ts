@@ -66,7 +66,7 @@ export class Callers {
   async #byToken(token: string, address: string): Promise<Caller> {
     const found = this.#tokens && (await this.#host.awaitStore(this.#tokens.find(token), true));
     if (found !== undefined && (await this.#isInForce(found.grant)))
-      return { by: `token ${found.name}`, tokenId: found.id, grant: found.grant };
+      return { by: `token ${found.name}`, tokenId: found.id, grant: found.grant, scopes: found.scopes };
     // A token can't be guessed, so the failure is logged like any other, but delays nothing.
     this.#host.log.info({ address, mechanism: 'Bearer', condition: 'not-authorized' }, 'login failed');
     throw new Refusal('not-authorized', 'The token is unknown, or no longer valid.');

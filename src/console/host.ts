@@ -6,6 +6,7 @@ import type { Store } from '../core/store/store.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
 import type { Log } from '../runtime/log.ts';
 import type { LoginProtection } from '../runtime/logins/guard.ts';
+import type { Scope } from './scopes.ts';
 
 /** How browsers reach the console: the key `console`, and the proxies that the server trusts. */
 export interface Exposure {
@@ -22,7 +23,8 @@ export interface Exposure {
 export interface DescribedOperation {
   readonly title: string;
   readonly description: string;
-  readonly input: object;
+  readonly scope?: Scope;
+  readonly input: { readonly properties?: object };
   readonly output: object;
 }
 
@@ -30,10 +32,12 @@ export interface DescribedOperation {
 export type Performed =
   { readonly output: unknown } | { readonly condition: StanzaErrorCondition; readonly message: string };
 
-/** Who asks for an operation. The operator has only `by`. */
+/** Who asks for an operation. The operator has only `by`, and all scopes. */
 export interface Caller {
   /** As the log names the caller: an administrator's address, `command line`, `program` or `token NAME`. */
   readonly by: string;
+  /** Only `admin` unless given. */
+  readonly scopes?: readonly Scope[] | undefined;
   /** The IP address that the request has come from. */
   readonly address?: string | undefined;
   /** The account of an administrator who calls in person. */

@@ -34,7 +34,7 @@ export function openApiOf(operations: ReadonlyMap<string, DescribedOperation>): 
       securitySchemes: { token: { type: 'http', scheme: 'bearer', description: 'A token from tokens.create.' } },
       schemas: { Error: errorSchema },
       responses: {
-        Refused: errorResponse('The request was refused: with 401 if the token is missing or not valid.'),
+        Refused: errorResponse('The request was refused: with 401 without a valid token, 403 without its scope.'),
         Failed: errorResponse('The server could not carry out the request.'),
       },
     },
@@ -43,12 +43,13 @@ export function openApiOf(operations: ReadonlyMap<string, DescribedOperation>): 
 
 const subjectOf = (name: string): string => name.slice(0, name.indexOf('.'));
 
-function describe(name: string, { title, description, input, output }: DescribedOperation): object {
+function describe(name: string, { title, description, scope = 'admin', input, output }: DescribedOperation): object {
   return {
     operationId: name,
     tags: [subjectOf(name)],
     summary: title,
     description,
+    security: [{ token: [scope] }],
     requestBody: jsonOf(input),
     responses: {
       200: { description: 'The result.', ...jsonOf(extensible(output)) },

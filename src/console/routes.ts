@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Gate } from '../inspector/http/gate.ts';
 import { nameOf, type Callers } from './callers.ts';
 import { consoleFiles } from './files.ts';
-import type { Caller, ConsoleHost } from './host.ts';
+import type { Caller, ConsoleHost, DescribedOperation } from './host.ts';
 import { jsonReply, Refusal, type Reply } from './http.ts';
 import { apiRoot, openApiOf, pathOf } from './openapi.ts';
 import { PasswordLogin } from './password-login.ts';
@@ -74,11 +74,12 @@ function sessionRoutes(host: ConsoleHost, callers: Callers): readonly Route[] {
 }
 
 function apiRoutes(host: ConsoleHost): readonly Route[] {
-  const operationRoute = (name: string): Route => ({
+  const operationRoute = ([name, { input }]: readonly [string, DescribedOperation]): Route => ({
     method: 'POST',
     path: `${apiRoot}${pathOf(name)}`,
-    async answer({ body, address }: Visit, caller: Caller) {
-      const result = await host.perform({ ...caller, address }, name, body);
+    async answer({ request, body, address }: Visit, caller: Caller) {
+      const given = 'idempotencyKey' in (input.properties ?? {}) ? withKeyOf(request, body) : body;
+      const result = await host.perform({ ...caller, address }, name, given);
       if ('output' in result) return jsonReply(result.output);
       // The caller is logged in, and the page takes 401 for the end of its session.
       throw new Refusal(result.condition, result.message, result.condition === 'not-authorized' ? { status: 403 } : {});
@@ -86,6 +87,15 @@ function apiRoutes(host: ConsoleHost): readonly Route[] {
   });
   return [
     { method: 'GET', path: `${apiRoot}/openapi.json`, answer: () => jsonReply(openApiOf(host.operations)) },
-    ...[...host.operations.keys()].map(operationRoute),
+    ...[...host.operations].map(operationRoute),
   ];
+}
+
+/** HTTP libraries send an idempotency key as a header, some in quotes. It stands for the member of the input. */
+function withKeyOf({ headersDistinct }: IncomingMessage, body: unknown): unknown {
+  const idempotencyKey = headersDistinct['idempotency-key']?.join().replace(/^"(.*)"$/, '$1');
+  if (idempotencyKey === undefined || typeof body !== 'object' || body === null) return body;
+  if ('idempotencyKey' in body && body.idempotencyKey !== idempotencyKey)
+    throw new Refusal('bad-request', 'The header Idempotency-Key and "idempotencyKey" differ.');
+  return { ...body, idempotencyKey };
 }

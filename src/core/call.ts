@@ -35,6 +35,29 @@ export type Call =
   /** The value lists the accounts that have a session. `address` is the domain. */
   | { readonly type: 'accounts.online'; readonly address: string };
 
+/** The call of the operation `messages.send`. It is no member of {@link Call}, over which released programs switch. */
+export interface Submission {
+  readonly type: 'message.submit';
+  /** Whose home carries it out: the room that the message is for, or else its sender. */
+  readonly address: BareJid;
+  readonly from: BareJid;
+  /** The message, with an `id` that no other message has, and that XML writes as it is. */
+  readonly xml: string;
+  /** Given exactly for a message to a room. */
+  readonly nick?: string;
+  /** Hashes of the idempotency key, and of the content. */
+  readonly idempotency?: { readonly key: string; readonly digest: string };
+}
+
+/** The value of a {@link Submission}. */
+export interface Submitted {
+  readonly id: string;
+  readonly archiveId?: string;
+  readonly isDuplicate: boolean;
+}
+
+export type AnyCall = Call | Submission;
+
 /** What has come of a {@link Call}: its value, or why it was refused. */
 export type CallResult =
   { readonly value: unknown } | { readonly condition: StanzaErrorCondition; readonly text?: string | undefined };

@@ -848,6 +848,169 @@ export interface ServerAdmin {
       /** Why stored messages are missing. */
       readonly warning?: string | undefined;
     }>;
+    /** Sends a message in an account's name to a user or a room, and returns once the server has accepted
+     *  it. The account need not be in the room. */
+    readonly send: (input: {
+      /** The account that sends it, as shop or shop\@example.org. */
+      readonly from: string;
+      /** A user, as juliet or juliet\@example.org; or a room, as team\@rooms.example.org. */
+      readonly to: string;
+      /** The text. */
+      readonly body: string;
+      /** For 24 hours, a request with the same key, sender and recipient sends nothing new. */
+      readonly idempotencyKey?: string | undefined;
+      /** In a room, the name that it appears under; the sender's name unless given. */
+      readonly nick?: string | undefined;
+    }) => Promise<{
+      /** The id of the message. All requests with one key get the same. */
+      readonly id: string;
+      /** True if an earlier attempt had sent it. */
+      readonly isDuplicate: boolean;
+      /** Its stanza id in the recipient's archive, if this server has that. */
+      readonly archiveId?: string | undefined;
+    }>;
+    /** Lists the archived messages of an account or a room, newest first, with corrections and retractions,
+     *  and without receipts, markers and reactions. Reading marks nothing as read or delivered. */
+    readonly history: (input?: {
+      /** Whose messages. With a room, the request is refused unless this account may read it. */
+      readonly account?: string | undefined;
+      /** Only the conversation with this user or \@domain; or the whole address of a room. */
+      readonly with?: string | undefined;
+      /** Where the page begins: the value of "next" in the page before it. */
+      readonly after?: string | undefined;
+      /** The most items of a page. Default: `50`. */
+      readonly limit?: number | undefined;
+    }) => Promise<{
+      /** The messages of this page. It may have fewer than "limit", and still a next one. */
+      readonly items: readonly {
+        /** Its stanza id in this archive (XEP-0359). */
+        readonly archiveId: string;
+        /** When the server accepted it. */
+        readonly at: string;
+        /** The bare address of its sender, also in a room that hides addresses. */
+        readonly from: string;
+        /** The bare address of its recipient or room. */
+        readonly to: string;
+        /** The whole stanza. */
+        readonly xml: string;
+        /** The id that its sender gave it. */
+        readonly id?: string | undefined;
+        /** Its text. That of an encrypted message is missing, or a placeholder. */
+        readonly body?: string | undefined;
+        /** In a room, the name that it appeared under. */
+        readonly nick?: string | undefined;
+        /** For a correction, the id of the message that it corrects. */
+        readonly replaces?: string | undefined;
+        /** For a retraction, the id of the message that it takes back; in a room, its archiveId. */
+        readonly retracts?: string | undefined;
+      }[];
+      /** The value of "after" for the next, older page. The last page has none. */
+      readonly next?: string | undefined;
+    }>;
+  };
+  /** The operations on the conversations. */
+  readonly conversations: {
+    /** Lists the last 5000 chats of an account, and the rooms that it belongs to, has bookmarked or is in,
+     *  by their last message, newest first. Unread are the messages of others behind its last read marker. */
+    readonly list: (input: {
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+      /** Where the page begins: the value of "next" in the page before it. */
+      readonly after?: string | undefined;
+      /** The most items of a page. Default: `50`. */
+      readonly limit?: number | undefined;
+    }) => Promise<{
+      /** The items of this page. */
+      readonly items: readonly {
+        /** The bare address of the other user, or of the room. */
+        readonly with: string;
+        /** Whether it is with one user or in a room. */
+        readonly type: 'chat' | 'room';
+        /** How many messages are unread, up to 1000. */
+        readonly unread: number;
+        /** True if more messages may be unread than were counted. */
+        readonly isCapped: boolean;
+        /** The last message that is not retracted, with its corrected text. */
+        readonly last: {
+          /** Its stanza id in this archive (XEP-0359). */
+          readonly archiveId: string;
+          /** When the server accepted it. */
+          readonly at: string;
+          /** The bare address of its sender, also in a room that hides addresses. */
+          readonly from: string;
+          /** The bare address of its recipient or room. */
+          readonly to: string;
+          /** The whole stanza. */
+          readonly xml: string;
+          /** The id that its sender gave it. */
+          readonly id?: string | undefined;
+          /** Its text. That of an encrypted message is missing, or a placeholder. */
+          readonly body?: string | undefined;
+          /** In a room, the name that it appeared under. */
+          readonly nick?: string | undefined;
+          /** For a correction, the id of the message that it corrects. */
+          readonly replaces?: string | undefined;
+          /** For a retraction, the id of the message that it takes back; in a room, its archiveId. */
+          readonly retracts?: string | undefined;
+        };
+        /** The name of the room, if it has one. */
+        readonly name?: string | undefined;
+      }[];
+      /** How many items all pages have together. */
+      readonly total: number;
+      /** The value of "after" for the next page. The last page has none. */
+      readonly next?: string | undefined;
+    }>;
+  };
+  /** The operations on the contacts. */
+  readonly contacts: {
+    /** Makes two users contacts who see each other's presence. Only a user of another server is asked. If a
+     *  name or groups are given, they replace both former ones. */
+    readonly set: (input: {
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+      /** The contact, as romeo or romeo\@example.org. */
+      readonly contact: string;
+      /** What the account calls the contact. */
+      readonly name?: string | undefined;
+      /** The groups in which the account lists the contact. */
+      readonly groups?: readonly string[] | undefined;
+    }) => Promise<Readonly<Record<string, never>>>;
+    /** Removes two users from each other's contacts. */
+    readonly remove: (input: {
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+      /** The contact, as romeo or romeo\@example.org. */
+      readonly contact: string;
+    }) => Promise<{
+      /** False if neither had the other. */
+      readonly isRemoved: boolean;
+    }>;
+    /** Lists the contacts of an account by address, those of shared groups included. */
+    readonly list: (input: {
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+      /** Where the page begins: the value of "next" in the page before it. */
+      readonly after?: string | undefined;
+      /** The most items of a page. Default: `50`. */
+      readonly limit?: number | undefined;
+    }) => Promise<{
+      /** The items of this page. */
+      readonly items: readonly {
+        /** The contact, as romeo or romeo\@example.org. */
+        readonly contact: string;
+        /** The groups in which the account lists the contact. */
+        readonly groups: readonly string[];
+        /** Who sees whose presence. */
+        readonly subscription: 'none' | 'to' | 'from' | 'both';
+        /** What the account calls the contact. */
+        readonly name?: string | undefined;
+      }[];
+      /** How many items all pages have together. */
+      readonly total: number;
+      /** The value of "after" for the next page. The last page has none. */
+      readonly next?: string | undefined;
+    }>;
   };
   /** The operations on the server. */
   readonly server: {
@@ -1032,11 +1195,14 @@ export interface ServerAdmin {
   };
   /** The operations on the tokens. */
   readonly tokens: {
-    /** Creates a token with which a program may use every operation over HTTP, except this one. The token of
-     *  an administrator ends when she is removed or disabled, or her password changes. */
+    /** Creates a token with which a program may use the operations of its scopes over HTTP, except this one.
+     *  The scope is admin unless given; only the command line and the embedding program can give others. The
+     *  token of an administrator ends when she is removed or disabled, or her password changes. */
     readonly create: (input: {
       /** What the log calls the program: up to 64 letters, digits, spaces and punctuation marks. */
       readonly name: string;
+      /** What the token may do: admin, messages:send, messages:read, contacts. */
+      readonly scopes?: readonly ('admin' | 'messages:send' | 'messages:read' | 'contacts')[] | undefined;
     }) => Promise<{
       /** The ID of the token. It is no secret. */
       readonly id: string;
@@ -1056,6 +1222,8 @@ export interface ServerAdmin {
         readonly id: string;
         /** What the log calls the program: up to 64 letters, digits, spaces and punctuation marks. */
         readonly name: string;
+        /** What the token may do: admin, messages:send, messages:read, contacts. */
+        readonly scopes: readonly ('admin' | 'messages:send' | 'messages:read' | 'contacts')[];
         /** Who has created it. */
         readonly by: string;
         /** When it was created. */
@@ -1098,7 +1266,9 @@ export const verbsBySubject = {
   invitations: ['create', 'list', 'revoke'],
   rooms: ['list', 'create', 'describe', 'configure', 'members', 'occupants', 'setMember', 'destroy'],
   links: ['list', 'test', 'block', 'unblock', 'blocked'],
-  messages: ['explain'],
+  messages: ['explain', 'send', 'history'],
+  conversations: ['list'],
+  contacts: ['set', 'remove', 'list'],
   server: ['health', 'check', 'warnings', 'clearLoginDelay', 'announce', 'reports', 'audit'],
   tokens: ['create', 'list', 'revoke'],
 };

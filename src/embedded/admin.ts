@@ -1,6 +1,6 @@
 /** The operations of an administrator, for backend code: a method for each entry of the table
  *  (src/server/operations/all.ts). Not here: their names and types, which are generated (admin-type.ts). @module */
-import type { OperatedServer } from '../server/operations/operation.ts';
+import { operator, type OperatedServer } from '../server/operations/operation.ts';
 import { verbsBySubject, type ServerAdmin } from './admin-type.ts';
 
 /** @internal */
@@ -11,7 +11,7 @@ export function serverAdmin(server: OperatedServer): ServerAdmin {
   const method =
     (name: string) =>
     async (input: unknown = {}): Promise<unknown> =>
-      (await (loading ??= load())).perform(server, { by: 'program' }, name, input);
+      (await (loading ??= load())).perform(server, operator('program'), name, input);
   const subjects = Object.entries(verbsBySubject).map(([subject, verbs]) => [
     subject,
     Object.fromEntries(verbs.map((verb) => [verb, method(`${subject}.${verb}`)])),

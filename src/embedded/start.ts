@@ -22,7 +22,7 @@ import { serverAccounts } from './accounts.ts';
 import { serverAdmin } from './admin.ts';
 import { serverArchive } from './archive.ts';
 import type { Calls } from '../server/operations/calls.ts';
-import { serverContacts } from './contacts.ts';
+import { serverContacts } from '../server/control/contacts.ts';
 import { listen } from './events.ts';
 import { filterExtension, sendMessage } from './messages.ts';
 import { configOf, splitOptions, type EmbeddedServerOptions, type OwnOptions } from './options.ts';

@@ -10,6 +10,8 @@ export interface ServerParts {
   readonly runtime: RunningServer;
   readonly engine: Engine;
   readonly store: OpenedStore;
+  /** What the ids of archived messages are made with. */
+  readonly secret?: string | undefined;
   readonly feed: Driver['feed'];
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
 }

@@ -170,9 +170,10 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   files?.listen(server.addresses);
 
   const { deriveCredentials } = options;
-  const started = { runtime: server, engine, store, feed, deriveCredentials };
+  const started = { runtime: server, engine, store, secret, feed, deriveCredentials };
   const operated = { ...administration.open(started, certificates, ldap), jwt };
   await engine.begin?.();
+  atStop(() => operated.calls.refuse());
   if (cluster !== undefined) atStop(administration.blocked.keep(log));
   atStop(groups.keep());
   atStop(registry.keep(cluster !== undefined));

@@ -2,6 +2,7 @@
  *  store; what the operations mean is said in core/store/store.ts, core/store/archive-operations.ts and core/store/node-operations.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { PagingOperations } from '../core/store/account-pages.ts';
+import type { BackendOperations } from '../core/store/backend-operations.ts';
 import type { EventOperations } from '../core/store/event-operations.ts';
 import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
@@ -13,7 +14,8 @@ import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 /** The operations of the stores of this package.
  *  @internal */
 export interface KnownOperations
-  extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations, EventOperations {}
+  extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations, EventOperations,
+    BackendOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -71,6 +73,10 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'archive.read': false,
   'archive.replace': true,
   'archive.expire': true,
+  'idempotency.claim': true,
+  'idempotency.complete': true,
+  'conversation.peers': false,
+  'conversation.rooms': false,
   'node.list': false,
   'node.write': true,
   'node.remove': true,

@@ -12,6 +12,7 @@ export const tables = [
   'roster',
   'document',
   'privacy',
+  'idempotency',
   'room',
   'owner',
   'peer',

@@ -8,6 +8,7 @@ import type { Command, Option } from '../../properties/command-line.ts';
 /** The arguments of each, by its name. N and S are numbers. */
 const solo: Readonly<Record<string, string>> = {
   accounts: '[ACCOUNTS]',
+  conversations: '[--messages N,N] [--postgres]',
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
   crowd: '[--members N] [--rounds N] [--previous]',
   files: '',

@@ -8,9 +8,10 @@ import { operationsByName } from '../../src/server/operations/all.ts';
 const files = globSync(join(import.meta.dirname, '../../src/console/page/**/*.js'));
 const code = files.map((file) => readFileSync(file, 'utf8')).join('\n');
 
-test('the page calls every operation', () => {
+test('the page calls every operation of administrators, and no other', () => {
   const called = [...code.matchAll(/\b(?:call|actionButton)\('([\w.]+)'/g)].map(([, name]) => name);
-  expect(new Set(called)).toEqual(new Set(operationsByName.keys()));
+  const offered = [...operationsByName].flatMap(([name, { scope }]) => (scope === undefined ? name : []));
+  expect(new Set(called)).toEqual(new Set(offered));
 });
 
 test('the page never makes markup of a text', () => {

@@ -66,10 +66,13 @@ describe('every route but the files and the login', () => {
       expect(await statuses(client, guarded), name).toEqual(all(guarded, 401));
   });
 
-  test('is open to an administrator, and there is one for each operation', async () => {
+  test('is open to an administrator unless it needs a scope, and there is one for each operation', async () => {
     const { stranger } = await withConsole();
     const program = await (await stranger.logIn('juliet')).createToken('program');
-    const ofOperations = [...operationsByName.keys()].map((name) => [`POST /api/v1/${name.replace('.', '/')}`, 400]);
+    const ofOperations = [...operationsByName].map(([name, { scope }]) => [
+      `POST /api/v1/${name.replace('.', '/')}`,
+      scope === undefined ? 400 : 403,
+    ]);
     expect(await statuses(program, guarded)).toEqual({
       'GET /session': 200,
       'DELETE /session': 200,

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import { accountContract, documentContract, textContract } from './contract-accounts.ts';
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
+import { backendContract } from './contract-backend.ts';
 import { clockContract } from './contract-clock.ts';
 import { formerIdContract } from './contract-former-ids.ts';
 import { keyContract } from './contract-keys.ts';
@@ -43,6 +44,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     archiveContract(perform);
     waitingContract(perform);
     retentionContract(perform);
+    backendContract(perform as never);
     clockContract(perform);
     formerIdContract(perform);
     nodeContract(perform);

@@ -2,6 +2,7 @@
  *  Not here: what the log means (../../specification), what failures destroy (holdings.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import type { AnyCall } from '../../../src/core/call.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, StreamId } from '../../../src/core/input.ts';
 import type { Core } from '../../../src/core/server.ts';
@@ -134,8 +135,7 @@ export class Recorder {
     if ('request' in input) requests.delete(input.request);
     else if (input.type === 'server.stopping') this.record({ type: 'stopping', site });
     else if (input.type === 'stanza.submitted') this.#element({ site, peer: 'program' }, input.element);
-    else if (input.type === 'call.made' && input.call.type === 'message.send')
-      this.#element({ site, peer: 'program' }, parse(input.call.xml));
+    else if (input.type === 'call.made') this.#call({ site, peer: 'program' }, input.call);
     else if (input.type === 'stream.opened') {
       connections.set(input.stream, { site, peer: input.peer ?? 'client' });
       if (input.peer === undefined) this.#accepted = connections.get(input.stream);
@@ -150,6 +150,12 @@ export class Recorder {
     } else if (input.type === 'stream.lost') this.record({ type: 'released', connection });
     else if (input.type === 'stream.unsent') this.#returned(connection, input.stanzas);
     else if (input.type === 'stream.confirmed') this.#flushed(connection, input.sequence);
+  }
+
+  #call(connection: Connection, call: AnyCall): void {
+    if (call.type === 'message.send') this.#element(connection, parse(call.xml));
+    const item = call.type === 'message.submit' ? messageItemOf(parse(call.xml), this.#messages) : undefined;
+    if (item !== undefined) this.record({ type: 'consumed', connection, item });
   }
 
   #flushed(connection: Recorded, upTo: number): void {

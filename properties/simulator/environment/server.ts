@@ -221,6 +221,7 @@ export class Server {
    *  @returns false if the process was killed meanwhile */
   async stop(): Promise<boolean> {
     this.state = 'stopping';
+    this.operated.calls.refuse();
     await this.driver.stop(stopTimeoutOf(this.#config));
     if (this.#httpPort !== undefined) await this.#httpPort.endpoint.close();
     await this.#store.close();

@@ -5,6 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Call } from '../../../src/core/call.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { BackendError } from '../../../src/server/operations/backend-error.ts';
+import { operator } from '../../../src/server/operations/operation.ts';
 import { perform } from '../../../src/server/operations/perform.ts';
 import type { Device } from '../client/device.ts';
 import { PASSWORD } from '../client/login.ts';
@@ -64,11 +65,13 @@ function submissionOf(world: World, act: ActOf<'announce' | 'call'>, number: num
   return `<message from="${from}" to="${to}" type="${type}" id="${id}">${children}</message>`;
 }
 
-function callOf(world: World, act: ActOf<'call'>, id: string): Call {
+type PlainCall = Exclude<ActOf<'call'>['what'], `${string} ${'twice' | 'contact'}`>;
+
+function callOf(world: World, act: ActOf<'call'>, what: PlainCall, id: string): Call {
   const { account, domain } = deviceOf(world, act.about);
   const address = account as BareJid;
   const contact = otherOf(world, { by: act.about, to: act.about }).account as BareJid;
-  switch (act.what) {
+  switch (what) {
     case 'message':
       return { type: 'message.send', address, xml: submissionOf(world, act, act.about, id), timeoutMs: 5_000 };
     case 'sessions':
@@ -87,8 +90,8 @@ function callOf(world: World, act: ActOf<'call'>, id: string): Call {
     }
     case 'subscribe':
     case 'subscribed':
-      if (act.what === 'subscribed') world.conditions.approvals.add(`${account} ${contact}`);
-      return { type: 'subscription.send', address, contact, kind: act.what };
+      if (what === 'subscribed') world.conditions.approvals.add(`${account} ${contact}`);
+      return { type: 'subscription.send', address, contact, kind: what };
   }
 }
 
@@ -103,7 +106,33 @@ function noteAnswer({ conditions, loop }: World, { domain }: Site, name: string,
 }
 
 const operate = (world: World, site: Site, name: string, input: object): void =>
-  noteAnswer(world, site, name, perform(site.server.operated, { by: 'operator' }, name, input));
+  noteAnswer(world, site, name, perform(site.server.operated, operator('operator'), name, input));
+
+/** The call of `messages.send`, whose own ids are random, twice with one key. Its answer accepts the message. */
+function sendTwice(world: World, site: Site, act: ActOf<'call'>, id: string): void {
+  const text = { ...act, isFull: false, type: 'chat', content: 'text', sender: 'a user' } as const;
+  const room = act.what === 'post twice' ? (roomOf(world, world.sites.indexOf(site)) as BareJid) : undefined;
+  const post = `<message from="${deviceOf(world, act.about).account}" to="${room}" id="${id}"/>`;
+  const xml = room === undefined ? submissionOf(world, text, act.about, id) : post;
+  const from = parse(xml).attrs.from as BareJid;
+  const target = room === undefined ? { address: from } : { address: room, nick: 'backend' };
+  const call = { type: 'message.submit', ...target, from, xml, idempotency: { key: id, digest: id } } as const;
+  const [{ calls }, { now }] = [site.server.operated, world.loop];
+  const repeated = calls.make(call).then(() => {
+    world.recorder.accepted(id);
+    // A jump of the clock ends a key.
+    return world.failures.find(['clock'], [from], now) ?? calls.make(call);
+  });
+  noteAnswer(world, site, call.type, repeated);
+}
+
+function changeContact(world: World, site: Site, { about, what }: ActOf<'call'>): void {
+  const [{ account }, { account: contact }] = [deviceOf(world, about), otherOf(world, { by: about, to: about })];
+  const { approvals } = world.conditions;
+  if (what === 'set contact') approvals.add(`${account} ${contact}`);
+  if (what === 'set contact' && world.siteOf(contact) === site) approvals.add(`${contact} ${account}`);
+  operate(world, site, what === 'set contact' ? 'contacts.set' : 'contacts.remove', { account, contact });
+}
 
 type OfOperator = 'password' | 'remove' | 'dismiss' | 'operate' | 'groups' | 'reload' | 'call' | 'announce';
 
@@ -178,7 +207,10 @@ export const byOperator: Performers<OfOperator> = {
     site.server.driver.feed({ type: 'config.changed', config: { admins: hasAdmin ? [`admin@${site.domain}`] : [] } });
   },
   call: (world, act, id) => {
-    const [site, call] = [homeOf(world, deviceOf(world, act.about)), callOf(world, act, id)];
+    const site = homeOf(world, deviceOf(world, act.about));
+    if (act.what === 'send twice' || act.what === 'post twice') return sendTwice(world, site, act, id);
+    if (act.what === 'set contact' || act.what === 'remove contact') return changeContact(world, site, act);
+    const call = callOf(world, act, act.what, id);
     const { core, driver, operated } = site.server;
     noteAnswer(world, site, call.type, operated.calls.make(call));
     // An administrator's list of sessions asks the connections too, in whatever state they are.

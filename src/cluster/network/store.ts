@@ -27,6 +27,7 @@ export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'f
     keepsArchives: true,
     keepsNodes: true,
     surveysKeys: true,
+    servesBackends: true,
     pagesAccounts: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,

@@ -138,6 +138,7 @@ export class RemoteStore implements FullStore, AccountLocks {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly servesBackends = true;
   readonly pagesAccounts = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;

@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
-import type { Call, CallResult } from '../call.ts';
+import type { AnyCall, Call, CallResult } from '../call.ts';
 import { announce } from '../features/administration/announcements.ts';
 import { dismiss } from '../features/administration/accounts.ts';
 import { online, profileOf } from '../features/administration/overview.ts';
@@ -28,6 +28,7 @@ import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { readArchive } from './archive.ts';
 import { sendAndAwaitFate } from './fates.ts';
+import { submitMessage } from './submit.ts';
 
 type CallOf<T extends Call['type']> = Extract<Call, { type: T }>;
 
@@ -57,17 +58,20 @@ function* atHome(kernel: Kernel, call: Call): Task<CallResult> {
 
 /** Carries out a call at the core that has its address.
  *  @param isDoubted a former home may have carried it out already */
-export function* runCall(kernel: Kernel, call: Call, isDoubted = false): Task<CallResult> {
-  // Only these two would do harm a second time.
+export function* runCall(kernel: Kernel, call: AnyCall, isDoubted = false): Task<CallResult> {
+  // Only these would do harm a second time.
   if (isDoubted && (call.type === 'message.send' || call.type === 'room.request')) return inDoubt;
+  if (isDoubted && call.type === 'message.submit' && call.idempotency === undefined) return inDoubt;
   const value = yield* valueOf(kernel, call);
   return value instanceof StanzaError ? { condition: value.condition, text: value.text } : { value };
 }
 
-function valueOf(kernel: Kernel, call: Call): Task<unknown> {
+function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
   switch (call.type) {
     case 'message.send':
       return sendAndAwaitFate(kernel, parse(call.xml), call.timeoutMs);
+    case 'message.submit':
+      return submitMessage(kernel, call);
     case 'room.request':
       return askRoom(kernel, call);
     case 'roster.set':

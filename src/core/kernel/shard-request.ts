@@ -54,6 +54,8 @@ export interface Profile {
   readonly resources: readonly string[];
   /** The account's roster items, where they were asked for. */
   readonly contacts: readonly Packed[];
+  /** The rooms that its sessions are in. Homes of earlier releases don't say. */
+  readonly rooms?: readonly string[];
 }
 
 /** A message of the day. */

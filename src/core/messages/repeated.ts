@@ -23,7 +23,7 @@ import { dropClaims } from '../archive/marked.ts';
 /** How far back one conversation is searched. */
 const PAGES = [20, 100, 400, 1_500];
 /** Milliseconds by which the clocks of two homes may differ. */
-const SKEW = 60_000;
+export const SKEW = 60_000;
 /** Milliseconds for which the archive of a room is searched: its sender's own does not say when a message was first
  *  sent. */
 const LOST_FOR = 600_000;

@@ -6,6 +6,9 @@ import type { QueueState } from '../ordered-queue.ts';
 import type { Task } from '../store/task.ts';
 import type { Collection } from './nodes.ts';
 
+/** What keeps the queues, by name. */
+export type Turns = Pick<Collection, 'turns'>;
+
 type Begin = () => void;
 
 const requests = new OrderedQueue<Kernel, QueueState<Begin>, Begin>({
@@ -17,7 +20,7 @@ const requests = new OrderedQueue<Kernel, QueueState<Begin>, Begin>({
  *  @param isExclusive whether later requests wait for this one; asked when its turn has come */
 export function* inTurn<R>(
   kernel: Kernel,
-  collection: Collection,
+  collection: Turns,
   name: string,
   isExclusive: () => boolean,
   work: () => Task<R>,

@@ -14,6 +14,8 @@ export type AnyRequest = {
 export interface FullStore extends ArchivingStore, NodeStore {
   /** True if the store also answers `credentials.survey` (`SurveyOperations`). */
   readonly surveysKeys?: true;
+  /** True if the store also keeps idempotency keys, and finds the conversations of an account. */
+  readonly servesBackends?: true;
   /** True if the store also answers `account.page`, which lists a part of the accounts. */
   readonly pagesAccounts?: true;
   /** True if the store also answers `origin.read`, which tells the defaults that it was created with. */

@@ -74,6 +74,7 @@ export const NS = {
   bidiFeature: 'urn:xmpp:features:bidi',
   forward: 'urn:xmpp:forward:0', // XEP-0297
   archive: 'urn:xmpp:mam:2', // XEP-0313
+  markers: 'urn:xmpp:chat-markers:0', // XEP-0333
   hints: 'urn:xmpp:hints', // XEP-0334
   clientState: 'urn:xmpp:csi:0', // XEP-0352
   push: 'urn:xmpp:push:0', // XEP-0357
@@ -92,11 +93,13 @@ export const NS = {
   correction: 'urn:xmpp:message-correct:0',
   moderation: 'urn:xmpp:message-moderate:1', // XEP-0425
   saslCb: 'urn:xmpp:sasl-cb:0', // XEP-0440
+  reactions: 'urn:xmpp:reactions:0', // XEP-0444
   invitedRegistration: 'urn:xmpp:ibr-token:0', // XEP-0445
   streamLimits: 'urn:xmpp:stream-limits:0', // XEP-0478
   saslUpgrade: 'urn:xmpp:sasl:upgrade:0', // XEP-0480
   scramUpgrade: 'urn:xmpp:scram-upgrade:0',
   fast: 'urn:xmpp:fast:0', // XEP-0484
+  displayed: 'urn:xmpp:mds:displayed:0', // XEP-0490
   avatarData: 'urn:xmpp:avatar:data', // XEP-0084
   avatarMetadata: 'urn:xmpp:avatar:metadata',
   bookmarkStorage: 'storage:bookmarks', // XEP-0048

@@ -17,7 +17,7 @@ import type { Engine } from '../engine/engine.ts';
 import { pagesOriginOf } from '../pages/origin.ts';
 import { registerServer } from '../control/local-servers.ts';
 import { domainsOf, type OpenedStore } from '../data/store.ts';
-import type { OperatedServer } from '../operations/operation.ts';
+import { operator, type OperatedServer } from '../operations/operation.ts';
 
 /** The server that the services are for. */
 interface ServedParts {
@@ -54,7 +54,7 @@ export async function startOperatorServices(
   const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
   const removeAccount = (account: BareJid): Promise<boolean> =>
     isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log);
-  const caller = { by: 'command line' };
+  const caller = operator('command line');
   const control = await openControl(
     {
       ...accountsOf({ ...operated, runtime: { ...server, removeAccount } }, caller),

@@ -21,10 +21,10 @@ const unset = '-';
 const timeoutMs = 60_000;
 const late = 'The operation has not finished in a minute. It may still take effect.';
 
-/** All operations but those that the core has a command for. */
+/** The operations of administrators, but those that the core has a command for. */
 export const offeredOperations = (): readonly OfferedOperation[] =>
   [...operationsByName]
-    .filter(([, { node }]) => node === undefined)
+    .filter(([, { node, scope }]) => node === undefined && scope === undefined)
     .map(([name, { title, description, input }]) => ({
       name,
       title,

@@ -61,6 +61,7 @@ export async function openPostgres(
     keepsArchives: true,
     keepsNodes: true,
     surveysKeys: true,
+    servesBackends: true,
     pagesAccounts: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,

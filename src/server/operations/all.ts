@@ -1,6 +1,8 @@
 /** The table of all operations, by subject and verb. The name of an operation is both, such as `accounts.list`.
  *  @module */
 import { accountOperations } from './accounts.ts';
+import { contactOperations } from './contacts.ts';
+import { conversationOperations, history } from './conversations.ts';
 import { deviceOperations } from './devices.ts';
 import { groupOperations } from './groups.ts';
 import { invitationOperations } from './invitations.ts';
@@ -10,6 +12,7 @@ import { noticeOperations } from './notices.ts';
 import type { Operation } from './operation.ts';
 import { passwordLinkOperations } from './password-link.ts';
 import { roomOperations } from './rooms.ts';
+import { send } from './send.ts';
 import { serverOperations } from './server.ts';
 import { sessionOperations } from './sessions.ts';
 import { tokenOperations } from './tokens.ts';
@@ -22,7 +25,9 @@ export const operations = {
   invitations: invitationOperations,
   rooms: roomOperations,
   links: linkOperations,
-  messages: messageOperations,
+  messages: { ...messageOperations, send, history },
+  conversations: conversationOperations,
+  contacts: contactOperations,
   server: { ...serverOperations, ...noticeOperations },
   tokens: tokenOperations,
 };

@@ -2,7 +2,7 @@
  *  does with them (src/core/backend). @module */
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { ServerParts } from '../server-parts.ts';
-import type { Call, CallResult } from '../../core/call.ts';
+import type { AnyCall, Call, CallResult } from '../../core/call.ts';
 import { BackendError } from './backend-error.ts';
 
 const stopped = { condition: 'service-unavailable', text: 'The server has been stopped.' } as const;
@@ -20,7 +20,7 @@ export class Calls {
 
   /** @returns the value that src/core/call.ts describes for the call
    *  @throws (rejects) BackendError */
-  async make<Value>(call: Call): Promise<Value> {
+  async make<Value>(call: AnyCall): Promise<Value> {
     this.requireRunning();
     const id = (this.#lastId += 1);
     // Most servers never make a call, and their cores need no observer.
@@ -28,11 +28,13 @@ export class Calls {
       this.#parts.engine.driven.core.observe?.({ onCallResult: (done) => this.#waiting.get(done.id)?.(done.result) });
     const result = await new Promise<CallResult>((resolve) => {
       this.#waiting.set(id, resolve);
-      this.#parts.feed({ type: 'call.made', id, call });
+      this.#parts.feed({ type: 'call.made', id, call: call as Call });
     });
     this.#waiting.delete(id);
     if ('value' in result) return result.value as Value;
-    throw new BackendError(result.condition, `${call.address}: ${result.text ?? result.condition}`);
+    // A submission has two addresses, and its refusals name the one that they concern.
+    const subject = call.type === 'message.submit' ? '' : `${call.address}: `;
+    throw new BackendError(result.condition, subject + (result.text ?? result.condition));
   }
 
   /** @throws BackendError once the server stops */
@@ -40,9 +42,14 @@ export class Calls {
     if (this.#isRefusing) throw new BackendError(stopped.condition, stopped.text);
   }
 
+  /** Refuses new calls. One that comes during a stop could keep the core from saving its sessions. */
+  refuse(): void {
+    this.#isRefusing = true;
+  }
+
   /** Refuses new calls, and rejects those that have no result when the server has stopped. */
   async during(stop: () => Promise<void>): Promise<void> {
-    this.#isRefusing = true;
+    this.refuse();
     try {
       await stop();
     } finally {

@@ -27,5 +27,9 @@ export function within<T>(deadlineMs: number, call: Promise<T>, sentence: string
   });
 }
 
+/** The same with the deadline of a backend's requests. */
+export const inTime = <T>(call: Promise<T>): Promise<T> =>
+  within(20_000, call, 'The request has not finished in 20 seconds. It may still take effect.');
+
 /** A time in milliseconds since the epoch, as outputs have it. */
 export const timeText = (at: number): string => new Date(at).toISOString();

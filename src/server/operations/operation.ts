@@ -4,6 +4,7 @@
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
+import { allScopes, type Scope } from '../../console/scopes.ts';
 import type { AuditedChange } from '../../core/kernel/audit.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { AuditTrail } from '../control/audit.ts';
@@ -33,6 +34,9 @@ export interface OperatedServer extends ServerParts {
   readonly log: Log;
 }
 
+/** Whoever runs the server can read its store in any case, and so has all scopes. */
+export const operator = (by: string): Caller => ({ by, scopes: allScopes });
+
 /** The server, and who asks. */
 export interface Context extends OperatedServer, Caller {}
 
@@ -45,6 +49,10 @@ export interface Operation<Input = never, Output = unknown> {
   readonly description: string;
   readonly input: Schema<unknown>;
   readonly output: Schema<unknown>;
+  /** The scope that a caller needs in place of `admin`. Neither the console nor clients offer such an operation. */
+  readonly scope?: Exclude<Scope, 'admin'>;
+  /** Set for a change without an audit record: an application's traffic would displace those of administrators. */
+  readonly writes?: true;
   /** Only an operation that changes something has this. `perform` makes the audit record of it. Without `targets` the
    *  change makes its own, because other interfaces than this table offer it too. */
   readonly audit?: {

@@ -2,6 +2,7 @@
  *  here. @module */
 import { faultsOf, type Fault } from '../../config/schema-check.ts';
 import type { Caller } from '../../console/host.ts';
+import { scopesOf } from '../../console/scopes.ts';
 import { outageOf, unlessOutage } from '../monitoring/store-outage.ts';
 import { existingAccountIn } from './addresses.ts';
 import { operationsByName } from './all.ts';
@@ -14,11 +15,14 @@ const mostCharacters = 10_000;
 const forbiddenCharacter = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;
 
 /** @throws (rejects) BackendError: `item-not-found` for an unknown name, `bad-request` for an invalid input,
- *    `service-unavailable` while the store is away, `internal-server-error` for a failure, which is logged, or what
- *    the operation refuses */
+ *    `forbidden` without the operation's scope, `service-unavailable` while the store is away,
+ *    `internal-server-error` for a failure, which is logged, or what the operation refuses */
 export async function perform(server: OperatedServer, caller: Caller, name: string, input: unknown): Promise<unknown> {
   const operation = operationsByName.get(name);
   if (operation === undefined) throw new BackendError('item-not-found', `There is no operation ${name}.`);
+  const { scope = 'admin' } = operation;
+  if (!scopesOf(caller).includes(scope))
+    throw new BackendError('forbidden', `${name} needs a token with the scope ${scope}.`);
   server.calls.requireRunning();
   const complaint = complaintAbout(input, operation);
   if (complaint !== undefined) throw new BackendError('bad-request', complaint);
@@ -27,7 +31,7 @@ export async function perform(server: OperatedServer, caller: Caller, name: stri
   const run = (): Promise<unknown> => runAndAudit(server, caller, [name, operation], input);
   // A store that reports no problems is in memory, or a program's own with its own deadlines.
   if (operation.worksWithoutStore === true || store.problem === undefined) return run();
-  if (operation.audit === undefined) return unlessOutage(store, run());
+  if (operation.audit === undefined && operation.writes !== true) return unlessOutage(store, run());
   const outage = hasProblem ? await outageOf(store) : undefined;
   if (outage !== undefined) throw new BackendError('service-unavailable', `${outage} Nothing was changed.`);
   return unlessOutage(store, run(), 'The change may still be made when it is back.');
@@ -87,8 +91,9 @@ function sentenceOf({ kind, path: [name], missing }: Fault, { input }: Operation
   if (kind === 'lacks a key') return `"${missing}" is missing.`;
   if (name === undefined) return 'The input must be an object.';
   if (kind === 'unknown key') return `"${name}" is unknown.`;
-  const { type, enum: values, minimum, maximum, minLength, format } = input.properties?.[name] ?? {};
+  const { type, enum: values, minimum, maximum, minLength, format, items } = input.properties?.[name] ?? {};
   if (values !== undefined) return `"${name}" must be one of: ${values.join(', ')}.`;
+  if (items?.enum !== undefined) return `"${name}" must be a list of: ${items.enum.join(', ')}.`;
   if (type === 'boolean') return `"${name}" must be true or false.`;
   if (type === 'integer') {
     const from = minimum === undefined ? '' : ` from ${minimum}`;

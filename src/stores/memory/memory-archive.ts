@@ -19,7 +19,7 @@ export interface Kept extends ArchivedMessage {
 export class Archives {
   /** All messages in the order of their numbers, and the same messages by owner. */
   readonly #all = new Map<number, Kept>();
-  readonly #byOwner = new Map<BareJid, Map<number, Kept>>();
+  readonly #byOwner = new Map<BareJid, Kept[]>();
   #last = 0;
 
   append({ owner, peer, at, xml, sender, formerId }: Omit<ArchiveEntry, 'offline'>): Kept {
@@ -34,31 +34,28 @@ export class Archives {
       ...(formerId !== undefined && { formerId }),
       isExpired: false,
     };
-    const archive = this.#byOwner.get(owner) ?? new Map<number, Kept>();
-    this.#byOwner.set(owner, archive.set(id, kept));
+    const archive = this.#byOwner.get(owner) ?? [];
+    if (archive.push(kept) === 1) this.#byOwner.set(owner, archive);
     this.#all.set(id, kept);
     return kept;
   }
 
   find(owner: BareJid, id: number): Kept | undefined {
-    return this.#byOwner.get(owner)?.get(id);
+    const kept = this.#all.get(id);
+    return kept?.owner === owner ? kept : undefined;
+  }
+
+  /** The messages of one archive, in the order of their numbers. */
+  of(owner: BareJid): readonly Kept[] {
+    return this.#byOwner.get(owner) ?? [];
   }
 
   read(query: ArchiveQuery): ArchivePage | null {
-    const { owner, with: peer, ids, countTo, isLast } = query;
+    const { owner, ids, countTo } = query;
     if (numbersIn(query).some((id) => this.find(owner, id) === undefined)) return null;
-    const { after = -1, before = Infinity, start = 0, end = Infinity } = query;
-    const found = [...(this.#byOwner.get(owner)?.values() ?? [])].filter(
-      (message) =>
-        message.id > after
-        && message.id < before
-        && message.at >= start
-        && message.at <= end
-        && (query.formerId === undefined || query.formerId === message.formerId)
-        && (ids?.includes(message.id) ?? true)
-        && (peer === undefined || peer === message.peer || peer === partsOf(message.peer)[0]),
-    );
-    const [messages, more] = fitting(isLast ? found.toReversed() : found, query);
+    const named = ids && [...new Set(ids)].sort((a, b) => a - b).flatMap((id) => this.find(owner, id) ?? []);
+    const found = (): Iterable<Kept> => matching(named ?? this.of(owner), query);
+    const [messages, more] = fitting(found(), query);
     const plain = messages.map(({ id, peer: by, at, xml, sender, formerId }) => ({
       id,
       peer: by,
@@ -67,7 +64,11 @@ export class Archives {
       ...(sender !== undefined && { sender }),
       ...(formerId !== undefined && { formerId }),
     }));
-    return { messages: plain, more, ...(countTo !== undefined && { count: Math.min(found.length, countTo + 1) }) };
+    return {
+      messages: plain,
+      more,
+      ...(countTo !== undefined && { count: Math.min([...found()].length, countTo + 1) }),
+    };
   }
 
   replace(owner: BareJid, id: number, xml: string): boolean {
@@ -78,19 +79,40 @@ export class Archives {
 
   expire(before: number, limit: number): number {
     let count = 0;
+    const owners = new Set<BareJid>();
     for (const kept of this.#all.values()) {
       if (count >= limit) break;
       if (kept.at >= before) continue;
       kept.isExpired = true;
       this.#all.delete(kept.id);
-      this.#byOwner.get(kept.owner)?.delete(kept.id);
+      owners.add(kept.owner);
       count += 1;
+    }
+    for (const owner of owners) {
+      const left = this.of(owner).filter(({ isExpired }) => !isExpired);
+      this.#byOwner.set(owner, left);
     }
     return count;
   }
 
   remove(owner: BareJid): void {
-    for (const id of this.#byOwner.get(owner)?.keys() ?? []) this.#all.delete(id);
+    for (const { id } of this.of(owner)) this.#all.delete(id);
     this.#byOwner.delete(owner);
+  }
+}
+
+/** The messages that a query leaves, one by one from the end that it asks for, so that a page reads no further. */
+function* matching(all: readonly Kept[], query: ArchiveQuery): Generator<Kept> {
+  const { with: peer, formerId, isLast, after = -1, before = Infinity, start = 0, end = Infinity } = query;
+  for (let count = 0; count < all.length; count += 1) {
+    const message = all[isLast ? all.length - 1 - count : count] as Kept;
+    const isMatch =
+      message.id > after
+      && message.id < before
+      && message.at >= start
+      && message.at <= end
+      && (formerId === undefined || formerId === message.formerId)
+      && (peer === undefined || peer === message.peer || peer === partsOf(message.peer)[0]);
+    if (isMatch) yield message;
   }
 }

@@ -7,6 +7,7 @@ import type { FullStore } from '../../core/store/operations.ts';
 import type { Aside, Credentials, OfflineMessage, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
 import { Archives } from './memory-archive.ts';
 import type { Kept } from './memory-archive.ts';
+import { backendOperations, type Claims } from './memory-backend.ts';
 import { memoryOutbox } from './memory-events.ts';
 import type { EventOutbox } from '../events.ts';
 import { Nodes } from './memory-nodes.ts';
@@ -31,6 +32,7 @@ interface Account {
   aside: number;
   readonly documents: Map<string, string>;
   privacy: string | null;
+  claims?: Claims;
 }
 
 /** The accounts, and the highest numbers of those that were removed: a new account of an old name
@@ -60,6 +62,7 @@ export function memoryStore(): FullStore {
     keepsArchives: true,
     keepsNodes: true,
     surveysKeys: true,
+    servesBackends: true,
     pagesAccounts: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,
@@ -85,6 +88,7 @@ export function memoryOperations(): Operations {
     ...offlineOperations(memory),
     ...documentOperations(memory),
     ...privacyOperations(memory),
+    ...backendOperations(memory),
     ...roomOperations(memory),
     ...archiveOperations(memory, outbox),
     ...outbox.operations,

@@ -6,6 +6,7 @@ import { accountProcedures } from './accounts.ts';
 import { appendFunction, rowsOf } from './appends.ts';
 import type { Sendable } from './appends.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';
+import { backendFunctions, backendProcedures } from './backend.ts';
 import { eventFunctions, eventProcedures } from './events.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
 import { noteProcedures } from './notes.ts';
@@ -23,6 +24,7 @@ const procedures: { readonly [O in Operation]: Procedure<O> } = {
   ...nodeProcedures,
   ...roomProcedures,
   ...eventProcedures,
+  ...backendProcedures,
   'origin.read': { sql: one(`SELECT recorded FROM (${originQuery()}) AS recorded`) },
 };
 
@@ -52,6 +54,7 @@ export function functionsOf(use: Use, more: Readonly<Record<string, { readonly s
     appendFunction(use),
     ...nodeFunctions,
     ...eventFunctions,
+    ...backendFunctions,
     ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
     define(
       'carry_out(r jsonb) RETURNS jsonb',

@@ -171,6 +171,18 @@ export const migrations: readonly string[] = [
   ALTER TABLE event ALTER lines SET STORAGE EXTERNAL;
   ALTER TABLE event_batch ALTER body SET STORAGE EXTERNAL;
   `,
+  `
+  CREATE TABLE idempotency (
+    account bigint REFERENCES account ON DELETE CASCADE,
+    key text COLLATE "C",
+    digest text NOT NULL,
+    id text NOT NULL,
+    at bigint NOT NULL,
+    archived bigint,
+    PRIMARY KEY (account, key)
+  );
+  CREATE INDEX idempotency_at ON idempotency (at);
+  `,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

@@ -36,6 +36,7 @@ export class GroupedStore implements FullStore {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly servesBackends = true;
   readonly pagesAccounts = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;

@@ -56,6 +56,7 @@ export class BatchedStore implements FullStore {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly servesBackends = true;
   readonly pagesAccounts = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;

@@ -203,6 +203,19 @@ export const migrations: readonly string[] = [
   ) STRICT;
   CREATE INDEX event_batch_at ON event_batch (at);
   `,
+  `
+  -- The keys with which a backend has sent messages in an account's name (core/store/backend-operations.ts, Claim).
+  CREATE TABLE idempotency (
+    account INTEGER NOT NULL REFERENCES account ON DELETE CASCADE,
+    key TEXT NOT NULL,
+    digest TEXT NOT NULL,
+    id TEXT NOT NULL,
+    at INTEGER NOT NULL,
+    archived INTEGER,
+    PRIMARY KEY (account, key)
+  ) STRICT;
+  CREATE INDEX idempotency_at ON idempotency (at);
+  `,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

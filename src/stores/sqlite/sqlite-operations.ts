@@ -8,6 +8,7 @@ import { groupsOf } from '../key-survey.ts';
 import { noAccount } from '../operations.ts';
 import type { Operations, OperationsOf as Of } from '../operations.ts';
 import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
+import { conversationOperations, idempotencyOperations } from './sqlite-backend.ts';
 import { sqliteOutbox } from './sqlite-events.ts';
 import { IdCache } from './sqlite-known.ts';
 import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
@@ -37,6 +38,8 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...offlineOperations(database, queue),
     ...documentOperations(database),
     ...privacyOperations(database),
+    ...idempotencyOperations(database),
+    ...conversationOperations(database, known),
     ...roomOperations(database, removeArchive),
     ...archiveOperations(database, queue, known, outbox),
     ...outbox.operations,

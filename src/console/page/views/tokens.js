@@ -14,6 +14,7 @@ import { paged, table } from '../shared/list.js';
 /** @type {readonly Column<Token>[]} */
 const columns = [
   ['Name', ({ name }) => h('bdi', {}, name)],
+  ['Scopes', ({ scopes }) => scopes.join(', ')],
   ['Created', ({ created }) => when(created)],
   ['By', ({ by }) => h('bdi', {}, by)],
   ['State', ({ isValid }) => (isValid ? badge('valid', 'good') : badge('no longer valid', 'bad'))],
@@ -37,7 +38,12 @@ const createButton = () =>
   actionButton('tokens.create', {
     label: 'Create a token',
     isPrimary: true,
-    ask: { title: 'Create a token', text: 'Whoever has it can administer this server.', submit: 'Create' },
+    ask: {
+      title: 'Create a token',
+      text: 'Whoever has it can administer this server.',
+      submit: 'Create',
+      only: ['name'],
+    },
     done: ({ token }, { name }) => ({
       title: `The token for ${name} is ready`,
       content: [

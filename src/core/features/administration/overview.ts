@@ -93,7 +93,9 @@ export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean):
     const resources = [...account.resources.values()]
       .filter(({ isDraining }) => !isDraining)
       .map(({ resourcepart }) => resourcepart);
-    return { lastLogin: kernel.lastLogin.get(jid), resources, contacts };
+    const farewells = [...account.resources.values()].flatMap((each) => [...(kernel.farewells.get(each.jid) ?? [])]);
+    const rooms = farewells.filter(([, { state }]) => state.value === 'present').map(([room]) => room);
+    return { lastLogin: kernel.lastLogin.get(jid), resources, contacts, rooms };
   } finally {
     release(kernel, account);
   }

@@ -4,6 +4,7 @@
 import { Element } from 'ltx';
 import { StanzaError } from '../../stanzas/error.ts';
 import { formElement } from '../../stanzas/forms.ts';
+import { parseBare } from '../../stanzas/jid.ts';
 import { childIn, ownChildren } from '../../stanzas/stanza.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { answer, refuse } from '../state/answer.ts';
@@ -50,14 +51,15 @@ function post(room: Room, received: Received, payload: Element): readonly Sent[]
   if (message === undefined) return refuse(received, 'bad-request');
   const nick = payload.attrs.nick === undefined ? undefined : nickOf(payload.attrs.nick, room.surroundings.limits);
   if (nick instanceof StanzaError) return refuse(received, nick);
+  const author = parseBare(payload.attrs['author'] ?? '') ?? from.bare;
   room.identified += 1;
   const said = new Element('message', {
     from: nick === undefined ? room.jid.bare : occupantJid(room, nick.nick),
     id: message.attrs.id ?? messageIdOf(at, room.identified),
     type: 'groupchat',
   });
-  said.children = [...message.children, occupantIdElement(occupantIdOf(room.key, from.bare))];
-  return [broadcast(room, said, from.bare, at), ...answer(received, null)];
+  said.children = [...message.children, occupantIdElement(occupantIdOf(room.key, author))];
+  return [broadcast(room, said, author, at), ...answer(received, null)];
 }
 
 function describe({ creator, configuration, affiliations, surroundings: { limits } }: Room): Element {

@@ -1,14 +1,14 @@
 /** Contacts, for backend code. It takes the steps that the users' clients would, so that open sessions get their roster
  *  pushes and presence. Spec: RFC 6121 §2, §3. @module */
 import { Element } from 'ltx';
-import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Profile } from '../core/kernel/shard-request.ts';
-import { NS } from '../core/xml/namespaces.ts';
-import { unpack } from '../core/xml/packed.ts';
-import { serialize } from '../core/xml/writer.ts';
-import { localOf, userOf } from '../server/control/addresses.ts';
-import { BackendError } from '../server/operations/backend-error.ts';
-import { succeeds, type Calls } from '../server/operations/calls.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Profile } from '../../core/kernel/shard-request.ts';
+import { NS } from '../../core/xml/namespaces.ts';
+import { unpack } from '../../core/xml/packed.ts';
+import { serialize } from '../../core/xml/writer.ts';
+import { localOf, userOf } from './addresses.ts';
+import { BackendError } from '../operations/backend-error.ts';
+import { succeeds, type Calls } from '../operations/calls.ts';
 
 /** An entry of a user's contact list (RFC 6121 §2.1.2).
  *  @public */

@@ -1,0 +1,147 @@
+/** Finds the conversations of an account, and brings the summaries of those that have changed up to date. It all
+ *  follows from the archives, so chat does nothing for it. Spec: XEP-0490 §4.1, XEP-0402 §3. Not here: what a summary
+ *  says (summary.ts). @module */
+import { parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { ArchiveIds } from '../../core/archive/ids.ts';
+import { rights } from '../../core/rooms/state/access.ts';
+import { restored } from '../../core/rooms/state/configuration-form.ts';
+import { defaultConfiguration } from '../../core/rooms/state/configuration.ts';
+import { parseBare } from '../../core/stanzas/jid.ts';
+import { askBackendStore, type ArchivedRoom } from '../../core/store/backend-operations.ts';
+import type { FullStore } from '../../core/store/operations.ts';
+import { runTask } from '../../core/store/run-task.ts';
+import { unbounded } from '../../core/store/server-list.ts';
+import { NS } from '../../core/xml/namespaces.ts';
+import type { OperatedServer } from '../operations/operation.ts';
+import { readCache, writeCache, type Cache, type Summaries } from './cache.ts';
+import { entriesOf, type Conversation } from './entries.ts';
+import { summarize, type Summary } from './summary.ts';
+
+/** Of an account's chats, only so many are listed: those with the newest entries. */
+export const mostChats = 5_000;
+/** So many conversations are read at a time, which bounds the memory for their pages. */
+const concurrency = 16;
+/** No archive has longer ids. */
+const longestId = 256;
+
+export interface ArchiveServer extends Pick<OperatedServer, 'config' | 'log'> {
+  readonly store: FullStore;
+  readonly secret: string;
+}
+
+/** A conversation that may be listed. */
+interface Candidate {
+  readonly address: BareJid;
+  readonly conversation: Conversation;
+  /** The numbers of the oldest entry of its archive, and of its own newest one. */
+  readonly first: number;
+  readonly last: number;
+  readonly name?: string;
+}
+
+export interface Listed {
+  readonly address: BareJid;
+  readonly type: 'chat' | 'room';
+  readonly name?: string | undefined;
+  readonly summary: Summary;
+}
+
+/** @param joined the rooms in which the account has a session
+ *  @returns its conversations, in no order */
+export async function conversationsOf(
+  server: ArchiveServer,
+  account: BareJid,
+  joined: readonly string[],
+): Promise<readonly Listed[]> {
+  const { store, log } = server;
+  const [cache, positions] = await Promise.all([readCache(store, account), itemsOf(store, account, NS.displayed)]);
+  const [{ upTo, chats }, rooms] = await Promise.all([chatsOf(server, cache), roomsOf(server, account, joined)]);
+  const fresh = {
+    account,
+    upTo,
+    chats: await refreshed(server, account, chats, new Map(cache.chats), positions),
+    rooms: await refreshed(server, account, rooms, new Map(cache.rooms), positions),
+  };
+  // The list is right without the cache, so it waits for no commit.
+  writeCache(store, fresh, cache).catch((err: unknown) => log.warn({ err, account }, 'conversations are not cached'));
+  const names = new Map(rooms.map(({ address, name }) => [address, name]));
+  return [
+    ...fresh.chats.map(([address, summary]): Listed => ({ address, type: 'chat', summary })),
+    ...fresh.rooms.map(([address, summary]): Listed => ({ address, type: 'room', name: names.get(address), summary })),
+  ];
+}
+
+async function refreshed(
+  { store, secret }: ArchiveServer,
+  reader: BareJid,
+  candidates: readonly Candidate[],
+  cached: ReadonlyMap<BareJid, Summary>,
+  positions: ReadonlyMap<string, string>,
+): Promise<Summaries> {
+  async function refresh({ address, conversation, first, last }: Candidate): Promise<Summaries[number]> {
+    const [kept, displayed] = [cached.get(address), stanzaIdIn(positions.get(address))];
+    const known = kept !== undefined && kept.oldest >= first ? kept : undefined;
+    if (known !== undefined && known.upTo >= last && known.displayed === displayed) return [address, known];
+    const ids = new ArchiveIds(secret, conversation.owner);
+    return [address, await summarize(entriesOf(store, conversation), { reader, ids, displayed, known })];
+  }
+  const summaries = [];
+  for (let from = 0; from < candidates.length; from += concurrency)
+    summaries.push(...(await Promise.all(candidates.slice(from, from + concurrency).map(refresh))));
+  return summaries;
+}
+
+const stanzaIdIn = (item: string | undefined): string | undefined =>
+  item ? parse(item).getChild('stanza-id')?.attrs.id?.slice(0, longestId) : undefined;
+
+/** The payloads in a node of the account whose items are named by bare addresses. */
+async function itemsOf(store: FullStore, owner: BareJid, node: string): Promise<ReadonlyMap<string, string>> {
+  const all = { isLast: false, limit: unbounded, maxLength: Number.MAX_SAFE_INTEGER };
+  const page = await store.perform({ op: 'item.read', owner, node, ...all });
+  return new Map(page?.items.map(({ id, xml }) => [parseBare(id) ?? id, xml]));
+}
+
+/** Under the address of a room, an account's own archive has invitations and private messages. They are no chat. */
+async function chatsOf({ store, config }: ArchiveServer, { account: owner, upTo: after, chats: cached }: Cache) {
+  const { first, peers } = await runTask(store, askBackendStore({ op: 'conversation.peers', owner, after }));
+  const newest = new Map(cached.map(([peer, { upTo }]) => [peer, upTo]));
+  for (const { peer, last } of peers) if (!isRoom(config(), peer)) newest.set(peer, last);
+  const chats = [...newest].flatMap(([address, last]): Candidate[] =>
+    first === null || last < first ? [] : [{ address, conversation: { owner, with: address }, first, last }],
+  );
+  return {
+    upTo: peers.reduce((most, { last }) => Math.max(most, last), after),
+    chats: chats.sort((one, other) => other.last - one.last).slice(0, mostChats),
+  };
+}
+
+/** Whether an address is that of a room of this server. */
+export const isRoom = ({ rooms: { domain } }: ReturnType<ArchiveServer['config']>, address: BareJid): boolean =>
+  domain !== false && address.endsWith(`@${domain}`);
+
+async function roomsOf(server: ArchiveServer, account: BareJid, joined: readonly string[]): Promise<Candidate[]> {
+  const { store } = server;
+  const also = [...joined, ...(await itemsOf(store, account, NS.bookmarks)).keys()];
+  const rooms = await runTask(store, askBackendStore({ op: 'conversation.rooms', account, also }));
+  return rooms.flatMap(({ record, first, last }) => {
+    const { name, isReadable } = roomFor(server, account, record, joined);
+    return isReadable ? { address: record.room, conversation: { owner: record.room }, first, last, name } : [];
+  });
+}
+
+/** The name of a room, and whether the clients of an account may read its archive now. */
+export function roomFor(
+  { config }: ArchiveServer,
+  account: BareJid,
+  { room, options, affiliations }: ArchivedRoom['record'],
+  joined: readonly string[],
+): { readonly name: string; readonly isReadable: boolean } {
+  const { rooms, archive, domain } = config();
+  const configuration = restored(defaultConfiguration(0, 0), options, rooms.limits);
+  const affiliationOf = (address: string) => affiliations.find(({ jid }) => jid === address)?.affiliation;
+  const affiliation = affiliationOf(account) ?? affiliationOf(domain) ?? 'none';
+  const mayRead = rights.content(configuration, { affiliation, role: joined.includes(room) ? 'visitor' : 'none' });
+  const isArchived = isRoom(config(), room) && archive?.rooms === true && configuration.isArchived;
+  return { name: configuration.name, isReadable: mayRead && isArchived };
+}

@@ -1,0 +1,33 @@
+/** What the stores have in common for the operations in core/store/backend-operations.ts. @module */
+import type { BareJid } from '../../machines/vocabulary.ts';
+import type { ArchivedRoom } from '../core/store/backend-operations.ts';
+import type { RoomRecord } from '../core/store/store.ts';
+
+/** How many expired idempotency keys a claim removes. More than one, so that the table shrinks after a burst.
+ *  @internal */
+export const expiredPerClaim = 8;
+
+/** A text that the JSON of a room has exactly if an account is affiliated: no other member is named `jid`, and quotes
+ *  within values are escaped. A search for it spares the database from parsing every room.
+ *  @internal */
+export const affiliationText = (account: BareJid): string => `"jid":${JSON.stringify(account)}`;
+
+/** The part of a room's record that concerns one account.
+ *  @internal */
+export const recordFor = (account: BareJid, { room, options, affiliations }: RoomRecord): ArchivedRoom['record'] => ({
+  room,
+  options,
+  affiliations: affiliations.filter(({ jid }) => jid === account || account.endsWith(`@${jid}`)),
+});
+
+/** A room as a database gives it. The numbers are null if its archive is empty.
+ *  @internal */
+export type RoomRow = Readonly<{ record: string; first: number | null; last: number | null }>;
+
+/** @internal */
+export const archivedRoomsOf = (account: BareJid, rows: readonly RoomRow[]): readonly ArchivedRoom[] =>
+  rows.flatMap(({ record, first, last }) =>
+    first === null || last === null
+      ? []
+      : { record: recordFor(account, JSON.parse(record) as RoomRecord), first, last },
+  );

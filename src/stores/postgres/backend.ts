@@ -1,0 +1,84 @@
+/** Idempotency keys, and the peers and rooms of an account, in PL/pgSQL. Not here: the two ways to find peers
+ *  (../sqlite/sqlite-backend.ts), why conditions have `= ANY` (archive.ts). @module */
+import { affiliationText, archivedRoomsOf, expiredPerClaim, type RoomRow } from '../backend.ts';
+import { accountId, define, texts, type ProceduresOf } from './procedure.ts';
+
+/** A plan that is made for an empty archive stays, and must not sort a full one. */
+const planning = 'STABLE SET enable_sort = off SET jit = off';
+
+const endOf = (owner: string, direction: 'ASC' | 'DESC'): string => `(
+  SELECT archive.id FROM archive WHERE archive.owner = ANY (ARRAY[${owner}])
+  ORDER BY archive.owner ${direction}, archive.id ${direction} LIMIT 1)`;
+
+const newMessages = 'FROM archive WHERE owner = ANY (ARRAY[_owner]) AND id > _after ORDER BY owner, id';
+
+/** @internal */
+export const backendFunctions: readonly string[] = [
+  define(
+    `peers_of(_owner bigint, _after bigint) RETURNS jsonb ${planning}`,
+    `
+    DECLARE _most bigint := (SELECT max(id) FROM peer); _peers jsonb[];
+    BEGIN
+      IF (SELECT id ${newMessages} OFFSET _most LIMIT 1) IS NULL THEN
+        _peers := ARRAY(
+          SELECT jsonb_build_object('peer', (SELECT jid FROM peer WHERE peer.id = message.peer), 'last', max(id))
+          FROM (SELECT peer, id ${newMessages} LIMIT _most) AS message GROUP BY message.peer);
+      ELSE
+        _peers := ARRAY(
+          SELECT jsonb_build_object('peer', jid, 'last', newest.id) FROM peer AS known, LATERAL (
+            SELECT id FROM archive WHERE peer = ANY (ARRAY[known.id]) AND owner = _owner AND id > _after
+            ORDER BY peer DESC, id DESC LIMIT 1) AS newest);
+      END IF;
+      RETURN jsonb_build_object('first', ${endOf('_owner', 'ASC')}, 'peers', _peers);
+    END`,
+  ),
+  define(
+    `rooms_of(_affiliation text, _also text[]) RETURNS jsonb ${planning}`,
+    `
+    BEGIN
+      RETURN to_jsonb(ARRAY(
+        SELECT jsonb_build_object(
+          'record', record, 'first', ${endOf('kept.id', 'ASC')}, 'last', ${endOf('kept.id', 'DESC')})
+        FROM room, LATERAL (SELECT id FROM owner WHERE owner.jid = room.jid LIMIT 1) AS kept
+        WHERE strpos(record, _affiliation) > 0 OR room.jid = ANY (_also)));
+    END`,
+  ),
+];
+
+/** @internal */
+export const backendProcedures: ProceduresOf<'idempotency' | 'conversation'> = {
+  'idempotency.claim': {
+    sql: `
+      DECLARE _account bigint; _since bigint := (r->'since')::bigint; _kept idempotency; _is_new boolean;
+      BEGIN
+        SELECT id INTO _account FROM account WHERE jid = r->>'account' FOR KEY SHARE;
+        IF NOT FOUND THEN RETURN '"no-account"'; END IF;
+        INSERT INTO idempotency (account, key, digest, id, at)
+        VALUES (_account, r->>'key', r->>'digest', r->>'id', (r->'at')::bigint)
+        ON CONFLICT (account, key)
+        DO UPDATE SET digest = excluded.digest, id = excluded.id, at = excluded.at, archived = NULL
+        WHERE idempotency.at < _since;
+        _is_new := FOUND;
+        SELECT * INTO _kept FROM idempotency WHERE account = _account AND key = r->>'key';
+        DELETE FROM idempotency WHERE ctid = ANY (ARRAY(
+          SELECT ctid FROM idempotency WHERE at < _since ORDER BY at LIMIT ${expiredPerClaim} FOR UPDATE SKIP LOCKED));
+        IF _kept.digest <> r->>'digest' THEN RETURN '"conflict"'; END IF;
+        RETURN jsonb_build_object('id', _kept.id, 'at', _kept.at, 'archived', _kept.archived, 'isNew', _is_new);
+      END`,
+  },
+  'idempotency.complete': {
+    sql: `
+      BEGIN
+        UPDATE idempotency SET archived = (r->'archived')::bigint WHERE account = ${accountId} AND key = r->>'key';
+        RETURN NULL;
+      END`,
+  },
+  'conversation.peers': {
+    sql: "BEGIN RETURN peers_of((SELECT id FROM owner WHERE jid = r->>'owner'), (r->'after')::bigint); END",
+  },
+  'conversation.rooms': {
+    send: ({ account }) => ({ affiliation: affiliationText(account) }),
+    sql: `BEGIN RETURN rooms_of(r->>'affiliation', ${texts('also')}); END`,
+    reply: (rows: RoomRow[], { account }) => archivedRoomsOf(account, rows),
+  },
+};

@@ -1,0 +1,59 @@
+/** A server with a backend that uses it over HTTP, and the stanzas of its users. @module */
+import type { EmbeddedServerOptions, ServerAdmin } from '../../src/index.ts';
+import { withConsole, type Client } from '../console/client.ts';
+import { drain } from '../embedded/embedded.ts';
+import { checked } from '../operations/live-server.ts';
+import type { Connection } from '../world/connection.ts';
+
+export const scopes = ['messages:send', 'messages:read', 'contacts'] as const;
+
+export const limits = { stanzasPerSecond: 10_000, closeTimeoutMs: 20 };
+
+/** The calls of a backend. A refusal rejects with its status and sentence. */
+export function backendOf(client: Client) {
+  const call = checked(async (name, input) => {
+    const { status, json } = await client.call(name, input);
+    if (status !== 200) throw new Error(`${status} ${String(json['message'])}`);
+    return json;
+  });
+  const list = (input: object) =>
+    call('conversations.list', input) as unknown as ReturnType<ServerAdmin['conversations']['list']>;
+  return {
+    call,
+    list,
+    send: (input: object) => call('messages.send', input) as unknown as ReturnType<ServerAdmin['messages']['send']>,
+    bodies: async (input: object) => (await call('messages.history', input)).items.map(({ body }) => body),
+    /** Each conversation as its name, its unread count and its last text. */
+    lines: async (account: string) =>
+      (await list({ account })).items.map((each) => `${each.with.split('@')[0]} ${each.unread} ${each.last.body}`),
+  };
+}
+
+export async function withBackend(options: EmbeddedServerOptions = {}, name = 'backend') {
+  const started = await withConsole({ limits, ...options }, ['juliet', 'romeo', 'shop']);
+  const { token } = await started.server.admin.tokens.create({ name, scopes });
+  const client = started.stranger.with({ authorization: `Bearer ${token}` });
+  return { ...started, client, ...backendOf(client) };
+}
+
+export const marker = (id = '', name = 'displayed'): string => `<${name} xmlns="urn:xmpp:chat-markers:0" id="${id}"/>`;
+
+/** Sends a message, and waits until the server has handled it. */
+export function say(client: Connection, to: string, children: string, id = 'id'): Promise<string> {
+  const type = to.includes('@rooms.') ? 'groupchat' : 'chat';
+  client.send(`<message to="${to}" type="${type}" id="${id}">${children}</message>`);
+  return drain(client);
+}
+
+export function publish(client: Connection, node: string, id: string, payload: string): Promise<string> {
+  const request = `<publish node="${node}"><item id="${id}">${payload}</item></publish>`;
+  client.send(`<iq type="set" id="p"><pubsub xmlns="http://jabber.org/protocol/pubsub">${request}</pubsub></iq>`);
+  return drain(client);
+}
+
+/** Publishes a read position (XEP-0490). */
+export function display(client: Connection, chat: string, stanzaId = ''): Promise<string> {
+  const node = 'urn:xmpp:mds:displayed:0';
+  const position = `<stanza-id xmlns="urn:xmpp:sid:0" id="${stanzaId}"/>`;
+  return publish(client, node, chat, `<displayed xmlns="${node}">${position}</displayed>`);
+}

@@ -1,0 +1,88 @@
+/** A backend's messages with a store that fails, with workers that are killed, and with nodes. @module */
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { performAt } from '../../src/server/control/control.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { ownerOf } from '../../src/stores/sqlite/owner.ts';
+import { eventually, secret, withNodes } from '../cluster/network/suite.ts';
+import { Served } from '../cluster/workers/serving.ts';
+import { Client } from '../console/client.ts';
+import { until } from '../embedded/embedded.ts';
+import { freePorts } from '../network/free-port.ts';
+import { backendOf, scopes, withBackend } from './backend.ts';
+import { juliet, room, sendAndRead, shop, team } from './scenarios.ts';
+
+const writes = ['idempotency.claim', 'archive.append', 'idempotency.complete'];
+
+test.each(writes)('the next server sends nothing twice, if the last write of one was %s', async (lastWrite) => {
+  for (const to of ['juliet', room]) {
+    const inner = { ...memoryStore(), close: () => Promise.resolve() };
+    let isCutOff = false;
+    const perform: typeof inner.perform = async (request) => {
+      const reply = isCutOff ? undefined : inner.perform(request);
+      isCutOff ||= request.op === lastWrite;
+      if (reply === undefined || isCutOff) throw new Error('the store is cut off');
+      return reply;
+    };
+    const first = await withBackend({ store: { ...inner, perform } });
+    await first.server.rooms.create(team);
+    const order = { from: 'shop', to, body: 'shipped', idempotencyKey: 'k' };
+    await expect(first.send(order)).rejects.toThrow(/^500/);
+    await first.server.stop();
+
+    const { send, bodies, online } = await withBackend({ store: inner }, 'second');
+    await send({ from: 'shop', to, body: 'later' });
+    const { id, isDuplicate } = await send(order);
+    expect(isDuplicate).toBe(lastWrite !== 'idempotency.claim');
+    expect((await bodies({ account: 'shop', with: to })).sort()).toEqual(['later', 'shipped']);
+    if (to !== room) expect((await until(await online('juliet'), 'shipped')).attrs.id).toBe(id);
+  }
+});
+
+test('with workers each key has one message, also when a worker is killed among the requests', async () => {
+  const [port] = await freePorts(1);
+  const served = new Served({ data: 'data', console: { port } });
+  onTestFinished(() => served.remove());
+  await served.register(shop, juliet);
+  const control = ownerOf(join(served.folder, 'data'))?.control ?? '';
+  const { token } = (await performAt(control, 'tokens.create', { name: 'shop', scopes })) as { token: string };
+  await performAt(control, 'rooms.create', { room });
+  const backend = backendOf(new Client(`http://127.0.0.1:${port}`, { authorization: `Bearer ${token}` }));
+  const client = await served.online(juliet);
+  await sendAndRead([backend, backend], client);
+  client.drop();
+
+  for (const shard of [1, 0]) {
+    const texts = Array.from({ length: 30 }, (_, n) => `${shard}.${n}`);
+    const orders = texts.flatMap((body) =>
+      [juliet, room].map((to) => ({ from: shop, to, body, idempotencyKey: body })),
+    );
+    const attempts = orders.map((order) => backend.send(order).catch(() => undefined));
+    await Promise.race(attempts);
+    await served.replace(shard, 'SIGKILL');
+    await Promise.all(orders.map((order) => eventually(() => backend.send(order)).toHaveProperty('archiveId')));
+    await Promise.all(attempts);
+    for (const archive of [{ account: shop }, { account: juliet }, { with: room }]) {
+      const bodies = await backend.bodies({ ...archive, limit: 1_000 });
+      expect(bodies.filter((body) => body?.startsWith(`${shard}.`)).sort()).toEqual(texts.toSorted());
+    }
+  }
+}, 180_000);
+
+withNodes('a backend', ({ database, nats }) => {
+  test('sends once, whichever node it asks, and also after one has left', async () => {
+    const node = (name: string) => {
+      const nodes = { nats: nats.url, name, secret, shards: 2, leaseMs: 120_000 };
+      return withBackend({ data: join(database.directory, name), store: database.url(), nodes, metrics: true }, name);
+    };
+    const [a, b] = [await node('a'), await node('b')];
+    await eventually(async () => (await a.server.metrics()).match(/^waystate_node_shards.* 1$/gm)).toHaveLength(2);
+    await Promise.all([a.server.accounts.create(shop, 'secret'), a.server.rooms.create(team)]);
+    await sendAndRead([a, b], await a.online(juliet));
+    await a.server.stop();
+    for (const to of [juliet, room])
+      expect(await b.send({ from: shop, to, body: 'paid', idempotencyKey: 'paid' })).toMatchObject({
+        isDuplicate: true,
+      });
+  });
+});

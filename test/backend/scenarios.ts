@@ -1,0 +1,63 @@
+/** What a backend sees of every kind of server. With two shards, Juliet and the room have another home than the
+ *  shop. @module */
+import { expect } from 'vitest';
+import { nameAt } from '../cluster/workers/serving.ts';
+import { drain, joining, until } from '../embedded/embedded.ts';
+import type { Connection } from '../world/connection.ts';
+import { display, marker, say, type backendOf } from './backend.ts';
+
+export const [shop, juliet, team] = [nameAt(0, 'shop'), nameAt(1, 'juliet'), nameAt(1, 'team', 'rooms.localhost')];
+export const room = `${team}@rooms.localhost`;
+
+type Backend = ReturnType<typeof backendOf>;
+
+/** @param backends of a server that has both accounts and the room; with nodes, one at each
+ *  @param client Juliet's */
+export async function sendAndRead(backends: readonly [Backend, Backend], client: Connection): Promise<void> {
+  const [{ send, lines, bodies, call }, other] = backends;
+  client.send(joining(team, 'J'));
+  await until(client, '<subject');
+  async function sendOften(to: string, body: string) {
+    const input = { from: shop, to, body, idempotencyKey: body };
+    const answers = await Promise.all([...backends, ...backends].map((each) => each.send(input)));
+    const message = await until(client, body);
+    const ids = { id: message.attrs.id, archiveId: message.getChild('stanza-id')?.attrs.id };
+    expect(answers).toMatchObject([ids, ids, ids, ids]);
+    expect(answers.filter(({ isDuplicate }) => !isDuplicate)).toHaveLength(1);
+    expect(await drain(client)).not.toContain(body);
+    return ids;
+  }
+  const [paid, posted] = [await sendOften(juliet, 'paid'), await sendOften(room, 'paid')];
+  const shipped = await sendOften(juliet, 'shipped');
+  await expect(send({ from: shop, to: juliet, body: 'lost', idempotencyKey: 'paid' })).rejects.toThrow(/^409/);
+  expect(await lines(juliet)).toEqual([`${shop} 2 shipped`, `${team} 1 paid`]);
+  expect(await lines(shop)).toEqual([`${juliet} 0 shipped`]);
+  await say(client, `${shop}@localhost`, marker(paid.id));
+  await say(client, room, marker(posted.archiveId));
+  expect(await other.lines(juliet)).toEqual([`${shop} 1 shipped`, `${team} 0 paid`]);
+  await display(client, `${shop}@localhost`, shipped.archiveId);
+  expect(await lines(juliet)).toEqual([`${shop} 0 shipped`, `${team} 0 paid`]);
+  expect(await bodies({ account: shop, with: juliet })).toEqual(['shipped', 'paid']);
+  expect((await call('messages.history', { with: room })).items).toMatchObject([
+    { ...posted, from: `${shop}@localhost`, to: room, nick: shop },
+  ]);
+
+  await call('contacts.set', { account: juliet, contact: shop, name: 'Shop', groups: ['Orders'] });
+  const contacts = async () => (await other.call('contacts.list', { account: juliet })).items;
+  const contact = { contact: `${shop}@localhost`, name: 'Shop', groups: ['Orders'], subscription: 'both' };
+  await expect.poll(contacts, { timeout: 60_000 }).toEqual([contact]);
+  expect(await call('contacts.remove', { account: shop, contact: juliet })).toEqual({ isRemoved: true });
+  expect(await contacts()).toEqual([]);
+
+  const setBlock = (verb: string): Promise<string> => {
+    const item = `<item jid="${shop}@localhost"/>`;
+    client.send(`<iq type="set" id="b"><${verb} xmlns="urn:xmpp:blocking">${item}</${verb}></iq>`);
+    return drain(client);
+  };
+  const offer = { from: shop, to: juliet, body: 'offer', idempotencyKey: 'offer' };
+  await setBlock('block');
+  await expect(send(offer)).rejects.toThrow(`403 ${juliet}@localhost has blocked the sender.`);
+  await setBlock('unblock');
+  expect(await other.send(offer)).toMatchObject({ isDuplicate: false });
+  for (const account of [shop, juliet]) expect(await bodies({ account })).toEqual(['offer', 'shipped', 'paid']);
+}

@@ -1,0 +1,49 @@
+/** Sending over HTTP. Not here: crashes, workers and nodes (processes.long.test.ts). @module */
+import { expect, test } from 'vitest';
+import { until } from '../embedded/embedded.ts';
+import { withBackend } from './backend.ts';
+import { juliet, sendAndRead, shop, team } from './scenarios.ts';
+
+const order = { from: 'shop', to: 'juliet', body: '<b>5 € & "more"</b>\n🌹' };
+
+test('a backend sends, reads and sets contacts, and no text is logged', async () => {
+  const backend = await withBackend();
+  await Promise.all([backend.server.accounts.create(shop, 'secret'), backend.server.rooms.create(team)]);
+  await sendAndRead([backend, backend], await backend.online(juliet));
+  expect(backend.log.lines.filter(({ level }) => level === 'error')).toEqual([]);
+  expect(JSON.stringify(backend.log.lines)).not.toContain('shipped');
+});
+
+test('the key may be a header, text stays text, and each refusal says why', async () => {
+  const { client, send, call, bodies, online } = await withBackend({ offline: { limit: 3 } });
+  const keyed = client.with({ 'idempotency-key': '"k"' });
+  const { json } = await keyed.call('messages.send', order);
+  expect(await send({ ...order, idempotencyKey: 'k' })).toEqual({ ...json, isDuplicate: true });
+  expect((await keyed.call('messages.send', { ...order, idempotencyKey: 'other' })).status).toBe(400);
+  await Promise.all([send(order), send(order)]);
+  for (const [input, refusal] of [
+    [{}, '429 3 messages wait for juliet@localhost already'],
+    [{ to: 'nobody' }, '404 There is no account nobody@localhost.'],
+    [{ from: 'nobody' }, '404 There is no account nobody@localhost.'],
+    [{ from: 'nobody', idempotencyKey: 'k' }, '404 There is no account nobody@localhost.'],
+    [{ to: 'none@rooms.localhost' }, '404 There is no room none@rooms.localhost.'],
+    [{ from: 'shop@mantua.test' }, 'is not an address of localhost'],
+    [{ to: 'juliet@localhost/phone' }, 'has a resource'],
+    [{ nick: 'Shop' }, '400 "nick" is for rooms'],
+    [{ body: '\0' }, '400 "body" contains a control character.'],
+  ] as const)
+    await expect(send({ ...order, ...input })).rejects.toThrow(refusal);
+  await expect(call('contacts.set', { account: 'shop', contact: 'Shop' })).rejects.toThrow(/^400 .* own contact/);
+  await expect(call('contacts.set', { account: 'shop', contact: 'nobody' })).rejects.toThrow(/^404/);
+  expect(await bodies({ account: 'juliet' })).toEqual([order.body, order.body, order.body]);
+  const message = await until(await online('juliet'), '<markable');
+  expect([message.attrs.id, message.getChildText('body')]).toEqual([json['id'], order.body]);
+});
+
+test('a key holds without archives', async () => {
+  const { send, lines } = await withBackend({ archive: { accounts: false, rooms: false }, offline: { limit: 1 } });
+  const answers = await Promise.all([1, 2].map(() => send({ ...order, idempotencyKey: 'k' })));
+  expect(answers.map(({ isDuplicate }) => isDuplicate).sort()).toEqual([false, true]);
+  await expect(send(order)).rejects.toThrow(/^429/);
+  await expect(lines('juliet')).rejects.toThrow('501 Archives are off.');
+});
