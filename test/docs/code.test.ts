@@ -41,11 +41,14 @@ const fileOf = (block: CodeBlock): string => join(root, `${nameOf(block).replace
 
 describe('docs: code', () => {
   test('every language is checked, or excused', () => {
-    const known = [...Object.keys(faultsOf), ...compiles, ...Object.keys(unchecked)];
+    const known = [...Object.keys(faultsOf), ...compiles, 'python', ...Object.keys(unchecked)];
     expect(named.filter(({ language }) => !known.includes(language)).map(({ name, language }) => `${name}: ${language}`)).toEqual([]);
   });
 
-  test.each(named.filter(({ language, note }) => compiles.includes(language) && note !== ''))('$name is what $note says', ({ note, code }) => {
+  const isExcerpt = ({ language, note }: CodeBlock): boolean =>
+    language === 'python' || (compiles.includes(language) && note !== '');
+
+  test.each(named.filter(isExcerpt))('$name is what $note says', ({ note, code }) => {
     expect(readFileSync(join(root, note), 'utf8')).toContain(code);
   });
 

@@ -35,6 +35,9 @@ const others: Readonly<Record<string, string>> = {
   mv: 'moves old data aside',
   mktemp: 'makes a folder for old data',
   curl: 'calls the HTTP API',
+  'venv/bin/pip': 'installs the packages of the Python example',
+  'venv/bin/python': 'runs a copy of that example',
+  echo: 'writes a secret into a file',
   grep: 'checks the output of a command',
   '[': 'tests whether a file exists',
 };
@@ -78,7 +81,7 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
     case 'vitest':
       if (words[0] !== 'run') return `vitest ${words[0] ?? ''} is not known here`;
       return faultOfFile(words[words[1] === '--mode' ? 3 : 1]);
-    case 'python3': return faultOfFile(words[0]);
+    case 'python3': return words.join(' ') === '-m venv venv' ? undefined : faultOfFile(words[0]);
     case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));
     case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => word !== '--test'));
     case 'waystate': return faultOfWaystate(words);
