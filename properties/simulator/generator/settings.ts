@@ -81,8 +81,10 @@ export const plainSettings: Omit<Settings, 'seed' | 'profiles'> = {
 };
 
 /** Keys of what lies outside the simulation: files, processes, listeners and the ports of operators. */
-const outside =
-  /^(memory|insecurePlain|monitors|(store|nodes|ldap|tls|webSocket|bosh|calls|record|inspector|console|health)\.)/;
+const outside = new RegExp(
+  '^(memory|insecurePlain|monitors'
+    + '|(store|nodes|ldap|jwt|webhooks|tls|webSocket|bosh|calls|record|inspector|console|health)\\.)',
+);
 
 /** Below these a well-behaved client can't log in or be answered in time, or the world never rests. */
 const floors: readonly (readonly [key: RegExp, floor: number])[] = [
