@@ -7,6 +7,7 @@ import { chatEventTypes } from '../../src/core/chat-event.ts';
 import { memoryStore, type ChatEvent, type EmbeddedServerOptions, type Store } from '../../src/index.ts';
 import { sqliteTables } from '../../src/stores/sqlite/sqlite-tables.ts';
 import { copyTables } from '../../src/stores/tables.ts';
+import { withBackend } from '../backend/backend.ts';
 import { chat, drain, embedded, joining, ports, temporaryFolder, until } from '../embedded/embedded.ts';
 import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
 import { freePorts } from '../network/free-port.ts';
@@ -125,6 +126,23 @@ test('a message between two servers has an event on each', async () => {
   const data = { from: 'juliet@localhost', to: 'romeo@mantua.test', archiveId: expect.any(String) };
   await here.messages().toMatchObject([{ ...data, absent: [] }]);
   await there.messages().toMatchObject([{ ...data, absent: [data.to] }]);
+});
+
+test('a message over HTTP has one event, however often it is sent with its key', async () => {
+  const receiver = await Receiver.open();
+  const { server, send } = await withBackend({ webhooks: { ...receiver.settings, concurrency: 1 } });
+  await server.rooms.create('team', { membersOnly: true });
+  await server.rooms.setMembers('team', { shop: 'member', juliet: 'member' });
+  const expected = [];
+  for (const to of ['team@rooms.localhost', 'juliet@localhost']) {
+    const order = { from: 'shop', to, body: 'shipped', idempotencyKey: to };
+    const [{ id, archiveId }] = [await send(order), await send(order)];
+    expected.push({ to, id, archiveId, absent: ['juliet@localhost'] });
+  }
+  expected.push({ id: (await send({ from: 'shop', to: 'romeo', body: 'last' })).id });
+  await eventually(() => receiver.dataOf('message.sent').filter(({ from }) => from === 'shop@localhost')).toMatchObject(
+    expected,
+  );
 });
 
 test('only the chosen types are sent, and no text by default', async () => {

@@ -26,7 +26,10 @@ export function memoryOutbox(): EventOutbox {
         for (const batch of change.by) if (!batches.has(batch.id)) batches.set(batch.id, batch);
         return null;
       },
-      'batch.list': () => [...batches.values()].map(({ body: _, ...summary }) => summary).sort((a, b) => a.at - b.at),
+      'batch.list': () =>
+        [...batches.values()]
+          .map(({ id, at, events, bytes }) => ({ id, at, events, bytes }))
+          .sort((a, b) => a.at - b.at),
       'batch.read': ({ id }) => batches.get(id)?.body ?? null,
     },
   };
