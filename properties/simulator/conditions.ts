@@ -51,6 +51,10 @@ export class Conditions {
   readonly flooded = new Map<string, number>();
   /** Somebody has said more in a room than is kept for a sleeping device. */
   hasChatter = false;
+  /** The accounts of which a client has left the first room on purpose. */
+  readonly leavers = new Set<string>();
+  /** The rooms whose members or options somebody has tried to change. */
+  readonly administered = new Set<string>();
   /** The accounts of which a client has asked for push notifications, to any service. */
   readonly withPush = new Set<string>();
   /** By account: when a session of it last began, ended or changed, and when one was last found unresponsive. */

@@ -8,7 +8,7 @@ import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import type { Credentials, RosterRecord } from '../../src/core/store/store.ts';
 import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
-import { writeContact } from '../world/contents.ts';
+import { writeContact, writeRoom } from '../world/contents.ts';
 import { messageIn } from '../world/copies.ts';
 import type { Heard as HeardMessage } from '../world/copies.ts';
 import { Blocks } from './blocks.ts';
@@ -37,6 +37,8 @@ import { Random } from '../world/random.ts';
 import type { Judge } from './judge.ts';
 
 export const DOMAINS = ['verona.test', 'mantua.test'] as const;
+/** The first room, which `Settings.hasGroup` makes a group. */
+export const GROUP = `hall@rooms.${DOMAINS[0]}`;
 
 /** How long a sleeping session lasts. The real 72 hours take long to simulate, since the server looks at its
  *  connections every five seconds, so only one history in fifty has them. */
@@ -167,7 +169,9 @@ export class World implements DeviceHost {
 
   /** Makes the accounts, and the subscriptions that they begin with. */
   async populate(): Promise<void> {
-    const { contacts } = this.settings;
+    const { contacts, hasGroup } = this.settings;
+    const [owner, ...members] = this.accounts as [BareJid, ...BareJid[]];
+    if (hasGroup === true) await this.siteOf(GROUP)?.disk.direct.perform(writeRoom(GROUP, owner, members));
     for (const account of this.accounts) {
       const site = this.siteOf(account) as Site;
       await site.addAccount(account);

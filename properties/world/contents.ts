@@ -83,10 +83,13 @@ export function writeContact(account: string, jid: string, subscription: RosterR
   return { op: 'roster.write', account: account as BareJid, record: { ...item, ...(request && { request }) } };
 }
 
-/** The request that stores a persistent, public room. */
-export function writeRoom(jid: string, creator: BareJid): StoreRequest {
-  const [room, options] = [jid as BareJid, { 'muc#roomconfig_persistentroom': ['1'] }];
-  const record = { room, creator, options, affiliations: [{ jid: creator, affiliation: 'owner' as const }] };
+/** The request that stores a persistent, public room.
+ *  @param members with them, it is members-only */
+export function writeRoom(jid: string, creator: BareJid, members?: readonly BareJid[]): StoreRequest {
+  const room = jid as BareJid;
+  const options = { 'muc#roomconfig_persistentroom': ['1'], ...(members && { 'muc#roomconfig_membersonly': ['1'] }) };
+  const others = (members ?? []).map((member) => ({ jid: member, affiliation: 'member' as const }));
+  const record = { room, creator, options, affiliations: [{ jid: creator, affiliation: 'owner' as const }, ...others] };
   return { op: 'room.write', record, listing: { room, creator, name: '', isPublic: true } };
 }
 

@@ -30,6 +30,8 @@ export const defaultSizes = {
   deferredLength: 262_144,
   /** Members of groups that are pushed to one client at a time. It gets the rest with its next roster request. */
   groupPushes: 500,
+  /** Members of a room whose devices are woken at a time. */
+  wakeBatch: 25,
 };
 
 export type Sizes = Readonly<typeof defaultSizes>;

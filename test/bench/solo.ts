@@ -7,6 +7,7 @@ import type { Command, Option } from '../../properties/command-line.ts';
 
 /** The arguments of each, by its name. N and S are numbers. */
 const solo: Readonly<Record<string, string>> = {
+  absent: '[--members N] [--seconds S]',
   accounts: '[ACCOUNTS]',
   conversations: '[--messages N,N] [--postgres]',
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { actOf } from './acts.ts';
 import type { Act, Kind, Pause } from './acts.ts';
-import { openings } from './openings.ts';
+import { LOCAL_ROOM, NURSE, PHONE, ROMEO, join, openings } from './openings.ts';
 import type { Opening } from './openings.ts';
 import { races } from './races.ts';
 import { lastsDays, oneOf, settings } from './settings.ts';
@@ -135,6 +135,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
         return { settings: parts.reduce(settingsFor, own), acts: [...first.acts, ...runs.flat()] };
       });
     })
+    .map(withGroup)
     .map(withTelephones)
     .map(withDiscreetPush)
     .map(withQuotedMarkup)
@@ -148,6 +149,26 @@ function settingsFor(drawn: Settings, { settings: own, isResumable }: Opening): 
     return isResumable && device === 0 ? { ...profile, management: 'resumption' } : profile;
   });
   return { ...drawn, profiles, ...own };
+}
+
+/** In one history of thirteen the first room is a group. A phone with push visits it at the beginning and in the
+ *  middle. Others speak there after each visit, at the end, and as each restart or failure of a disk begins. */
+function withGroup({ settings: drawn, acts }: History): History {
+  if (drawn.seed % 13 !== 6) return { settings: drawn, acts };
+  const speak = (by: number, then: Pause): Act => ({ do: 'visit', by, room: LOCAL_ROOM, then });
+  const visit = (last: Act): Act[] => [
+    { do: 'push', by: PHONE, is: true, then: 'rest' },
+    join(PHONE, LOCAL_ROOM),
+    last,
+  ];
+  const mixed = acts.flatMap((act, index): Act[] => {
+    if (act.do === 'restart' || act.do === 'disk') return [speak(ROMEO, 'moment'), act];
+    if (index !== acts.length >> 1) return [act];
+    return [act, ...visit({ do: 'unavailable', by: PHONE, then: 'rest' }), speak(NURSE, 10)];
+  });
+  const first = [...visit({ do: 'close', by: PHONE, how: 'tag', then: 'rest' }), speak(ROMEO, 10)];
+  const sizes = { ...drawn.sizes, ...(drawn.seed % 2 === 0 && { wakeBatch: 1 }) };
+  return { settings: { ...drawn, sizes, hasGroup: true }, acts: [...first, ...mixed, speak(ROMEO, 10)] };
 }
 
 /** A device that dozes is a telephone, and those can resume their sessions. One that is revoked has a token. */

@@ -47,6 +47,8 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly links: 'certified' | 'dialback' | 'mixed';
   /** Push is as most have it: the service learns neither sender nor text, and wants a secret with each request. */
   readonly isPushDiscreet?: boolean;
+  /** The first room is persistent and members-only from the beginning, and everybody is a member. */
+  readonly hasGroup?: boolean;
   /** Failed logins are counted, and disabled accounts refused. */
   readonly guardsLogins?: boolean;
   readonly profiles: readonly Profile[];
@@ -117,10 +119,13 @@ const change = fc.oneof(
 /** One of the values, each as often as it is listed. */
 export const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
 
-/** Most sizes are lowered together, since a history uses few of them. A `…Length` counts characters. */
+/** Most sizes are lowered together, since a history uses few of them. A `…Length` counts characters.
+ *  `wakeBatch` comes with a group (history.ts). */
 const smallSizes: fc.Arbitrary<Partial<Sizes>> = fc.record(
   Object.fromEntries(
-    Object.keys(defaultSizes).map((name) => [name, name.endsWith('Length') ? oneOf(1, 600, 15_000) : oneOf(1, 2, 3)]),
+    Object.keys(defaultSizes)
+      .filter((name) => name !== 'wakeBatch')
+      .map((name) => [name, name.endsWith('Length') ? oneOf(1, 600, 15_000) : oneOf(1, 2, 3)]),
   ),
   { requiredKeys: [] },
 );

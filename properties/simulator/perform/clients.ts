@@ -10,7 +10,7 @@ import type { Content } from '../client/stanzas.ts';
 import { StreamEnded } from '../client/stream.ts';
 import { siteOf } from '../failures.ts';
 import type { ActOf, Kind } from '../generator/acts.ts';
-import { DOMAINS } from '../world.ts';
+import { DOMAINS, GROUP } from '../world.ts';
 import type { World } from '../world.ts';
 import { deviceOf, nickOf, otherOf, roomOf, serverOf } from './cast.ts';
 import type { Performers } from './cast.ts';
@@ -182,6 +182,7 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
   leave: (world, { by, room }) =>
     change(world, by, (session) => {
       const jid = roomOf(world, room);
+      if (jid === GROUP) world.conditions.leavers.add(session.account);
       session.rooms.delete(jid);
       session.askedAt.set(jid, world.loop.now);
       const nick = session.view.rooms.get(jid)?.nick ?? nickOf(deviceOf(world, by));
@@ -303,6 +304,7 @@ function moderate(world: World, { by, room, to, what }: ActOf<'moderate'>, id: s
     if (what === 'subject') return session.send(`<message to="${jid}" type="groupchat"><subject>x</subject></message>`);
     const invitation = `<x xmlns="${NS.mucUser}"><invite to="${target.account}"/></x>`;
     if (what === 'invite') return session.send(`<message to="${jid}">${invitation}</message>`);
+    world.conditions.administered.add(jid);
     session.request(['set', roomCommands[what](nick, target.account), jid]);
   });
 }

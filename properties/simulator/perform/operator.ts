@@ -193,6 +193,7 @@ export const byOperator: Performers<OfOperator> = {
     } as const;
     const [name, input] = operations[act.what];
     if (act.what !== 'announce') for (const each of world.accounts) world.conditions.change(each);
+    if (act.what !== 'announce') world.conditions.administered.add(room);
     operate(world, serverOf(world, act.room), name, input);
   },
   groups: (world, { server, is }) => {

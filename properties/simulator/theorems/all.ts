@@ -1,5 +1,6 @@
 /** Every theorem of the simulation that one run can show. @module */
 import type { Theorem } from '../theorem.ts';
+import { absentMembers } from './absent-members.ts';
 import { archives, privateCopies, retention } from './archives.ts';
 import { explanations } from './explanations.ts';
 import { followUps, refusals } from './follow-ups.ts';
@@ -44,6 +45,7 @@ export const theorems: readonly Theorem[] = [
   retention,
   integrity,
   woken,
+  absentMembers,
   notWoken,
   discreet,
   lasting,

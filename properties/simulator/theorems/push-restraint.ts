@@ -15,6 +15,7 @@ import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
 import { disturbanceOf, isAbout, isUnrestricted, isWorthwhile, loginsOf } from './push-causes.ts';
+import { mayMissInGroup } from './absent-members.ts';
 
 const SLACK_MS = bounds.timerSlackMs.value;
 
@@ -57,8 +58,8 @@ export const notWoken: Theorem = {
   name: 'nothing else wakes a device',
   statement:
     'Each notification that is not silent is for text, an invitation or a call from somebody else, and is the device’s '
-    + 'only one for it. A device that reads and acknowledges gets those for calls only. One that has disabled push, or '
-    + 'whose password has been changed by somebody else, is not woken at all.',
+    + 'only one for it. A device that reads and acknowledges gets those for calls, and for groups that it is not in. '
+    + 'One that has disabled push, or whose password has been changed by somebody else, is not woken at all.',
   unless:
     'for a repetition or a device that is awake, limits are lowered or flooded; the device logs in or opts in while '
     + 'the message is under way',
@@ -84,7 +85,7 @@ export const notWoken: Theorem = {
       if (cause === undefined) return [`twice for ${describe(candidates[0] as Message)}`, ...candidates];
       used.add(cause);
       const session = named && connectedSessionOf(specified, device);
-      if (session === undefined) return [false];
+      if (session === undefined || mayMissInGroup(world, device, cause)) return [false];
       const skip = firstOf({
         'not-reading': specified.sessions.paceOf(session.connection) !== 'prompt',
         race: hasJustCome(world, device, session, cause),

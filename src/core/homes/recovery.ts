@@ -180,6 +180,7 @@ function debtorOf(
       return debtor && [debtor, endNoteName(content.data)];
     }
     case 'outbound':
+    case 'wake':
       return undefined;
   }
 }
@@ -197,6 +198,7 @@ function* settle(
   const seers = new Map<RecoveryNote, readonly Jid[]>();
   for (const content of contents)
     seers.set(content, content.type === 'shown' ? yield* endShown(kernel, owner, content.list, isLate) : []);
+  if (contents.some(({ type }) => type === 'wake')) yield* roomsOf(kernel)?.load(owner) ?? [];
   return () => sayGoodbyes(kernel, owner, seers, isLate);
 }
 
@@ -222,6 +224,7 @@ function sayGoodbyes(
     else if (content.type === 'end-event')
       kernel.events.reportEnd(undefined, { ...content.data, recovered: true }, isLate ? kernel.startedAt : kernel.at);
     else if (content.type === 'push') kernel.push?.recovered(owner, content);
+    else if (content.type === 'wake') roomsOf(kernel)?.resumeWaking(owner, content);
     else if (content.type === 'occupant' && to !== undefined && !(isLate && hasEnteredAgain(kernel, owner, content.to)))
       deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);
   }

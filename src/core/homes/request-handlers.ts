@@ -91,6 +91,7 @@ export const handlers: {
     if (isConnected) reconciler?.noteConnected(domain);
   },
   'room.returned': (kernel, { key }) => takeRoomMessage(kernel, key),
+  'members.wake': ({ push }, missed) => push?.absent.wake(missed),
   'rooms.survey': ({ rooms }, { creator, isWhole }) => rooms?.survey(creator, isWhole) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
   *'account.remove'(kernel, { account, doubtedSince }) {

@@ -19,6 +19,7 @@ export type RecoveryNote =
   | { readonly type: 'occupant'; readonly nick: string; readonly to: string }
   | UnreceivedNote
   | PushNote
+  | WakeNote
   /** The application is owed the event that this session, or its visit to a room, has ended (events.ts). */
   | { readonly type: 'end-event'; readonly data: SessionEventData }
   /** This message or goodbye, accepted at this time, may not have reached another server or a component. */
@@ -30,6 +31,13 @@ export interface PushNote {
   readonly client: string;
   readonly isSilent: boolean;
   readonly from?: string;
+}
+
+/** The members of a group may not have been woken for its latest messages. */
+export interface WakeNote {
+  readonly type: 'wake';
+  /** Who has written all of them, if one user has. */
+  readonly author: BareJid | undefined;
 }
 
 /** The account's archived messages from a time on, and after a number, may not have been received. */

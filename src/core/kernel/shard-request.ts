@@ -47,6 +47,23 @@ interface Copies {
   readonly recipients: readonly string[];
 }
 
+/** A member of a group, as the room knows it. */
+export interface GroupMember {
+  readonly account: BareJid;
+  /** Its last visit has ended with a leave of its own. */
+  readonly hasLeft: boolean;
+  /** The full JIDs of its sessions that have not missed the message. */
+  readonly readers: readonly string[];
+}
+
+/** A group's message that devices of these members may have missed. */
+export interface MissedMessage {
+  readonly room: BareJid;
+  /** As much of the message as a notification may show. */
+  readonly stanza: Packed;
+  readonly members: readonly GroupMember[];
+}
+
 /** An account's details, for administrators. */
 export interface Profile {
   /** The time of the last login, in milliseconds since the epoch. */
@@ -168,6 +185,8 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'domain.back': { request: { readonly domain: string; readonly isConnected: boolean }; reply: null };
   /** Whether an error returns what a user has said in a room of another server (room-messages.ts). */
   'room.returned': { request: { readonly key: string }; reply: boolean };
+  /** Wakes the devices that have missed a group's message; answered once their notifications have notes. */
+  'members.wake': { request: MissedMessage; reply: null };
   'rooms.survey': { request: { readonly creator: BareJid | undefined; readonly isWhole?: boolean }; reply: Survey };
   /** Whether an account exists. Answered after the earlier stanzas for that account. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };

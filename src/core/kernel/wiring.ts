@@ -15,6 +15,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Input, StreamId } from '../input.ts';
 import type { Notice, Parcel } from '../state/parcel.ts';
 import type { Task } from '../store/task.ts';
+import type { MissedMessage } from './shard-request.ts';
 
 /** Whom a change of the filter can concern. */
 export interface Concerned {
@@ -72,6 +73,11 @@ export interface Addressees {
 
 /** What the core tells push notifications (features/push/notifier.ts). */
 export interface Push {
+  /** The devices that are not in their groups (features/push/absent-devices.ts). */
+  readonly absent: {
+    entering(resource: Resource, room: BareJid): void;
+    wake(missed: MissedMessage): Task;
+  };
   /** A session has begun. */
   bound(resource: Resource): void;
   /** A detached session with push has come from another home. */

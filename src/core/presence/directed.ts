@@ -148,7 +148,9 @@ function tell(kernel: Kernel, resource: Resource, peer: string, event: DirectedP
   if (!isToBeSaid || to === undefined) return undefined;
   // The room may answer at once.
   tellRoom(kernel, resource, to, stanza);
-  if (event.type === 'directed.unavailable' && to.domain === kernel.config.rooms?.domain)
+  const isOwnRoom = to.domain === kernel.config.rooms?.domain;
+  if (isOwnRoom && event.type === 'directed.available') kernel.push?.absent.entering(resource, to.bare);
+  if (isOwnRoom && event.type === 'directed.unavailable')
     return forwardPresence(kernel, to, asExplicitLeave(stanza), 'directed');
   if (!isLocal(kernel, to)) return forwardPresence(kernel, to, stanza, event.type === 'resource.unavailable' ? 'parting' : 'directed');
   deliverDirected(kernel, to, stanza);

@@ -30,6 +30,12 @@ function conferenceIn({ xml }: Bookmark): Element | undefined {
   return payload?.name === 'conference' && payload.attrs.xmlns === NS.bookmarks ? payload : undefined;
 }
 
+/** Whether clients are to enter a bookmark's room at each login; undefined for an item that is no bookmark. */
+export function autojoinOf(item: Bookmark): boolean | undefined {
+  const conference = conferenceIn(item);
+  return conference && (booleanOf(conference.attrs['autojoin']) ?? false);
+}
+
 /** The list of all bookmarks; an item that is none is left out.
  *  @param others what the list has beside rooms, such as addresses of pages */
 export function listOf(items: readonly Bookmark[], others: readonly Element[] = []): Element {

@@ -38,6 +38,8 @@ import { receiveForService, serviceName } from './service-disco.ts';
 import type { Survey } from '../kernel/shard-request.ts';
 import type { RoomsAtHome } from '../kernel/home.ts';
 import { addSurveys, noRooms, surveyOthers } from './survey.ts';
+import type { WakeNote } from '../kernel/notes.ts';
+import { WakeRounds } from './wake-rounds.ts';
 
 /** How long a new room waits to be configured. */
 const defaultOpenAfterMs = 300_000;
@@ -67,6 +69,7 @@ class Rooms implements Service, RoomsAtHome {
   readonly #directory: RoomDirectory;
   readonly #inbox: RoomInbox;
   readonly #archiving: Archiving;
+  readonly #wakeRounds: WakeRounds;
   readonly #surveys = new WeakMap<Received, Survey>();
   /** What is to be sent for a retraction whose text has been erased. */
   readonly #retracted = new WeakMap<Received, readonly Sent[]>();
@@ -82,6 +85,7 @@ class Rooms implements Service, RoomsAtHome {
       send: (sent) => this.#inbox.send(sent),
       resume: (room) => this.#inbox.resume(room),
     });
+    this.#wakeRounds = new WakeRounds(kernel, this.#archiving);
     this.#inbox = new RoomInbox(kernel, limits.waiting, {
       dispatch: (received) => this.#dispatch(received),
       isOfOccupant: ({ from, to }) => this.loaded.get(to.bare)?.sessions.has(addressOf(from)) === true,
@@ -153,6 +157,18 @@ class Rooms implements Service, RoomsAtHome {
 
   readList(): Task {
     return this.#directory.readList();
+  }
+
+  /** Brings a stored room into memory. */
+  *load(room: BareJid): Task {
+    yield* this.readList();
+    if (!this.loaded.has(room) && this.#directory.isStored(room)) yield* this.#directory.load(room);
+  }
+
+  /** Wakes the members of a loaded room, which a former core has left undone. */
+  resumeWaking(bare: BareJid, note: WakeNote): void {
+    const room = this.loaded.get(bare);
+    if (room !== undefined) this.#wakeRounds.recover(room, note);
   }
 
   /** Takes a room that comes from another home. */
@@ -252,7 +268,9 @@ class Rooms implements Service, RoomsAtHome {
     const isKept = this.#directory.save(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#inbox.send(isDurable ? [each] : refuse(received, 'internal-server-error'));
     });
+    const waking = this.#wakeRounds.observe(room, received, sent);
     this.#archiving.send(room, isKept ? sent.filter(({ isResult }) => isResult !== true) : sent, received.at);
+    if (waking !== undefined) this.#kernel.run(waking);
   }
 
   /** Saves a room from which occupants were removed without a stanza of theirs, and tells them. */

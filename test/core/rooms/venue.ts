@@ -100,6 +100,12 @@ export class Venue {
     return this.#clients.get(user)!;
   }
 
+  async logOut(user: string): Promise<void> {
+    (await this.client(user)).close();
+    this.#clients.delete(user);
+    await this.world.settle();
+  }
+
   /** Starts a new server on the same store. */
   restart(): void {
     const { store, now } = this.world;

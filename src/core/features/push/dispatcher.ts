@@ -81,6 +81,12 @@ export class Dispatcher {
     else this.#flush(owed);
   }
 
+  /** The same, with a note until the services have answered: for a notice that later messages don't repeat. */
+  notifyDurably(device: Device, notice: Notice): void {
+    this.#note(this.#owedTo(device), [notice]);
+    this.notify(device, [notice]);
+  }
+
   /** Drops what a device is owed, since it has come by itself; its next notification begins a new burst. */
   cancel(device: Device): void {
     const owed = this.#owed.get(keyOf(device));
@@ -110,9 +116,9 @@ export class Dispatcher {
     this.#kernel.startTimer(owed.key, '', () => this.#flush(owed), ms);
   }
 
-  #note(owed: Owed): void {
-    const { account, client, waiting } = owed;
-    const isSilent = waiting.every((notice) => notice.isSilent);
+  #note(owed: Owed, notices: readonly Notice[] = owed.waiting): void {
+    const { account, client } = owed;
+    const isSilent = notices.every((notice) => notice.isSilent);
     this.#kernel.notes?.owe(owed, account, '', { type: 'push', client, isSilent });
   }
 

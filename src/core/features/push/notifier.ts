@@ -30,6 +30,7 @@ import { sendersOf } from '../../messages/held.ts';
 import type { Notice, Parcel } from '../../state/parcel.ts';
 import { deviceOf, PushSession } from './push-session.ts';
 import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
+import { AbsentDevices } from './absent-devices.ts';
 
 /** The devices that a former core has left to be woken have a moment to come by themselves. Then 100 a second are. */
 const FIRST_RECOVERED_MS = 1_000;
@@ -40,6 +41,7 @@ type Use = (services: readonly Enabled[] | undefined) => void;
 
 export class Notifier implements Push {
   readonly services = new PushServices();
+  readonly absent: AbsentDevices;
   readonly #kernel: Kernel;
   readonly #publisher: Publisher;
   readonly #dispatcher: Dispatcher;
@@ -57,6 +59,7 @@ export class Notifier implements Push {
     this.#kernel = kernel;
     this.#publisher = new Publisher(kernel, (account, change) => this.change(account, change));
     this.#dispatcher = new Dispatcher(kernel, this.#publisher, (account, use) => this.#withServices(account, use));
+    this.absent = new AbsentDevices(kernel, this.services, this.#dispatcher);
   }
 
   /** Changes an account's registrations, and with them which of its sessions have push. */

@@ -42,12 +42,16 @@ export function isWorthwhile(message: Element): boolean {
   return children.some(isText) && !children.some(({ attrs: { xmlns = '' } }) => amendments.test(xmlns));
 }
 
+/** The text that a service may learn of a message; undefined if it has none, or is encrypted. */
+export const shownTextOf = (message: Element): string | undefined =>
+  childElements(message).some(isEncrypted) ? undefined : beginning.exec(textIn(message, 'body') ?? '')?.[0];
+
 /** What is kept of a message for its notifications.
  *  @param isOpen whether the service may learn who has written what */
 export function noticeOf(message: Element, account: string, isOpen: boolean): Notice {
   const { type, from } = message.attrs;
   const children = childElements(message);
-  const text = isOpen && !children.some(isEncrypted) ? beginning.exec(textIn(message, 'body') ?? '')?.[0] : undefined;
+  const text = isOpen ? shownTextOf(message) : undefined;
   return {
     message: messageNameOf(message, account),
     isCall: type !== 'groupchat' && children.some(isCall),

@@ -1,5 +1,5 @@
 /** Which members a group's messages concern while they are not in it. A group is a persistent, members-only room.
- *  Spec: XEP-0045 §5.2, §7.14. Not here: what is done for them. @module */
+ *  Spec: XEP-0045 §5.2, §7.14. Not here: how they are woken (../wake-rounds.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { noteChange } from './lifecycle.ts';
 import type { Affiliated, Room } from './room.ts';
@@ -29,10 +29,10 @@ export function absentMembers(room: Room): BareJid[] {
  *  @param exit undefined when a visit begins, or ends with its session */
 export function noteExit(room: Room, user: BareJid, exit: Affiliated['exit']): void {
   const member = exit === undefined ? room.affiliations.get(user) : localMemberOf(room, user);
-  if (member === undefined || member.exit === exit) return;
+  if (member === undefined) return;
+  const { exit: before, ...rest } = member;
   // Some clients answer a kick with a leave.
-  if (member.exit === 'kicked' && exit === 'left') return;
-  const { exit: _, ...rest } = member;
+  if (before === exit || (before === 'kicked' && exit === 'left')) return;
   room.affiliations.set(user, exit === undefined ? rest : { ...rest, exit });
   noteChange(room);
 }

@@ -31,6 +31,11 @@ export const isForArchive = (message: Element): boolean =>
 /** Whether newcomers are sent a message: it has something to read, and is no change of the subject. */
 export const isForHistory = (message: Element): boolean => hasWords(message) && !isSubjectChange(message);
 
+/** Whether a room keeps a message for newcomers. An archived room replays only what its archive takes, or a restart
+ *  would change the history. */
+export const isReplayed = (room: Room, message: Element): boolean =>
+  isForHistory(message) && (!isArchiving(room) || isForArchive(message));
+
 /** The archive entry of a message that the room sends. */
 export const entryOf = (room: Room, { stanza, archive = room.jid.bare }: Sent, at: number): ArchiveEntry => ({
   owner: room.jid.bare,

@@ -6,7 +6,7 @@ import { NS } from '../../xml/namespaces.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import { childElements } from '../../stanzas/stanza.ts';
 import { refuse, rules } from '../state/answer.ts';
-import { isArchiving, isForArchive, isForHistory } from './archive.ts';
+import { isArchiving, isForArchive, isReplayed } from './archive.ts';
 import { saidOf } from '../state/history.ts';
 import { messageIdOf, occupantIdElement, stanzaIdElement } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
@@ -52,9 +52,7 @@ export function broadcast(room: Room, message: Element, author: BareJid, at: num
 export function identify(room: Room, message: Element, at: number, archived?: string): string {
   const id = archived ?? room.surroundings.secrets.stanzaId(room.key, at, room.identified);
   message.cnode(stanzaIdElement(room.jid.bare, id));
-  // An archived room replays only what its archive takes, or a restart would change the history.
-  const isReplayed = isForHistory(message) && (!isArchiving(room) || isForArchive(message));
-  if (isReplayed) room.history.add(saidOf(message, { by: room.jid.bare, at, id }));
+  if (isReplayed(room, message)) room.history.add(saidOf(message, { by: room.jid.bare, at, id }));
   return id;
 }
 

@@ -1,0 +1,194 @@
+/** Has a group's members woken for its messages. A round goes through the members in batches, and stands for all
+ *  messages so far, so the work doesn't grow with their number. A note outlives a crash until the round is done. Spec:
+ *  XEP-0357 §7, THEOREMS T16. Not here: who is a member (state/absence.ts), which devices are woken
+ *  (features/push/absent-devices.ts). @module */
+import { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isWorthwhile, shownTextOf } from '../features/push/push-summary.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { WakeNote } from '../kernel/notes.ts';
+import type { GroupMember, MissedMessage } from '../kernel/shard-request.ts';
+import { shardOf } from '../shards.ts';
+import { STORE_RETRY_MS, unlessFailed } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import { pack } from '../xml/packed.ts';
+import type { Archiving } from './archiving.ts';
+import { isGroup, localMemberOf } from './state/absence.ts';
+import { addressOf } from './state/room.ts';
+import type { Received, Room, Sent } from './state/room.ts';
+import { isReplayed } from './use-cases/archive.ts';
+
+/** The pause after a batch, for each member in it. Without it a round would fill the link to a push service. */
+const MEMBER_MS = 2;
+/** The pause between two rounds of a room, and before that of a former core. */
+const PAUSE_MS = 1_000;
+
+/** A message of a group that is worth a notification. */
+interface GroupMessage {
+  readonly stanza: Element;
+  readonly author: BareJid | undefined;
+  /** The sessions that were sent it, or have entered since. */
+  readonly readers: Set<string>;
+}
+
+/** The rounds of one room, until it has been silent for a pause. */
+interface Rounds {
+  readonly timer: string;
+  latest: GroupMessage;
+  /** What the author of that message may have missed before it, if its round was not done. */
+  earlier?: GroupMessage | undefined;
+  /** Another round has to begin. */
+  isDue: boolean;
+  /** What the store has, while a round is due or under way. */
+  note: WakeNote | undefined;
+}
+
+export class WakeRounds {
+  readonly #kernel: Kernel;
+  readonly #archiving: Archiving;
+  readonly #rounds = new Map<Room, Rounds>();
+  #timers = 0;
+
+  constructor(kernel: Kernel, archiving: Archiving) {
+    this.#kernel = kernel;
+    this.#archiving = archiving;
+  }
+
+  /** Takes note of a stanza that a room has processed. Call it before the room's answer is archived, so that no
+   *  message is durable without its note.
+   *  @returns a task to run once that answer is on its way */
+  observe(room: Room, { stanza, from }: Received, sent: readonly Sent[]): Task | undefined {
+    if (this.#kernel.push === undefined || !isGroup(room)) return undefined;
+    const { latest, earlier } = this.#rounds.get(room) ?? {};
+    const session = addressOf(from);
+    if (stanza.name === 'presence') {
+      if (room.sessions.has(session)) for (const each of [latest, earlier]) each?.readers.add(session);
+      return undefined;
+    }
+    if (stanza.name === 'message' && stanza.attrs.type === 'error') {
+      // The message has crossed a logout.
+      const isReturned = stanza.attrs.id === latest?.stanza.attrs.id && latest?.readers.delete(session) === true;
+      return isReturned ? this.#owe(room, latest) : undefined;
+    }
+    const said = sent.find((each) => wakes(room, each.stanza));
+    if (said === undefined) return undefined;
+    const readers = new Set(room.sessions.keys());
+    return this.#owe(room, { stanza: said.stanza, author: said.author, readers });
+  }
+
+  /** Makes the round that a former core has not finished. Its notifications name no message. */
+  recover(room: Room, { author }: WakeNote): void {
+    const stanza = new Element('message', { from: room.jid.bare, type: 'groupchat' });
+    const task = this.#owe(room, { stanza, author, readers: new Set(room.sessions.keys()) }, PAUSE_MS);
+    if (task !== undefined) this.#kernel.run(task);
+  }
+
+  /** Makes a round due. @returns the task of the room's rounds, unless it runs already */
+  #owe(room: Room, latest: GroupMessage, delayMs = 0): Task | undefined {
+    const known = this.#rounds.get(room);
+    const rounds: Rounds = known ?? { timer: `wake ${(this.#timers += 1)}`, latest, isDue: true, note: undefined };
+    const isOnlyAuthor = rounds.note === undefined || rounds.note.author === latest.author;
+    if (rounds.note === undefined) rounds.earlier = undefined;
+    else if (rounds.latest.author !== latest.author) rounds.earlier = rounds.latest;
+    rounds.latest = latest;
+    rounds.isDue = true;
+    this.#note(room, rounds, { type: 'wake', author: isOnlyAuthor ? latest.author : undefined });
+    this.#rounds.set(room, rounds);
+    return known === undefined ? this.#run(room, rounds, delayMs) : undefined;
+  }
+
+  #note(room: Room, rounds: Rounds, note: WakeNote | undefined): void {
+    rounds.note = note;
+    this.#kernel.notes?.owe(rounds, room.jid.bare, '', note);
+  }
+
+  *#run(room: Room, rounds: Rounds, delayMs: number): Task {
+    try {
+      if (delayMs > 0) yield* this.#pause(rounds, delayMs);
+      while (rounds.isDue) {
+        rounds.isDue = false;
+        const outcome = yield* this.#round(room, rounds);
+        if (outcome === 'stopped') return;
+        rounds.isDue ||= outcome === 'failed';
+        if (!rounds.isDue) this.#note(room, rounds, undefined);
+        yield* this.#pause(rounds, outcome === 'failed' ? STORE_RETRY_MS : PAUSE_MS);
+      }
+    } finally {
+      this.#rounds.delete(room);
+    }
+  }
+
+  /** A batch that fails doesn't hold up the others. The round is repeated, which wakes no device twice. */
+  *#round(room: Room, rounds: Rounds): Task<'done' | 'failed' | 'stopped'> {
+    const kernel = this.#kernel;
+    const { wakeBatch } = kernel.sizes;
+    const users = [...room.affiliations.keys()];
+    let hasFailed = false;
+    for (let start = 0; start < users.length; start += wakeBatch) {
+      if (start > 0) yield* this.#pause(rounds, wakeBatch * MEMBER_MS);
+      const { latest, earlier } = rounds;
+      // A device that is woken must find the message in the archive, and a server.
+      yield* kernel.until((done) => this.#archiving.whenSent(room.jid.bare, done));
+      if (!kernel.shutdown.matches('serving')) return 'stopped';
+      const batch = users.slice(start, start + wakeBatch);
+      const author = batch.filter((user) => user === latest.author);
+      const tasks = [...this.#wake(room, latest, batch), ...(earlier ? this.#wake(room, earlier, author) : [])];
+      if ((yield* unlessFailed(kernel.all(tasks))) === undefined) hasFailed = true;
+    }
+    return hasFailed ? 'failed' : 'done';
+  }
+
+  /** @returns a task for each home of these users */
+  #wake(room: Room, message: GroupMessage, users: readonly BareJid[]): readonly Task[] {
+    const groups = new Map<number, GroupMember[]>();
+    for (const member of membersAmong(room, users, message)) {
+      const shard = shardOf(member.account, this.#kernel.home?.config.shards ?? 1);
+      const group = groups.get(shard) ?? [];
+      if (group.push(member) === 1) groups.set(shard, group);
+    }
+    return [...groups].map(([shard, members]) => this.#ask(shard, room, message, members));
+  }
+
+  *#ask(shard: number, room: Room, latest: GroupMessage, members: readonly GroupMember[]): Task {
+    const { home, push, config } = this.#kernel;
+    const hasText = members.some(({ account }) => config.pushText?.includes(account));
+    const missed: MissedMessage = {
+      room: room.jid.bare,
+      stanza: pack(excerptOf(room, latest.stanza, hasText)),
+      members,
+    };
+    if (home === undefined || shard === home.config.shard) yield* push?.absent.wake(missed) ?? [];
+    else yield* home.ask(shard, { type: 'members.wake', ...missed });
+  }
+
+  #pause({ timer }: Rounds, ms: number): Task {
+    return this.#kernel.until((done) => this.#kernel.startTimer(timer, '', done, ms));
+  }
+}
+
+/** Whether a stanza is something new to read, which a member who enters can still get. */
+const wakes = (room: Room, stanza: Element): boolean =>
+  stanza.attrs.type === 'groupchat' && isWorthwhile(stanza) && isReplayed(room, stanza);
+
+/** The users who may have a device to wake. One that is present may have another device, and one that has left may
+ *  have a bookmark; only their homes know. */
+function membersAmong(room: Room, users: readonly BareJid[], { author, readers }: GroupMessage): GroupMember[] {
+  const members = new Map<string, GroupMember & { readers: string[] }>();
+  for (const account of users) {
+    const member = localMemberOf(room, account);
+    if (member === undefined || member.exit === 'kicked' || account === author) continue;
+    members.set(account, { account, hasLeft: member.exit === 'left', readers: [] });
+  }
+  for (const session of readers) members.get(session.slice(0, session.indexOf('/')))?.readers.push(session);
+  return [...members.values()];
+}
+
+/** As much of a message as a notification may show. Membership doesn't replace a room's password (state/access.ts). */
+function excerptOf({ jid, configuration }: Room, message: Element, hasText: boolean): Element {
+  if (configuration.isPasswordProtected) return new Element('message', { from: jid.bare, type: 'groupchat' });
+  const { from = jid.bare, id } = message.attrs;
+  const excerpt = new Element('message', { from, type: 'groupchat', ...(id !== undefined && { id }) });
+  const text = hasText ? shownTextOf(message) : undefined;
+  if (text !== undefined) excerpt.c('body').t(text);
+  return excerpt;
+}
