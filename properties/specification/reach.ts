@@ -47,7 +47,8 @@ export const mayFindNobody = (context: Context, tracked: Tracked): boolean =>
     (step) => !hasRecipient(tracked.message, context.sessions.of(tracked.account), step, 'every'),
   );
 
-/** Safety: a session reads only what may go to it. */
+/** Safety: a session reads only what may go to it. A message for a connected session goes to another only while that
+ *  one is blocked, and only if the states of another have changed since it began (decision 0045). */
 export function misdeliveryOf(
   { sessions }: Context,
   { message, account, itself }: Tracked,
@@ -57,7 +58,11 @@ export function misdeliveryOf(
   if (item.form !== 'itself' || session.jid === message.to) return false;
   const statesOf = (each: Session): State[] => each.statesIn(itself.arrived?.step ?? 0, written.step);
   const what = `${message.name} is read by ${session.name}`;
-  if (sessions.of(account).some((each) => each.jid === message.to && statesOf(each).every(isConnected)))
+  const own = sessions.of(account);
+  const mayStall = (named: Session): boolean =>
+    named.blocks.some(({ from, until }) => from <= written.step && until >= (itself.arrived?.step ?? 0))
+    && own.some((other) => other !== named && other.statesIn(named.begun.step, written.step).length > 1);
+  if (own.some((each) => each.jid === message.to && statesOf(each).every(isConnected) && !mayStall(each)))
     return `${what}, though ${message.to} is connected`;
   return statesOf(session).every(({ priority = 0 }) => priority < 0) && `${what}, which has opted out`;
 }

@@ -35,6 +35,8 @@ export class Session {
   /** The last one, which the server may have released. */
   connection: Connection;
   released: Moment | undefined;
+  /** The steps in which a message could not leave for its client. */
+  readonly blocks: Omit<Span, 'state'>[] = [];
   /** The last stop that has found it connected. */
   stopped: { readonly connection: Connection; readonly at: number } | undefined;
   /** With stream management. */
@@ -133,6 +135,11 @@ export class Sessions {
         return this.#written(entry.connection, entry.item, entry);
       case 'slowed':
         return void this.#paces.set(entry.connection, entry.pace);
+      case 'blocked':
+        return void this.on(entry.connection)?.blocks.push({ from: entry.step, until: Infinity });
+      case 'flushed':
+        for (const block of this.on(entry.connection)?.blocks ?? []) block.until = Math.min(block.until, entry.step);
+        return;
       case 'released':
         return this.#release(this.#currentOn(entry.connection), entry);
       case 'destroyed':

@@ -50,6 +50,9 @@ describe.each(['tls', 'websocket', 'bosh'] as const)('over %s', (transport) => {
     { what: 'a backlog' },
     { what: 'messages for a higher priority', priority: 5 },
     { what: 'a backlog without sending presence', presence: null },
+    { what: 'messages for the old full JID', to: OLD },
+    { what: 'one message for the old full JID, which has a higher priority', to: OLD, count: 1, priority: 5 },
+    { what: 'messages for the old full JID, without presence', to: OLD, presence: null },
     { what: 'a backlog under the same resource', name: 'old' },
     { what: 'messages for its own full JID, without presence', name: 'old', to: OLD, presence: null },
   ])('a new client gets $what', ({ count = 20, to = JULIET, priority, presence = 0, name = 'new' }) =>
@@ -68,18 +71,51 @@ describe.each(['tls', 'websocket', 'bosh'] as const)('over %s', (transport) => {
     }),
   );
 
-  test('messages for the old full JID wait until its session ends, and hold up no others', () =>
+  test.each([JULIET, OLD])('a client that has come before the first message gets those for %s', (to) =>
     play(async (scene) => {
-      await scene.stalled(transport);
-      await scene.chat(OLD, 20);
-      await scene.chat(OLD, 2);
+      await scene.stalled(transport, 5);
       const next = await scene.logIn(`${JULIET}/new`, { transport, presence: 0 });
+      await scene.chat(to, 1);
+      await scene.chat(to, 20);
       await scene.chat(JULIET, 1);
-      expect(scene.idsOf(next)).toEqual(scene.sent.slice(-1));
+      expect(scene.idsOf(next)).toEqual(scene.sent);
       await scene.world.loop.pass(200_000);
-      expect(scene.idsOf(next)).toEqual(scene.sent.slice(0, -1));
+      expect([scene.idsOf(next), scene.census.held]).toEqual([[], 0]);
+    }),
+  );
+
+  test('a device that was there all along gets nothing until the session ends', () =>
+    play(async (scene) => {
+      const desk = await scene.logIn(`${JULIET}/desk`, { presence: 0 });
+      await scene.stalled(transport, 5);
+      await scene.chat(OLD, 2);
+      await scene.chat(JULIET, 1);
+      expect(scene.idsOf(desk)).toEqual([]);
+      await scene.world.loop.pass(200_000);
+      expect(scene.idsOf(desk)).toEqual(scene.sent);
     }));
 });
+
+test('a device that was there all along gets all in order, once a third client has stalled the session', () =>
+  play(async (scene) => {
+    const desk = await scene.logIn(`${JULIET}/desk`, { presence: 0 });
+    await scene.stalled('tls', 5);
+    await scene.chat(JULIET, 2);
+    await scene.logIn(`${JULIET}/script`, { presence: null });
+    await scene.chat(JULIET, 1);
+    expect(scene.idsOf(desk)).toEqual(scene.sent);
+  }));
+
+test('a stalled client that reads on gets all that names it, and has the conversation to itself again', () =>
+  play(async (scene) => {
+    const old = await scene.stalled('tls');
+    await scene.chat(OLD, 20);
+    const next = await scene.logIn(`${JULIET}/new`, { presence: 0 });
+    await scene.chat(OLD, 2);
+    await scene.act('she reads on', () => scene.readOn(old));
+    await scene.chat(OLD, 1);
+    expect([scene.idsOf(old), scene.idsOf(next)]).toEqual([scene.sent, scene.sent.slice(0, -1)]);
+  }));
 
 test('a BOSH client that vanishes without closing its request holds nothing either', () =>
   play(async (scene) => {

@@ -149,6 +149,7 @@ export class Recorder {
       this.record({ type: 'consumed', connection, item: { is: 'stream error' } });
     } else if (input.type === 'stream.lost') this.record({ type: 'released', connection });
     else if (input.type === 'stream.unsent') this.#returned(connection, input.stanzas);
+    else if (input.type === 'stream.blocked') this.record({ type: 'blocked', connection });
     else if (input.type === 'stream.confirmed') this.#flushed(connection, input.sequence);
   }
 

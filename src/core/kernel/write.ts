@@ -50,11 +50,15 @@ export function dropDeferred({ deferred }: Resource): void {
   for (const parcel of deferred?.take() ?? []) conclude(parcel, false);
 }
 
+/** The queue of a client that doesn't acknowledge. It is made when it is first needed, since most clients do. */
+export const socketOf = (resource: Resource): SocketQueue =>
+  (resource.socket ??= new SocketQueue(resource.stream.id, resource.stream.confirms));
+
 /** A message for a client that doesn't acknowledge is kept until its transport confirms it. */
 function writeToSocket(host: WriteHost, resource: Resource, parcel: Parcel): void {
   const { stream, outbox } = resource;
   if (parcel.kind.name !== 'message' || outbox !== undefined || stream.isEnded) return host.send(stream, parcel.xml);
-  const socket = (resource.socket ??= new SocketQueue(stream.id, stream.confirms));
+  const socket = socketOf(resource);
   socket.push(parcel);
   host.send(stream, parcel.xml, socket.confirms ? parcel.sequence : undefined);
   if (!socket.confirms && (socket.parcels.length >= host.sizes.socketCopies || socket.length >= MOST_UNASKED))

@@ -50,12 +50,13 @@ function candidatesFor(host: ChoiceHost, entry: Entry): readonly Resource[] {
     (route) => !route.isDraining && (message === undefined || admits(host, route, message)),
   );
   const named = open.find(({ jid }) => jid === to.full);
-  // A stalled session is still connected, and keeps what names it (RFC 6121 §8.5.3.1).
-  if (named?.isDetached === false) return [named];
+  if (named?.isAway === false) return [named];
   // Other messages would go to no other session if theirs ended (RFC 6121 §8.5.3.2.1).
   const isForAny = to.resource === undefined || traits.routingType === 'chat' || archived !== undefined;
   const [first, ...rest] = isForAny ? open.filter(({ hasOptedOut }) => !hasOptedOut) : [];
   const chosen = first === undefined ? [] : choose('chat', [first, ...rest]);
+  // A stalled session is still connected, so it gets what names it too (RFC 6121 §8.5.3.1).
+  if (named?.isDetached === false) return [...new Set([named, ...chosen])];
   if (named === undefined || !copies.some(({ route }) => route === named)) return chosen;
   // A short loss of the network must not hand a conversation to a device that was there all along.
   return chosen.filter(({ cursor }) => cursor.hasJoinedAfter(position));

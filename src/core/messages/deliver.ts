@@ -101,7 +101,7 @@ function deliverTo(
   if (account.resources.size > 1 && entry.traits.isStorable)
     for (const { cursor } of holders) cursor.noteSent(position);
   sendCopies(host, copies);
-  if (!isForAnybody && routes[0]?.isDetached === true) noteTakers(host, entry);
+  if (!isForAnybody && routes[0]?.isAway === true) noteTakers(host, entry);
 }
 
 /** Decides once more about a message whose copies are all lost. */

@@ -4,7 +4,7 @@
 import { parse } from 'ltx';
 import type { Fetched } from '../archive/fetched.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { write } from '../kernel/write.ts';
+import { socketOf, write } from '../kernel/write.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs, parcelOf } from '../state/parcel.ts';
 import type { Account, Copy, Entry, Resource } from '../state/resources.ts';
@@ -20,13 +20,18 @@ import { addCopy, sendCopies } from './receipts.ts';
 export function catchUp(host: InboxHost, resource: Resource, isForUser: boolean): void {
   const { account, cursor, hasOptedOut } = resource;
   if (!hasOptedOut) flush(host, resource);
-  if (cursor.join(isForUser && !hasOptedOut ? account.inbox.lastPosition : -Infinity)) offerUnreceived(host, account);
+  const isFirst = cursor.join(isForUser && !hasOptedOut ? account.inbox.lastPosition : -Infinity);
+  // A binding stalls a session without an offer, since its client may yet opt out. Now others get this message too.
+  if (resource.socket?.takeNewStall() === true || isFirst) offerUnreceived(host, account);
 }
 
-/** A client has bound a resource, or has become available. Another session is stalled if its transport is blocked with
- *  what was written so far. */
+/** A client has bound a resource, or has become available. Another session is stalled if its transport is blocked
+ *  before it has confirmed a later message. */
 export function noteArrival(newcomer: Resource): void {
-  for (const other of newcomer.account.resources.values()) if (other !== newcomer) other.socket?.markOverdue();
+  for (const other of newcomer.account.resources.values()) {
+    const { outbox, stream, socket } = other;
+    if (other !== newcomer) (outbox === undefined && stream.confirms ? socketOf(other) : socket)?.markOverdue();
+  }
 }
 
 /** A route takes no more messages. Those in its socket go to other sessions before any later one does. */

@@ -201,7 +201,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   stream: Stream;
   /** Once the client acknowledges what it gets. */
   outbox: Outbox | undefined;
-  /** Until then, from its first message on. */
+  /** Until then (`socketOf`). */
   socket: SocketQueue | undefined;
   /** The installation of the client, where it has named itself (`Stream.client`). */
   readonly client: string | undefined;

@@ -14,6 +14,7 @@ export class SocketQueue {
   #written = 0;
   #overdue = 0;
   #isBlocked = false;
+  #isStallKnown = false;
 
   constructor(stream: StreamId, confirms: boolean) {
     this.stream = stream;
@@ -35,7 +36,7 @@ export class SocketQueue {
     return this.#written;
   }
 
-  /** The transport can't get rid of a message that was written before another client came. */
+  /** The transport can't get rid of a message, and has confirmed none that was written since another client came. */
   get isStalled(): boolean {
     return this.#isBlocked && (this.#parcels[0]?.sequence ?? Infinity) <= this.#overdue;
   }
@@ -53,9 +54,17 @@ export class SocketQueue {
     this.#length += parcel.xml.length;
   }
 
-  /** Another client of the account has come. */
+  /** Another client of the account has come. The next message counts too, since a tab may be closed with nothing to
+   *  read; but not in a transport that has to be asked, where a message stays unconfirmed long after it has left. */
   markOverdue(): void {
-    this.#overdue = this.#written;
+    this.#overdue = this.#written + (this.confirms ? 1 : 0);
+    this.#isStallKnown = false;
+  }
+
+  /** Whether it is stalled, once for each client that has come: going through the inbox takes time. */
+  takeNewStall(): boolean {
+    if (this.#isStallKnown || !this.isStalled) return false;
+    return (this.#isStallKnown = true);
   }
 
   /** The client doesn't take the oldest message. That holds until the next confirmation. */
