@@ -183,22 +183,22 @@ export class BoshConnection extends Connection {
   }
 
   /** Requests go on being taken up to a limit, because they also carry the output for which the core may wait. */
-  protected override suspendReading(): void {
+  override suspendReading(): void {
     this.#backlog ??= 0;
   }
 
-  protected override resumeReading(): void {
+  override resumeReading(): void {
     const wasFull = (this.#backlog ?? 0) > 0;
     this.#backlog = undefined;
     if (wasFull) this.surroundings.driver.turn.clock.afterReading(() => this.session.proceed());
   }
 
-  protected override readBuffered(): void {
+  override readBuffered(): void {
     this.#backlog &&= 0;
     this.session.proceed();
   }
 
-  protected override write(frames: readonly string[], written: () => void): void {
+  override write(frames: readonly string[], written: () => void): void {
     const elements = frames.filter((frame) => {
       if (frame === boshFraming.close) this.#end = 'closing tag';
       else if (frame.startsWith('<stream:error')) this.#streamError = frame;
@@ -210,7 +210,7 @@ export class BoshConnection extends Connection {
   }
 
   /** Zero while the answer to a held request has room for more. */
-  protected override get unsent(): number {
+  override get unsent(): number {
     const length = [...this.#answered, ...this.#waiting].reduce((sum, batch) => sum + batch.length, 0);
     return this.session.state === 'holding' && length < answerLength ? 0 : length;
   }
@@ -252,7 +252,7 @@ export class BoshConnection extends Connection {
   /** No request can acknowledge this answer, so it carries no message. Its batches are never released, and the core
    *  decides about their messages again. The goodbyes may be in the answer before it, which the client may lack. */
   #answerTerminate(): void {
-    this.writeAll();
+    this.writer.writeAll();
     this.session.close(this.#lastAnswer(withoutMessages(this.#waiting)), withoutMessages(this.#answered));
   }
 
@@ -292,7 +292,7 @@ export class BoshConnection extends Connection {
     this.session.fail(this.#lastAnswer(goodbyesIn(this.#waiting)), goodbyesIn(this.#answered));
   }
 
-  protected override get isDestroyed(): boolean {
+  override get isDestroyed(): boolean {
     return this.session.hasEnded;
   }
 

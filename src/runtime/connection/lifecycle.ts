@@ -23,6 +23,21 @@ export class Lifecycle extends MachineRunner<TransportMachine> {
     return typeof value === 'string' ? value : value.ending;
   }
 
+  get isSending(): boolean {
+    const { state } = this;
+    return state === 'open' || state === 'halfClosed';
+  }
+
+  get isDiscarding(): boolean {
+    const { state } = this;
+    return state === 'leaving' || state === 'lingering';
+  }
+
+  get isGone(): boolean {
+    const { state } = this;
+    return state === 'gone' || state === 'lost';
+  }
+
   get isListening(): boolean {
     return this.snapshot.context.isListening;
   }

@@ -1,6 +1,6 @@
 /** The output of one connection that has not left the process, in batches of one write each. A socket reports only
  *  whole writes, so the batches are small and wait here: if the connection breaks, the core is given back just the
- *  stanzas that the peer can't have read. Spec: RFC 6120 §4.6. Not here: when a batch is written (connection.ts), how
+ *  stanzas that the peer can't have read. Spec: RFC 6120 §4.6. Not here: when a batch is written (writer.ts), how
  *  much may wait (pressure.ts). @module */
 import { elementNameOf } from '../../core/xml/start-tag.ts';
 

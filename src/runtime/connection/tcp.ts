@@ -72,7 +72,7 @@ export class TcpConnection extends Connection {
     const plain = this.#socket;
     plain.removeAllListeners('data').pause();
     // The proceed goes out in the clear, before the handshake takes over the socket.
-    this.writeAll();
+    this.writer.writeAll();
     this.#securing = true;
     secure(plain).then(
       (secured) => this.#secured(secured),
@@ -82,7 +82,7 @@ export class TcpConnection extends Connection {
 
   #secured({ socket, security }: Secured): void {
     // What was sent amid the handshake belongs to the stream before it, and ends the connection (RFC 6120 §5.4.3.1).
-    this.writeAll();
+    this.writer.writeAll();
     if (socket.destroyed || this.isDestroyed) return;
     this.#securing = false;
     this.#socket = socket;
@@ -140,7 +140,7 @@ export class TcpConnection extends Connection {
     return stanzas;
   }
 
-  protected override write(frames: readonly string[], written: (error?: Error | null) => void): void {
+  override write(frames: readonly string[], written: (error?: Error | null) => void): void {
     // Amid a handshake there is no way to say anything (RFC 6120 §5.4.3.1 rule 1).
     if (this.#securing) return this.destroy();
     this.#socket.write(frames.join(''), written);
@@ -154,24 +154,24 @@ export class TcpConnection extends Connection {
     return plainAddress(this.#socket.remoteAddress ?? '');
   }
 
-  protected override get isDestroyed(): boolean {
+  override get isDestroyed(): boolean {
     return this.#socket.destroyed;
   }
 
-  protected override get unsent(): number {
+  override get unsent(): number {
     // The first answer may be held back for a moment (securing.ts), which is no sign of a slow peer.
     return this.#socket.writableCorked > 0 ? 0 : this.#socket.writableLength;
   }
 
-  protected override suspendReading(): void {
+  override suspendReading(): void {
     this.#socket.pause();
   }
 
-  protected override resumeReading(): void {
+  override resumeReading(): void {
     if (!this.#securing) this.#socket.resume();
   }
 
-  protected override readBuffered(): void {
+  override readBuffered(): void {
     if (this.#socket.readableLength > 0) this.#socket.read(this.#socket.readableLength);
   }
 

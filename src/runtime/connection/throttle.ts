@@ -1,5 +1,5 @@
 /** The rate of one connection: how far its peer is ahead, and the pause until the rate has caught up. Spec: XEP-0205
- *  §4.7. Not here: the arithmetic (../rate.ts), what a pause holds back (connection.ts). @module */
+ *  §4.7. Not here: the arithmetic (../rate.ts), what a pause holds back (flow-control.ts). @module */
 import type { Clock, Timeout } from '../clock.ts';
 import type { Regime } from '../limits.ts';
 import { spend, waitFor } from '../rate.ts';

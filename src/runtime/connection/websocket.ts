@@ -134,7 +134,7 @@ export class WebSocketConnection extends Connection {
     this.checkQueue();
   }
 
-  protected override write(frames: readonly string[], written: (error?: Error | null) => void): void {
+  override write(frames: readonly string[], written: (error?: Error | null) => void): void {
     this.#socket.cork();
     frames.forEach((frame, at) => this.#webSocket.send(frame, at === frames.length - 1 ? written : undefined));
     this.#socket.uncork();
@@ -148,23 +148,23 @@ export class WebSocketConnection extends Connection {
     return this.#client ?? plainAddress(this.#socket.remoteAddress ?? '');
   }
 
-  protected override get isDestroyed(): boolean {
+  override get isDestroyed(): boolean {
     return this.#socket.destroyed;
   }
 
-  protected override get unsent(): number {
+  override get unsent(): number {
     return this.#webSocket.bufferedAmount;
   }
 
-  protected override suspendReading(): void {
+  override suspendReading(): void {
     this.#webSocket.pause();
   }
 
-  protected override resumeReading(): void {
+  override resumeReading(): void {
     this.#webSocket.resume();
   }
 
-  protected override readBuffered(): void {
+  override readBuffered(): void {
     if (this.#socket.readableLength > 0) this.#socket.read(this.#socket.readableLength);
   }
 
