@@ -7,6 +7,10 @@
 import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { AnyRequest } from '../core/store/operations.ts';
 
+/** The owner of the list of rooms. It is first read amid the logins after a start; without an owner it would pull all
+ *  their requests into one batch. */
+const roomList = 'list of rooms';
+
 /** The accounts and rooms whose data a request reads or changes; the first is the one whose turn it takes. Undefined
  *  where that may be anybody's: such a request overtakes nothing, and nothing overtakes it.
  *  @internal */
@@ -17,7 +21,11 @@ export function ownersOf(request: AnyRequest): readonly string[] | undefined {
     case 'item.last':
       return request.reader === undefined ? request.owners : [request.reader, ...request.owners];
     case 'room.write':
-      return [request.record.room];
+      return [request.record.room, roomList];
+    case 'room.remove':
+      return [request.room, roomList];
+    case 'room.list':
+      return [roomList];
     case 'account.remove':
       // It also changes what the nodes of others say of the account.
       return undefined;

@@ -57,6 +57,20 @@ test.each([
   expect(batch.length).toBeLessThanOrEqual(batchSize);
 });
 
+test('fair batches: the list of rooms is read behind their changes, and waits for no login', () => {
+  const batches = amidLogins();
+  const room = jid('garden@rooms.d');
+  for (let n = 0; n < 300; n++) batches.add({ op: 'room.read', room });
+  const last: AnyRequest[] = [
+    { op: 'room.remove', room },
+    { op: 'room.list', domain: 'rooms.d' },
+  ];
+  for (const request of last) batches.add(request);
+  const batch = batches.take();
+  expect(batch.slice(-2)).toEqual(last);
+  expect(batch).toHaveLength(batchSize / 2 + 302);
+});
+
 test('fair batches: logins and a busy account share each batch, and a login goes on behind the others', () => {
   const batches = amidLogins();
   for (let n = 0; n < 1_000; n++) batches.add(chat('loud', 'reader'));
