@@ -24,7 +24,7 @@ const { values } = readCommandLine({
     seed: { type: 'integer', min: 0, about: 'repeats a run; one is drawn and printed unless it is given' },
     thorough: { type: 'boolean', about: 'plays ten times as many histories' },
     runs: { type: 'integer', min: 0, about: 'how many histories of the whole server, and of the core for each theorem' },
-    only: { type: 'string', value: 'NAME', about: 'checks only the theorem of this name' },
+    only: { type: 'string', value: 'NAME', about: 'checks only the theorem of this name, or those of a number such as T1 or T2.b' },
     judge: { type: 'string', value: 'WHO', choices: ['monitors'], about: 'lets only the live monitors judge' },
     core: {
       type: 'string',
@@ -48,7 +48,8 @@ const cores = ['cluster', 'intercepted', ...wrongCores.map(({ name }) => name)];
 if (core !== undefined && !cores.includes(core)) refuse(`--core must be one of ${cores.join(', ')}, not "${core}".`);
 const isOfCoreOnly = core !== undefined || path !== undefined;
 const isWhole = !isOfCoreOnly && only === undefined && judge === undefined;
-const isChosen = ({ name }: { readonly name: string }): boolean => name === (only ?? name);
+const isChosen = ({ name, number = '' }: { readonly name: string; readonly number?: string }): boolean =>
+  name === (only ?? name) || `${number}.`.startsWith(`${only}.`);
 const ofServer = isOfCoreOnly ? [] : judge === undefined ? statements.filter(isChosen) : [monitors];
 const ofCore = judge === undefined ? allTheorems.filter(isChosen) : [];
 const chosenModels = isOfCoreOnly || judge !== undefined ? [] : models.filter(isChosen);

@@ -78,8 +78,8 @@ export type Event =
   | { readonly type: 'acknowledged'; readonly connection: Connection }
   /** These have left the process, towards a client that doesn't acknowledge. */
   | { readonly type: 'flushed'; readonly connection: Connection; readonly stanzas: readonly Stanza[] }
-  /** The next one can't leave, since that client takes nothing. */
-  | { readonly type: 'blocked'; readonly connection: Connection }
+  /** The next one can't leave, since that client takes nothing. The socket takes no more; it does again. */
+  | { readonly type: 'blocked' | 'congested' | 'relieved'; readonly connection: Connection }
   /** A socket has not taken these whole. Its client may have read the first few all the same: they are of the write
    *  that was under way. */
   | {

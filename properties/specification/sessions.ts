@@ -36,7 +36,7 @@ export class Session {
   connection: Connection;
   released: Moment | undefined;
   /** The steps in which a message could not leave for its client. */
-  readonly blocks: Omit<Span, 'state'>[] = [];
+  readonly blocks: { readonly endsWith: Entry['type']; readonly from: number; until: number }[] = [];
   /** The last stop that has found it connected. */
   stopped: { readonly connection: Connection; readonly at: number } | undefined;
   /** With stream management. */
@@ -136,9 +136,14 @@ export class Sessions {
       case 'slowed':
         return void this.#paces.set(entry.connection, entry.pace);
       case 'blocked':
-        return void this.on(entry.connection)?.blocks.push({ from: entry.step, until: Infinity });
+      case 'congested': {
+        const endsWith = entry.type === 'blocked' ? 'flushed' : 'relieved';
+        return void this.on(entry.connection)?.blocks.push({ endsWith, from: entry.step, until: Infinity });
+      }
       case 'flushed':
-        for (const block of this.on(entry.connection)?.blocks ?? []) block.until = Math.min(block.until, entry.step);
+      case 'relieved':
+        for (const block of this.on(entry.connection)?.blocks ?? [])
+          if (block.endsWith === entry.type) block.until = Math.min(block.until, entry.step);
         return;
       case 'released':
         return this.#release(this.#currentOn(entry.connection), entry);

@@ -19,7 +19,12 @@ export function judgeReach(message: Message, sessions: Sessions, memory: Memory,
     .of(account)
     .filter(({ jid, connectedAt, optedInAt }) => connectedAt < since && (jid === message.to || optedInAt < since))
     .map(({ jid }) => ({ jid, hasOptedOut: false }));
-  const readers = message.readers.map(({ session }) => session?.jid ?? message.to);
+  // Others may get what names a blocked session (decision 0045), but that is no delivery to it.
+  const named = sessions.of(account).find(({ jid, connectedAt }) => jid === message.to && connectedAt < since);
+  const wasBlocked = named !== undefined && (named.isCongested || named.blockedUntil >= since);
+  const readers = message.readers
+    .map(({ session }) => session?.jid ?? message.to)
+    .filter((jid) => !wasBlocked || jid === message.to);
   if (readers.length === 0 && mayWait(message, sessions, memory)) return;
   if (!message.isAccepted) return;
   const isDue = dueTo(message, connected).length > 0;

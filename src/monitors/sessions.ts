@@ -27,6 +27,8 @@ export class Session {
   /** The last broadcast presence that its client sent has a negative priority. */
   isOptingOut = false;
   isCongested = false;
+  /** When its transport was last blocked or congested; Infinity while it is blocked. */
+  blockedUntil = -1;
   isAcknowledging = false;
   /** It began before the monitors did, as at another home of a cluster, so its queues are unknown. */
   isAdopted = false;
@@ -174,8 +176,10 @@ export class Sessions {
       if (session === undefined) return;
       if (input.type === 'stream.congested' || input.type === 'stream.relieved') {
         session.isCongested = input.type === 'stream.congested';
+        session.blockedUntil = Math.max(session.blockedUntil, this.step);
         this.#changing.push(session);
-      }
+      } else if (input.type === 'stream.blocked') session.blockedUntil = Infinity;
+      else if (input.type === 'stream.confirmed') session.blockedUntil = Math.min(session.blockedUntil, this.step);
       if (input.type === 'stream.lost' || (input.type === 'stream.confirmed' && input.sequence === session.sequence)) {
         session.sequence = undefined;
         if (this.#lingering.delete(session)) this.#changing.push(session);

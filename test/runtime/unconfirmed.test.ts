@@ -96,15 +96,16 @@ describe.each(['tls', 'websocket', 'bosh'] as const)('over %s', (transport) => {
     }));
 });
 
-test('a device that was there all along gets all in order, once a third client has stalled the session', () =>
+test.each([JULIET, OLD, `${JULIET}/desk`])('after a third client has bound, a message to %s overtakes none', (to) =>
   play(async (scene) => {
     const desk = await scene.logIn(`${JULIET}/desk`, { presence: 0 });
     await scene.stalled('tls', 5);
     await scene.chat(JULIET, 2);
     await scene.logIn(`${JULIET}/script`, { presence: null });
-    await scene.chat(JULIET, 1);
+    await scene.chat(to, 1);
     expect(scene.idsOf(desk)).toEqual(scene.sent);
-  }));
+  }),
+);
 
 test('a stalled client that reads on gets all that names it, and has the conversation to itself again', () =>
   play(async (scene) => {
@@ -116,6 +117,87 @@ test('a stalled client that reads on gets all that names it, and has the convers
     await scene.chat(OLD, 1);
     expect([scene.idsOf(old), scene.idsOf(next)]).toEqual([scene.sent, scene.sent.slice(0, -1)]);
   }));
+
+test.each([JULIET, OLD])('a socket that is full of other stanzas holds no message to %s', (to) =>
+  play(async (scene) => {
+    await scene.logIn(2);
+    scene.stall(await scene.logIn(OLD, { presence: 5 }), 100_000);
+    await scene.settle();
+    await scene.chat(to, 2);
+    expect(scene.idsOf(await scene.logIn(`${JULIET}/new`, { presence: 0 }))).toEqual(scene.sent);
+  }),
+);
+
+describe('beside a stalled session', () => {
+  const logIn = (scene: Scene, name: string, profile: Partial<Profile> = {}) =>
+    scene.logIn(`${JULIET}/${name}`, { presence: 0, ...profile });
+
+  test('a client that has opted out gets only what names it', () =>
+    play(async (scene) => {
+      await scene.stalled('bosh');
+      await scene.chat(OLD, 1);
+      const bot = await logIn(scene, 'bot', { presence: -1 });
+      await scene.chat(JULIET, 1);
+      await scene.chat(`${JULIET}/bot`, 1);
+      expect(scene.idsOf(bot)).toEqual(['m3']);
+      expect(scene.idsOf(await logIn(scene, 'new'))).toEqual(['m1', 'm2']);
+    }));
+
+  test('a script takes nothing away', () =>
+    play(async (scene) => {
+      const old = await scene.stalled('tls', 5);
+      await scene.chat(JULIET, 1);
+      const script = await logIn(scene, 'script', { presence: null });
+      expect(scene.idsOf(script)).toEqual([]);
+      await scene.chat(JULIET, 1);
+      expect(scene.idsOf(script)).toEqual(['m1', 'm2']);
+      await scene.leave(script);
+      await scene.leave(old, 'cut');
+      expect(scene.idsOf(await logIn(scene, 'new'))).toEqual(['m1', 'm2']);
+    }));
+
+  test('a detached one keeps what names it after the new client has come', () =>
+    play(async (scene) => {
+      await scene.leave(await logIn(scene, 'phone', { presence: 5, management: 'resumption' }), 'cut');
+      await scene.stalled('bosh');
+      await scene.chat(JULIET, 1);
+      await scene.chat(`${JULIET}/phone`, 1);
+      const next = await logIn(scene, 'new');
+      expect(scene.idsOf(next)).toEqual(['m1', 'm2']);
+      await scene.chat(`${JULIET}/phone`, 1);
+      await scene.chat(OLD, 1);
+      expect(scene.idsOf(next)).toEqual(['m4']);
+    }));
+
+  test('a second tab is closed, and the third gets what neither has read', () =>
+    play(async (scene) => {
+      await scene.stalled('bosh');
+      await scene.chat(OLD, 1);
+      const second = await logIn(scene, 'second', { transport: 'bosh' });
+      expect(scene.idsOf(second)).toEqual(['m1']);
+      await scene.leave(second, 'cut');
+      await scene.chat(`${JULIET}/second`, 1);
+      await scene.chat(OLD, 1);
+      expect(scene.idsOf(await logIn(scene, 'third'))).toEqual(['m2', 'm3']);
+    }));
+
+  test('a client that becomes available again gets messages until the other reads on', () =>
+    play(async (scene) => {
+      const old = await logIn(scene, 'old', { presence: 5 });
+      const desk = await logIn(scene, 'desk');
+      scene.sent.push(scene.write(JULIET, 'chat', '<body>This fits into the socket.</body>'));
+      await scene.settle();
+      await scene.act('she stops reading', () => scene.stall(old, 5_000));
+      await scene.chat(JULIET, 1);
+      expect(scene.idsOf(desk)).toEqual([]);
+      for (const priority of [undefined, 0]) await scene.act('at her desk', () => scene.broadcast(desk, priority));
+      expect(scene.idsOf(desk)).toEqual(['m2']);
+      await scene.chat(JULIET, 1);
+      await scene.act('she reads on', () => scene.readOn(old));
+      await scene.chat(JULIET, 1);
+      expect([scene.idsOf(old), scene.idsOf(desk)]).toEqual([scene.sent, ['m3']]);
+    }));
+});
 
 test('a BOSH client that vanishes without closing its request holds nothing either', () =>
   play(async (scene) => {

@@ -41,11 +41,13 @@ class Scene extends Stage {
     const [priority, acknowledges, hasCarbons] = [random.pick([0, 0, 1]), random.chance(0.25), random.chance(0.5)];
     const management = acknowledges ? 'acks' : 'none';
     const session = await this.logIn(jid, { management, carbons: hasCarbons });
-    const client = { session, jid, priority, acknowledges, hasCarbons, isStalled: false, unread: [] };
+    const client = { session, jid, priority: undefined, acknowledges, hasCarbons, isStalled: false, unread: [] };
+    this.#online.set(jid, client);
+    this.#receipts.bind(client);
+    await this.judge();
     if (random.chance(0.5)) this.#toggleReading(client);
     this.broadcast(session, priority);
-    this.#online.set(jid, client);
-    this.#receipts.add(client);
+    this.#receipts.announce(client, priority);
     await this.judge();
   }
 
@@ -60,6 +62,7 @@ class Scene extends Stage {
 
   async judge(): Promise<void> {
     await this.run.rest();
+    this.#receipts.flush();
     for (const client of [...this.#online.values()].filter(({ isStalled }) => !isStalled))
       this.run.expect(`${client.session.name} reads`, this.messages(client.session), this.#receipts.read(client));
     for (const message of this.#receipts.messages)
@@ -76,10 +79,12 @@ class Scene extends Stage {
     else this.readOn(client.session);
   }
 
-  #write(random: Random, jid: string): void {
+  async #write(random: Random, jid: string): Promise<void> {
     for (let count = random.between(1, 2); count > 0; count -= 1) {
       const kind = random.pick(['text', 'text', 'no-store', 'headline'] as const);
       this.#send(kind, kind !== 'headline' && random.chance(0.3) ? jid : JULIET);
+      // The next message would race with the report of the full socket.
+      if (this.#receipts.mayStall) await this.judge();
     }
   }
 

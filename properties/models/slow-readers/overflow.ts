@@ -1,4 +1,5 @@
 /** Limits that are reached while messages go out: a session's queue, and the copies to be set aside. @module */
+import { ping } from '../../simulator/client/stanzas.ts';
 import { FULL_SOCKET, JULIET, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { text } from '../stanzas.ts';
@@ -34,6 +35,8 @@ export const overflowInRelease: Model = {
     else scene.stall(desk, FULL_SOCKET);
     phone.broadcast(0);
     await run.rest();
+    // A desk that is silent since the phone came would be stalled, and hold up nothing.
+    if (!isStored) await scene.act('the desk pings', () => scene.request(desk, ['get', ping]));
     // The messages for the phone wait behind one for the desk, and what the phone says waits behind them.
     if (!isStored) write('first', desk.jid);
     for (const id of isStored ? [] : ids) write(id, JULIET);

@@ -2,20 +2,15 @@
  *  docs/explanation/delivery.md, docs/reference/reasons.md. Not here: its histories (dead-socket.ts). @module */
 import { chosenOf } from '../delivery/verdict.ts';
 
-/** An available session of the account. */
+/** A session of the account. */
 export interface Holder {
   readonly jid: string;
-  readonly priority: number;
+  priority: number | undefined;
   readonly acknowledges: boolean;
   readonly hasCarbons: boolean;
   isStalled: boolean;
   /** What has been written to it and not read. Without a message, nothing depends on it. */
-  readonly unread: {
-    readonly label: string;
-    readonly message?: Message;
-    readonly isStored?: boolean;
-    isOverdue?: true;
-  }[];
+  readonly unread: { readonly label: string; readonly message?: Message; readonly isStored?: boolean }[];
 }
 
 export interface Message {
@@ -31,13 +26,17 @@ export interface Message {
   readonly reports: string[];
 }
 
-/** Whether the socket of a session still has a message from before another session's login. */
-const isAway = ({ unread }: Holder): boolean => unread.some(({ isOverdue }) => isOverdue);
-
 export class Receipts {
   readonly messages: Message[] = [];
   readonly holders = new Set<Holder>();
   #stored: Message[] = [];
+  /** The sessions that have been sent the stored messages. */
+  readonly #caughtUp = new Set<Holder>();
+  /** Those that don't acknowledge, and have read nothing since another has logged in. */
+  readonly #superseded = new Set<Holder>();
+  /** Those whose sockets have been found full with a message. */
+  readonly #blocked = new Set<Holder>();
+  readonly #isAway = (holder: Holder): boolean => this.#superseded.has(holder) && this.#blocked.has(holder);
   /** The index of the newest text that was decided for each session. */
   readonly #lastText = new Map<Holder, number>();
 
@@ -47,13 +46,36 @@ export class Receipts {
     this.#decide(message, '');
   }
 
-  /** A session becomes available. What is stored stays so until one has read it. */
-  add(holder: Holder): void {
-    for (const other of this.holders)
-      for (const each of other.isStalled && !other.acknowledges ? other.unread : []) each.isOverdue = true;
+  bind(holder: Holder): void {
+    for (const other of this.holders) if (other.isStalled && !other.acknowledges) this.#superseded.add(other);
     this.holders.add(holder);
-    holder.unread.push(...this.#stored.map(({ id }) => ({ label: `${id} delayed`, isStored: true })));
+  }
+
+  announce(holder: Holder, priority: number): void {
+    holder.priority = priority;
+    this.#catchUp(holder);
     this.#offerAll();
+  }
+
+  /** What is stored stays so until a session has read it. */
+  #catchUp(holder: Holder): void {
+    if (this.#caughtUp.has(holder)) return;
+    this.#caughtUp.add(holder);
+    holder.unread.push(...this.#stored.map(({ id }) => ({ label: `${id} delayed`, isStored: true })));
+  }
+
+  /** Whether the next message may stall a session. */
+  get mayStall(): boolean {
+    return [...this.#superseded].some((holder) => this.holders.has(holder) && !this.#blocked.has(holder));
+  }
+
+  /** The sockets are written to, and some are found full. */
+  flush(): void {
+    const full = [...this.holders].find((each) => each.isStalled && each.unread.length > 0 && !this.#blocked.has(each));
+    if (full === undefined) return;
+    this.#blocked.add(full);
+    if (this.#isAway(full)) for (const message of this.messages) this.#offer(message, true);
+    this.flush();
   }
 
   /** A session ends, and its socket lives on. */
@@ -66,16 +88,18 @@ export class Receipts {
     for (const message of this.messages) this.#offer(message);
   }
 
-  /** A text that no client has read goes to the sessions that its address leads to now. */
-  #offer(message: Message): void {
+  /** A text that no client has read goes to the sessions that its address leads to now.
+   *  @param isAtOnce the server has no receipt yet, even of a client that reads */
+  #offer(message: Message, isAtOnce = false): void {
     const { id, kind, to, receivers, open } = message;
     const keepers = [...receivers, ...open];
     const isUnread = ({ isStalled, unread }: Holder): boolean =>
-      isStalled && unread.some((each) => each.message === message);
+      (isAtOnce || isStalled) && unread.some((each) => each.message === message);
     if (kind !== 'text' || keepers.length === 0 || !keepers.every(isUnread)) return;
-    const isStranded = keepers.every((keeper) => isAway(keeper) || !this.holders.has(keeper));
+    const isStranded = keepers.every((keeper) => this.#isAway(keeper) || !this.holders.has(keeper));
     const named = [...this.holders].filter((holder) => holder.jid === to);
-    for (const holder of named.length > 0 ? named : this.#chosen(kind)) {
+    const others = named.every(this.#isAway) ? this.#chosen(kind) : [];
+    for (const holder of named.length > 0 ? [...named, ...others.filter((each) => !this.#isAway(each))] : others) {
       const isInTime = isStranded || !this.#hasLater(holder, message);
       if (isInTime && !keepers.includes(holder)) this.#give(message, holder, `${id} delayed`);
     }
@@ -83,8 +107,8 @@ export class Receipts {
 
   #chosen(kind: Message['kind']): readonly Holder[] {
     const best = chosenOf([...this.holders], kind);
-    const present = [...this.holders].filter((holder) => !isAway(holder));
-    return best.every(isAway) ? [...best, ...chosenOf(present, kind)] : best;
+    const present = [...this.holders].filter((holder) => !this.#isAway(holder));
+    return best.every(this.#isAway) ? [...best, ...chosenOf(present, kind)] : best;
   }
 
   #hasLater(holder: Holder, message: Message): boolean {
@@ -94,6 +118,8 @@ export class Receipts {
   /** A session reads, and acknowledges if it does that.
    *  @returns the labels of what it reads */
   read(holder: Holder): string[] {
+    this.#superseded.delete(holder);
+    this.#blocked.delete(holder);
     return holder.unread.splice(0).map(({ label, message, isStored }) => {
       if (isStored === true) this.#stored = [];
       if (message?.open.delete(holder) === true) this.#receive(message, holder, 'acknowledged');
@@ -133,9 +159,11 @@ export class Receipts {
         this.#lastText.set(holder, this.messages.indexOf(message));
       this.#give(message, holder, `${id}${isCopy ? ' copy' : ''}${delay}`);
     }
+    if (named.some(this.#isAway)) this.#offer(message, true);
   }
 
   #give(message: Message, holder: Holder, label: string): void {
+    this.#catchUp(holder);
     holder.unread.push({ label, message });
     if (holder.acknowledges) message.open.add(holder);
     else this.#receive(message, holder, 'written');

@@ -150,6 +150,8 @@ export class Recorder {
     } else if (input.type === 'stream.lost') this.record({ type: 'released', connection });
     else if (input.type === 'stream.unsent') this.#returned(connection, input.stanzas);
     else if (input.type === 'stream.blocked') this.record({ type: 'blocked', connection });
+    else if (input.type === 'stream.congested') this.record({ type: 'congested', connection });
+    else if (input.type === 'stream.relieved') this.record({ type: 'relieved', connection });
     else if (input.type === 'stream.confirmed') this.#flushed(connection, input.sequence);
   }
 

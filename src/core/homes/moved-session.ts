@@ -78,7 +78,7 @@ type WorkedOut =
   | 'priority'
   | 'hearsPresence'
   | 'hasOptedOut'
-  | `is${'Away' | 'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
+  | `is${'Away' | 'Stalled' | 'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
 type NothingWithoutStream = 'claim' | 'awaited' | 'socket' | 'presumesReceipt';
 /** As `flush`, and field by field. */
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isCongested' | 'cursor';

@@ -56,7 +56,7 @@ function candidatesFor(host: ChoiceHost, entry: Entry): readonly Resource[] {
   const [first, ...rest] = isForAny ? open.filter(({ hasOptedOut }) => !hasOptedOut) : [];
   const chosen = first === undefined ? [] : choose('chat', [first, ...rest]);
   // A stalled session is still connected, so it gets what names it too (RFC 6121 §8.5.3.1).
-  if (named?.isDetached === false) return [...new Set([named, ...chosen])];
+  if (named?.isDetached === false) return [named, ...chosen.filter(({ isAway }) => !isAway)];
   if (named === undefined || !copies.some(({ route }) => route === named)) return chosen;
   // A short loss of the network must not hand a conversation to a device that was there all along.
   return chosen.filter(({ cursor }) => cursor.hasJoinedAfter(position));

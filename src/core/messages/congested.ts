@@ -31,7 +31,7 @@ export function congest(kernel: InboxHost, resource: Resource | undefined): void
 /** A client doesn't take a message that was written to it. Another client may have come since that write. */
 export function noteBlocked(kernel: InboxHost, resource: Resource | undefined): void {
   resource?.socket?.markBlocked();
-  if (resource?.socket?.isStalled === true) followSessions(kernel, resource.account);
+  if (resource?.isStalled === true) followSessions(kernel, resource.account);
 }
 
 /** The socket has drained; release the stanzas held for this client, in order with what was stored meanwhile. */
@@ -69,6 +69,7 @@ export function forgetSocket(kernel: InboxHost, stream: StreamId): void {
   const { sockets } = kernel.inboxes;
   const resource = sockets.get(stream);
   sockets.delete(stream);
+  resource?.socket?.exemptNext();
   congest(kernel, resource);
   confirmWritten(kernel, resource, Infinity);
 }
@@ -76,6 +77,7 @@ export function forgetSocket(kernel: InboxHost, stream: StreamId): void {
 /** A stored message is still in the store, and a carbon or a result of the archive has had its own fate. */
 function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
   const { account, socket } = resource;
+  socket?.exemptNext();
   const lost = socket?.take(Infinity).filter((parcel) => isCopy(parcel) || parcel.kind.source === 'live') ?? [];
   withoutReleasing(kernel, () => {
     for (const parcel of lost) reportReturn(kernel, resource, parcel);

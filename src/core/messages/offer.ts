@@ -21,16 +21,16 @@ export function catchUp(host: InboxHost, resource: Resource, isForUser: boolean)
   const { account, cursor, hasOptedOut } = resource;
   if (!hasOptedOut) flush(host, resource);
   const isFirst = cursor.join(isForUser && !hasOptedOut ? account.inbox.lastPosition : -Infinity);
-  // A binding stalls a session without an offer, since its client may yet opt out. Now others get this message too.
-  if (resource.socket?.takeNewStall() === true || isFirst) offerUnreceived(host, account);
+  if (isFirst || account.inbox.isOfferDue) offerUnreceived(host, account);
 }
 
 /** A client has bound a resource, or has become available. Another session is stalled if its transport is blocked
- *  before it has confirmed a later message. */
+ *  with a message that is overdue now. */
 export function noteArrival(newcomer: Resource): void {
   for (const other of newcomer.account.resources.values()) {
     const { outbox, stream, socket } = other;
     if (other !== newcomer) (outbox === undefined && stream.confirms ? socketOf(other) : socket)?.markOverdue();
+    newcomer.account.inbox.isOfferDue ||= other.isStalled;
   }
 }
 
@@ -43,8 +43,9 @@ export function noteDraining(host: InboxHost, resource: Resource): void {
  *  them is to have takes another turn. */
 export function offerUnreceived(host: InboxHost, account: Account): void {
   if (isStopping(host)) return;
-  // A single session has every copy, unless one is still in the socket of a session that has ended.
   const { resources, inbox } = account;
+  inbox.isOfferDue = false;
+  // A single session has every copy, unless one is still in the socket of a session that has ended.
   if (resources.size > 1 || inbox.hasLeftBehind) for (const entry of inbox.entries()) noteTakers(host, entry);
   schedule(host, account);
 }

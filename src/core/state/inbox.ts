@@ -28,6 +28,8 @@ export class InboxOf<R extends Recipient> {
   asideLength = 0;
   /** The request to the store is pending whose reply begins the next slice of repeated messages. */
   awaitsSlice = false;
+  /** A binding has stalled a session. Its messages are offered with the next one, since the new client may opt out. */
+  isOfferDue = false;
   readonly #backlog = new BacklogOf<R>();
   readonly #account: R['account'];
   #newest: EntryOf<R> | undefined;

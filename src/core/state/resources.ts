@@ -284,7 +284,11 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
 
   /** Its client seems to read nothing: the session is detached, or its socket is stalled (decision 0045). */
   get isAway(): boolean {
-    return this.isDetached || this.socket?.isStalled === true;
+    return this.isDetached || this.isStalled;
+  }
+
+  get isStalled(): boolean {
+    return this.socket?.isStalled(this.isCongested) === true;
   }
 
   /** Its transport confirms nothing by itself and is not known to be full, so what is written counts as received. */

@@ -14,7 +14,6 @@ export class SocketQueue {
   #written = 0;
   #overdue = 0;
   #isBlocked = false;
-  #isStallKnown = false;
 
   constructor(stream: StreamId, confirms: boolean) {
     this.stream = stream;
@@ -36,9 +35,12 @@ export class SocketQueue {
     return this.#written;
   }
 
-  /** The transport can't get rid of a message, and has confirmed none that was written since another client came. */
-  get isStalled(): boolean {
-    return this.#isBlocked && (this.#parcels[0]?.sequence ?? Infinity) <= this.#overdue;
+  /** The transport can't get rid of an overdue message.
+   *  @param isCongested it takes no more, so the next message waits in the core even if none is in the socket */
+  isStalled(isCongested: boolean): boolean {
+    const oldest = this.#parcels[0]?.sequence;
+    if (oldest === undefined) return isCongested && this.#written < this.#overdue;
+    return this.#isBlocked && oldest <= this.#overdue;
   }
 
   /** Numbers a message that is being written. */
@@ -54,17 +56,15 @@ export class SocketQueue {
     this.#length += parcel.xml.length;
   }
 
-  /** Another client of the account has come. The next message counts too, since a tab may be closed with nothing to
-   *  read; but not in a transport that has to be asked, where a message stays unconfirmed long after it has left. */
+  /** Another client of the account has come, and all unconfirmed messages are overdue. So is the next one, since a tab
+   *  may be closed with nothing to read; but not where the count has to be asked for, and so lags behind. */
   markOverdue(): void {
     this.#overdue = this.#written + (this.confirms ? 1 : 0);
-    this.#isStallKnown = false;
   }
 
-  /** Whether it is stalled, once for each client that has come: going through the inbox takes time. */
-  takeNewStall(): boolean {
-    if (this.#isStallKnown || !this.isStalled) return false;
-    return (this.#isStallKnown = true);
+  /** The next message is not overdue after all: the client has sent a stanza, or the connection is gone. */
+  exemptNext(): void {
+    this.#overdue = Math.min(this.#overdue, this.#written);
   }
 
   /** The client doesn't take the oldest message. That holds until the next confirmation. */

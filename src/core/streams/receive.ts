@@ -91,6 +91,7 @@ function receiveBound(kernel: Kernel, stream: Stream, element: Element): void {
     advanceStream(kernel, stream, { type: 'stream.failed', condition: xmlns === NS.server ? 'invalid-namespace' : 'unsupported-stanza-type' }); // RFC 6120 §4.8.3, §4.9.3.24
     return;
   }
+  resource.socket?.exemptNext();
   const task = receiveStanza(kernel, stream, resource, element);
   if (task === undefined) return countHandled(kernel, resource, stream.tasks);
   const isArchived = isForArchive(kernel, element);
