@@ -36,6 +36,15 @@ test('who lifts a block of his own hears it, too (XEP-0191 §3.4)', async () => 
   expect(eventsIn((await ask(romeo, 'set', `<unblock xmlns="${NS.blocking}"/>`)).others)).toEqual(newest);
 });
 
+test('who has missed the end of his subscription behind a block hears nothing, not even of an open node', async () => {
+  await approve({ world, juliet, romeo });
+  await ask(romeo, 'set', `<block xmlns="${NS.blocking}"><item jid="juliet@localhost"/></block>`);
+  juliet.send('<presence to="romeo@localhost" type="unsubscribed"/>');
+  await ask(juliet, 'set', publishing('n', '1', '1', { access_model: 'open' }));
+  await ask(romeo, 'set', `<unblock xmlns="${NS.blocking}"/>`);
+  expect(eventsIn(await show(romeo, 'n'))).toEqual([]);
+});
+
 test('who lifts a block and is not subscribed hears nothing by himself, not even of an open node', async () => {
   romeo.send('<presence to="juliet@localhost" type="subscribe"/>');
   await show(romeo, 'n');

@@ -218,9 +218,12 @@ export class AccountNodes {
     if (told.has(key) || account?.isLeaving === true || isExpired(node.options, item, this.#kernel.at)) return true;
     const isLoaded = account?.exists !== undefined && account.roster !== undefined;
     if (!isLoaded && (standing === undefined || standing.isGuarded)) return false;
+    const relation = isLoaded ? relationIn(account, reader) : this.#relationTo(owner, standing?.contact, reader);
+    // The owner's roster decides: a reader who had blocked her has not learned that she ended the subscription.
+    if (!relation.isSubscriber && this.#isHere(reader.bare)) return true;
     const mayRead = isLoaded
       ? mayHear(this.#kernel, account, node, reader)
-      : readingRefusal(node, this.#relationTo(owner, standing?.contact, reader), reader) === undefined;
+      : readingRefusal(node, relation, reader) === undefined;
     if (!mayRead) return true;
     told.add(key);
     deliverWritten(
