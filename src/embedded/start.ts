@@ -86,11 +86,11 @@ function serverOf(started: Started): EmbeddedServer {
   const detach = own.http && attach(own.http, parts.runtime);
   const observe: EmbeddedServer['observe'] = (observer) => parts.engine.driven.core.observe?.(observer) ?? (() => {});
   let stopping: Promise<void> | undefined;
-  const stop = (): Promise<void> =>
-    (stopping ??= calls
-      .during(() => running.stop())
-      .finally(detach)
-      .finally(started.releaseHttp));
+  const stop = (): Promise<void> => {
+    // A program may start the next server without waiting for this one's clients to leave.
+    if (stopping === undefined) started.releaseHttp?.();
+    return (stopping ??= calls.during(() => running.stop()).finally(detach));
+  };
   return {
     domain,
     addresses: running.addresses,

@@ -194,6 +194,17 @@ describe('the HTTP server of a program', () => {
     expect(await (await fetch(hostMeta)).text()).toContain('ws://second.localhost');
   });
 
+  test('a new server takes over from one that is still stopping', async () => {
+    const http = createHttpServer();
+    const { server, online } = await embedded({ http, limits: { closeTimeoutMs: 100, lingerMs: 1_000 } });
+    await online('juliet');
+    await Promise.all([server.stop(), embedded({ http, domain: 'second.localhost' })]);
+    const hostMeta = await fetch(`http://${await listen(http)}/.well-known/host-meta`);
+    expect(await hostMeta.text()).toContain('ws://second.localhost');
+    await server.stop();
+    await expect(embedded({ http })).rejects.toThrow('for second.localhost');
+  });
+
   test('keeps its own WebSockets, also when they are added later', async () => {
     const http = createHttpServer();
     await embedded({ http });
