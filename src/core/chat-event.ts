@@ -13,7 +13,7 @@ export interface MessageEventData {
   readonly id?: string | undefined;
   /** The sender's nick, in a room of this server. */
   readonly nick?: string | undefined;
-  /** The local recipients without a connected client; in a room, the members who were not in it. */
+  /** The local recipients without a connected client; in a room, the members without one in it. */
   readonly absent: readonly string[];
   /** Whether there is something to read, encrypted or not. A reaction or an invitation may have nothing. */
   readonly hasText: boolean;

@@ -22,6 +22,7 @@ import { Resource, Stream } from '../state/resources.ts';
 import type { Account } from '../state/resources.ts';
 import type { Farewell, Parting } from '../state/presence-records.ts';
 import { awaitReturn } from '../sessions/end.ts';
+import { reportConnection } from '../sessions/visits.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
 import { countWaiting } from '../kernel/write.ts';
 import { kindOf } from '../stanzas/kind.ts';
@@ -174,6 +175,7 @@ export function unpackSession(
     outbox.movedAt = kernel.at;
     countWaiting(kernel, outbox, outbox.length);
     outbox.detachedAt = moved.outbox.detachedAt ?? kernel.at;
+    reportConnection(kernel, resource, true);
     if (moved.push !== undefined) kernel.push?.restored(resource, moved.push.isOverflowed);
     awaitReturn(kernel, resource, Math.max(0, expiresAt - now));
   };

@@ -28,6 +28,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import { copier, deliverWritten } from '../routing/arrive.ts';
 import { answerHome, mayBelieve, presenceCopier, showNeighbours } from '../presence/neighbours.ts';
 import { hasGone } from '../presence/directed.ts';
+import { roomsOf } from '../rooms/service.ts';
 import { noRooms } from '../rooms/survey.ts';
 import { ask } from '../store/task.ts';
 import { presence } from '../stanzas/stanza.ts';
@@ -92,6 +93,10 @@ export const handlers: {
   },
   'room.returned': (kernel, { key }) => takeRoomMessage(kernel, key),
   'members.wake': ({ push }, missed) => push?.absent.wake(missed),
+  'visit.connection'(kernel, { to, session, isDetached }) {
+    const visit = roomsOf(kernel)?.loaded.get(to)?.sessions.get(session)?.sessions.get(session);
+    if (visit !== undefined) visit.isDetached = isDetached;
+  },
   'rooms.survey': ({ rooms }, { creator, isWhole }) => rooms?.survey(creator, isWhole) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
   *'account.remove'(kernel, { account, doubtedSince }) {

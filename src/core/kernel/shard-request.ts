@@ -187,6 +187,11 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'room.returned': { request: { readonly key: string }; reply: boolean };
   /** Wakes the devices that have missed a group's message; answered once their notifications have notes. */
   'members.wake': { request: MissedMessage; reply: null };
+  /** A session in the room `to` has been detached or resumed. It takes its turn among the stanzas for that room. */
+  'visit.connection': {
+    request: { readonly to: BareJid; readonly session: string; readonly isDetached: boolean };
+    reply: null;
+  };
   'rooms.survey': { request: { readonly creator: BareJid | undefined; readonly isWhole?: boolean }; reply: Survey };
   /** Whether an account exists. Answered after the earlier stanzas for that account. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };

@@ -3,7 +3,10 @@ import type { ChatEvent } from '../chat-event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { hasEvent, messageEvent } from '../messages/events.ts';
 import { absentMembers } from './state/absence.ts';
-import type { Room, Sent } from './state/room.ts';
+import type { Room, Sent, Session } from './state/room.ts';
+
+const isConnected = ({ accounts }: Kernel, { jid, isDetached }: Session): boolean =>
+  !(accounts.get(jid.bare)?.resources.get(jid.resource ?? '')?.isDetached ?? isDetached);
 
 /** The event of what a room sends, if that is a message for everybody. */
 export function roomMessageEvent(kernel: Kernel, room: Room, sent: Sent): ChatEvent<'message.sent'> | undefined {
@@ -11,6 +14,6 @@ export function roomMessageEvent(kernel: Kernel, room: Room, sent: Sent): ChatEv
   if (author === undefined || !hasEvent(kernel, stanza)) return undefined;
   const nick = stanza.attrs.from?.slice(room.jid.bare.length + 1) || undefined;
   // Backend code can post in the name of a member who is not there.
-  const absent = absentMembers(room).filter((member) => member !== author);
+  const absent = absentMembers(room, (session) => isConnected(kernel, session)).filter((member) => member !== author);
   return messageEvent(kernel, stanza, { from: author, to: room.jid.bare, nick, absent });
 }

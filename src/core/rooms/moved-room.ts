@@ -19,6 +19,8 @@ interface MovedOccupant {
   readonly user: BareJid;
   readonly state: MovedState;
   readonly sessions: Entries<readonly Packed[]>;
+  /** The addresses of the sessions with `isDetached`. It is left out where there are none. */
+  readonly detached?: readonly string[];
   readonly isShown: boolean;
   readonly requests: Entries<{ readonly asker: string; readonly asked: FullJid }>;
 }
@@ -62,8 +64,14 @@ const packOccupant = ({ nick, user, state, sessions, isShown, requests }: Occupa
   isShown,
   state: packState(state),
   sessions: mapEntries(sessions, ({ content }) => content.map(pack)),
+  ...detachedOf(sessions),
   requests: mapEntries(requests.entries(), ({ asker, asked }) => ({ asker: packJid(asker), asked })),
 });
+
+function detachedOf(sessions: Occupant['sessions']): Pick<MovedOccupant, 'detached'> {
+  const detached = [...sessions].filter(([, { isDetached }]) => isDetached).map(([address]) => address);
+  return detached.length === 0 ? {} : { detached };
+}
 
 /** Makes a room of its handoff state; the service has yet to admit it. */
 export function unpackRoom(moved: MovedRoom, surroundings: Surroundings): Room {
@@ -80,10 +88,12 @@ export function unpackRoom(moved: MovedRoom, surroundings: Surroundings): Room {
   return room;
 }
 
-function unpackOccupant(room: Room, { nick, user, state, sessions, isShown, requests }: MovedOccupant): Occupant {
+function unpackOccupant(room: Room, moved: MovedOccupant): Occupant {
+  const { nick, user, state, sessions, detached = [], isShown, requests } = moved;
   const occupant = { ...strangerOf(room, nick, user), state: unpackState(stepOccupant, state), isShown };
   for (const [address, content] of sessions) {
-    show(occupant, { jid: unpackJid(address), content: content.map((each) => unpack(each)) });
+    const session = { jid: unpackJid(address), content: content.map((each) => unpack(each)) };
+    show(occupant, detached.includes(address) ? { ...session, isDetached: true } : session);
     room.sessions.set(address, occupant);
   }
   refill(

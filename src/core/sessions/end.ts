@@ -24,6 +24,7 @@ import { askIfAwaited } from '../messages/receipts.ts';
 import type { Resource } from '../state/resources.ts';
 import { remember } from './ended.ts';
 import { conclude, limitAway, refuseClaim, resumptionTimeOf } from './resumption.ts';
+import { reportConnection } from './visits.ts';
 
 /** Advances a session by one event and carries out what follows. */
 export function advanceSession(kernel: Kernel, resource: Resource, event: SessionEvent | TimerEvent): void {
@@ -130,6 +131,7 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
         break;
       case 'deliverQueue':
         kernel.detached.delete(resource);
+        reportConnection(kernel, resource, false);
         resumeRequests(kernel, resource);
         sendAgain(kernel, resource, resource.outbox?.returnedWith ?? 0);
         followSessions(kernel, resource.account);
@@ -158,6 +160,7 @@ function detach(kernel: Kernel, resource: Resource): void {
   keepForReturn(kernel, resource);
   // First, since what is written from here on may overflow the queue and end the session.
   kernel.detached.add(resource);
+  reportConnection(kernel, resource, true);
   // The socket may have been full since before the client enabled acknowledgements, and will never drain.
   relieve(kernel, resource);
   takeTurns(kernel);

@@ -2,7 +2,7 @@
  *  Spec: XEP-0045 §5.2, §7.14. Not here: how they are woken (../wake-rounds.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { noteChange } from './lifecycle.ts';
-import type { Affiliated, Room } from './room.ts';
+import type { Affiliated, Room, Session } from './room.ts';
 
 /** Whether a room is persistent and members-only. */
 export const isGroup = ({ state, configuration }: Room): boolean =>
@@ -14,14 +14,17 @@ export function localMemberOf(room: Room, user: BareJid): Affiliated | undefined
   return member?.affiliation !== 'outcast' && user.endsWith(`@${room.surroundings.serverDomain}`) ? member : undefined;
 }
 
-/** The local members who miss what a group says now: they have no session in it, and have neither left it on purpose
- *  nor been kicked. Those who have never entered are among them. A room that is no group has none. */
-export function absentMembers(room: Room): BareJid[] {
+/** The local members who miss what a group says now: they have no connected session in it, and have neither left it
+ *  on purpose nor been kicked. Those who have never entered are among them. A room that is no group has none. */
+export function absentMembers(room: Room, isConnected: (session: Session) => boolean): BareJid[] {
   if (!isGroup(room)) return [];
-  const present = new Set([...room.occupants.values()].map(({ user }) => user));
+  const [present, sleeping] = [new Set<BareJid>(), new Set<BareJid>()];
+  for (const { user, sessions } of room.occupants.values())
+    for (const session of sessions.values()) (isConnected(session) ? present : sleeping).add(user);
   return [...room.affiliations.keys()].filter((user) => {
     const member = localMemberOf(room, user);
-    return member !== undefined && member.exit === undefined && !present.has(user);
+    // One session may have left while another has stayed.
+    return member !== undefined && (member.exit === undefined || sleeping.has(user)) && !present.has(user);
   });
 }
 

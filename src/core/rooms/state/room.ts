@@ -54,6 +54,8 @@ export interface Session {
   readonly jid: Jid;
   /** What its presence says, without what the room says of it. */
   content: readonly Element[];
+  /** For a session of another home: that home has said that it waits to be resumed. Only events depend on it. */
+  isDetached?: boolean;
 }
 
 /** Somebody in the room, under one nick. */

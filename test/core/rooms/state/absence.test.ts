@@ -12,7 +12,7 @@ test('absent are the local members without a session in the group, unless they h
   const probe: Feature = {
     name: 'probe',
     service(host) {
-      absent = () => absentMembers(roomsOf(kernelOf(host))!.loaded.get(room as BareJid)!);
+      absent = () => absentMembers(roomsOf(kernelOf(host))!.loaded.get(room as BareJid)!, () => true);
       return { domain: 'probe.localhost', receive() {} };
     },
   };
