@@ -77,6 +77,22 @@ test('a user whose session waits to be resumed is absent, and has not logged out
   expect(receiver.dataOf('session.ended')).toEqual([]);
 });
 
+test.each([true, false])('what names a sleeping phone counts for a laptop with carbons only (%s)', async (carbons) => {
+  const { server, online, connect, messages } = await hooked();
+  const [romeo, phone, laptop] = [await online('romeo'), await online('juliet'), await connect()];
+  await laptop.logIn('juliet', 'secret', 'laptop');
+  laptop.send('<presence/>');
+  if (carbons) laptop.send('<iq id="c" type="set"><enable xmlns="urn:xmpp:carbons:2"/></iq>');
+  await drain(laptop);
+  phone.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
+  await until(phone, '<enabled');
+  phone.drop();
+  await eventually(async () => JSON.stringify(await server.admin.sessions.list())).toContain('sleeping"');
+  romeo.send(`<message to="juliet@localhost/here" type="chat"><body>named</body></message>${chat('juliet', 'any')}`);
+  expect(String(await until(laptop, '<body'))).toContain(carbons ? 'named' : 'any');
+  await messages().toMatchObject([{ absent: carbons ? [] : ['juliet@localhost'] }, { absent: [] }]);
+});
+
 test.each([true, false])('a room reports joins, leaves, and each message once (archive: %s)', async (rooms) => {
   const { server, online, receiver, heard } = await hooked({ archive: { rooms } });
   const room = 'garden@rooms.localhost';

@@ -50,10 +50,15 @@ function accountEvent(kernel: Kernel, message: Element, to: Jid): MessageEvent |
   return messageEvent(kernel, message, { from, to: to.bare, absent });
 }
 
-/** Whether a client can get a message now. A session that waits to be resumed can't. */
+/** Whether a client can get a message now. A session that waits to be resumed can't, and of a message that names it
+ *  the other clients get only carbons (choose.ts). */
 function isConnected({ accounts }: Kernel, to: Jid): boolean {
-  for (const { isDetached, isDraining, hasOptedOut, resourcepart } of accounts.get(to.bare)?.resources.values() ?? [])
-    if (!isDetached && !isDraining && (!hasOptedOut || resourcepart === to.resource)) return true;
+  const sessions = accounts.get(to.bare)?.resources;
+  const isForDetached = to.resource !== undefined && sessions?.get(to.resource)?.isDetached === true;
+  for (const { isDetached, isDraining, hasOptedOut, hasCarbons, resourcepart } of sessions?.values() ?? []) {
+    if (isDetached || isDraining || (isForDetached && !hasCarbons)) continue;
+    if (!hasOptedOut || resourcepart === to.resource) return true;
+  }
   return false;
 }
 
