@@ -83,6 +83,13 @@ export function admitInvitation(kernel: Kernel, invitation: Element, to: Jid): T
   return inviter === undefined || isExempt(kernel, to, inviter) ? undefined : admitMessage(kernel, to.bare, inviter);
 }
 
+/** Whether a message may wake a member who has never entered its room. It counts as one from its author. */
+export function* admitWaking(kernel: Kernel, to: Jid, author: Jid): Task<boolean> {
+  const { strangerMessagesPerHour, domain } = kernel.config;
+  if (strangerMessagesPerHour === undefined || author.bare === domain || isExempt(kernel, to, author)) return true;
+  return yield* admitMessage(kernel, to.bare, author);
+}
+
 /** Who has invited through a room (XEP-0045 §7.8.2). */
 function inviterOf(message: Element): Jid | undefined {
   const from = childIn(message, 'x', NS.mucUser)?.getChild('invite')?.attrs.from;

@@ -52,6 +52,8 @@ export interface GroupMember {
   readonly account: BareJid;
   /** Its last visit has ended with a leave of its own. */
   readonly hasLeft: boolean;
+  /** Another user has made it a member, and it has not entered since. */
+  readonly isNew: boolean;
   /** The full JIDs of its sessions that have not missed the message. */
   readonly readers: readonly string[];
 }
@@ -59,6 +61,8 @@ export interface GroupMember {
 /** A group's message that devices of these members may have missed. */
 export interface MissedMessage {
   readonly room: BareJid;
+  /** The room itself, where the author is not known. */
+  readonly author: BareJid;
   /** As much of the message as a notification may show. */
   readonly stanza: Packed;
   readonly members: readonly GroupMember[];

@@ -154,6 +154,7 @@ export class WakeRounds {
     const hasText = members.some(({ account }) => config.pushText?.includes(account));
     const missed: MissedMessage = {
       room: room.jid.bare,
+      author: latest.author ?? room.jid.bare,
       stanza: pack(excerptOf(room, latest.stanza, hasText)),
       members,
     };
@@ -177,7 +178,12 @@ function membersAmong(room: Room, users: readonly BareJid[], { author, readers }
   for (const account of users) {
     const member = localMemberOf(room, account);
     if (member === undefined || member.exit === 'kicked' || account === author) continue;
-    members.set(account, { account, hasLeft: member.exit === 'left', readers: [] });
+    members.set(account, {
+      account,
+      hasLeft: member.exit === 'left',
+      isNew: member.exit === 'never-entered',
+      readers: [],
+    });
   }
   for (const session of readers) members.get(session.slice(0, session.indexOf('/')))?.readers.push(session);
   return [...members.values()];

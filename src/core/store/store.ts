@@ -80,8 +80,9 @@ export interface AffiliationRecord {
   /** The registered nick. */
   readonly nick?: string;
   readonly reason?: string;
-  /** The member has left a members-only room on purpose, or was kicked, and has not entered it since. */
-  readonly exit?: 'left' | 'kicked';
+  /** The member has left a members-only room on purpose, or was kicked, and has not entered it since. Or it has
+   *  never entered since another user has made it a member. */
+  readonly exit?: 'left' | 'kicked' | 'never-entered';
 }
 
 /** The subject of a room, one text for each language. */

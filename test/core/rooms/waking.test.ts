@@ -106,6 +106,39 @@ describe.each(['at once', 'after a restart'])('%s', (when) => {
   });
 });
 
+describe.each<[string, Partial<CoreConfig>, string[]]>([
+  ['a stranger beyond the limit', { strangerMessagesPerHour: 0 }, []],
+  ['a blocked user', {}, [blocking('block', 'juliet@localhost')]],
+])('the group of %s', (_who, config, stanzas) => {
+  const [remove, add] = [affiliate('romeo', 'none'), affiliate('romeo', 'member')];
+  const addDomain = to.admin('set', 'affiliation="member" jid="localhost"');
+  test.each<[string, boolean, ...Step[]]>([
+    ['was added', false],
+    ['was promoted', false, ['juliet', affiliate('romeo', 'owner')]],
+    ['was invited', false, ['juliet', remove, to.toRoom('<invite to="romeo@localhost"/>')]],
+    ['was banned first', false, ['juliet', affiliate('romeo', 'outcast'), add]],
+    ['was added after his domain', false, ['juliet', remove, addDomain, add]],
+    ['was added while it was open', false, ['juliet', remove, configure({ membersonly: 0 }), add]],
+    ['has entered', true, [PHONE, join]],
+    ['has entered, and was promoted', true, [PHONE, join, unavailable], ['juliet', affiliate('romeo', 'admin')]],
+    ['has a bookmark', true, [PHONE, bookmark(true)]],
+  ])('wakes a member who %s: %s', async (_what, isWoken, ...steps) => {
+    const { venue, say } = await open(config);
+    await venue.send(PHONE, ...stanzas);
+    for (const step of steps) await venue.send(...step);
+    await venue.logOut(PHONE);
+    venue.restart();
+    await venue.send('juliet', enter('juliet'), configure(privateGroup));
+    expect(await say()).toEqual(isWoken ? ['phone'] : []);
+  });
+});
+
+test('a contact wakes a member who has never entered, whatever the limit on strangers', async () => {
+  const { venue, say } = await open({ strangerMessagesPerHour: 0 });
+  await venue.send(PHONE, own(`<query xmlns="${NS.roster}"><item jid="juliet@localhost"/></query>`));
+  expect(await say()).toEqual(['phone']);
+});
+
 test('a device is woken once until it has entered, or an hour has passed, and finds everything archived', async () => {
   const { venue, say } = await open();
   expect([await say(), await say()]).toEqual([['phone'], []]);

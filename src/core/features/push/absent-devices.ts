@@ -7,14 +7,16 @@ import { acquire, release } from '../../accounts/account.ts';
 import type { PushServices } from '../../accounts/push-services.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { GroupMember, MissedMessage } from '../../kernel/shard-request.ts';
-import { admits } from '../../privacy/filter.ts';
+import { admits, isAllowed } from '../../privacy/filter.ts';
 import { autojoinOf } from '../../pubsub/bookmarks.ts';
 import { Recent } from '../../recent.ts';
+import { parseJid } from '../../stanzas/jid.ts';
 import type { Resource } from '../../state/resources.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { unpack } from '../../xml/packed.ts';
+import { admitWaking } from '../strangers.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import { deviceOf } from './push-session.ts';
 import { noticeOf } from './push-summary.ts';
@@ -51,17 +53,17 @@ export class AbsentDevices {
 
   /** Wakes the devices, and ends when a crash would not lose their notifications.
    *  @throws StoreFailure */
-  *wake({ room, stanza, members }: MissedMessage): Task {
+  *wake({ room, author, stanza, members }: MissedMessage): Task {
     const message = unpack(stanza);
-    yield* this.#kernel.all(members.map((member) => this.#wakeMember(room, message, member)));
+    yield* this.#kernel.all(members.map((member) => this.#wakeMember(room, author, message, member)));
   }
 
-  *#wakeMember(room: BareJid, message: Element, member: GroupMember): Task {
+  *#wakeMember(room: BareJid, author: BareJid, message: Element, member: GroupMember): Task {
     const kernel = this.#kernel;
     const { account } = member;
     const devices = [...new Set((yield* this.#services.read(account)).map(({ client }) => client))];
     const isDue = (client: string): boolean => this.#isDue(room, member, client);
-    if (!devices.some(isDue) || !(yield* this.#follows(room, member))) return;
+    if (!devices.some(isDue) || !(yield* this.#follows(room, author, message, member))) return;
     const owner = yield* acquire(kernel, account);
     const notice = noticeOf(message, account, kernel.config.pushText?.includes(account) === true);
     const due = devices.filter((client) => {
@@ -95,11 +97,27 @@ export class AbsentDevices {
 
   /** Whether a member wants to hear of a room. A bookmark says that best, since some clients leave all their rooms
    *  at a logout. */
-  *#follows(room: BareJid, { account: owner, hasLeft }: GroupMember): Task<boolean> {
-    if (this.#kernel.config.pubsub === undefined) return !hasLeft;
+  *#follows(room: BareJid, author: BareJid, message: Element, member: GroupMember): Task<boolean> {
+    const { account, isNew, hasLeft } = member;
+    return (yield* this.#autojoin(account, room)) ?? (isNew ? yield* this.#takes(account, author, message) : !hasLeft);
+  }
+
+  /** Whether the author could write to the account directly. A blocked room must not use up the quota of strangers. */
+  *#takes(account: BareJid, author: BareJid, message: Element): Task<boolean> {
+    const kernel = this.#kernel;
+    const [to, from] = [parseJid(account), parseJid(author)];
+    if (to === undefined || from === undefined) return false;
+    const owner = yield* acquire(kernel, account);
+    const isBlocked = !isAllowed(kernel, owner, 'message', from) || !admits(kernel, owner, message);
+    release(kernel, owner);
+    return !isBlocked && (yield* admitWaking(kernel, to, from));
+  }
+
+  *#autojoin(owner: BareJid, room: BareJid): Task<boolean | undefined> {
+    if (this.#kernel.config.pubsub === undefined) return undefined;
     const bounds = { isLast: false, limit: 1, maxLength: Number.MAX_SAFE_INTEGER };
     const page = yield* ask({ op: 'item.read', owner, node: NS.bookmarks, ids: [room], ...bounds });
     const [bookmark] = page?.items ?? [];
-    return (bookmark && autojoinOf(bookmark)) ?? !hasLeft;
+    return bookmark && autojoinOf(bookmark);
   }
 }

@@ -2,6 +2,7 @@
  *  Spec: XEP-0045 §5.2, §7.14. Not here: how they are woken (../wake-rounds.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { noteChange } from './lifecycle.ts';
+import { sessionsOf } from './room.ts';
 import type { Affiliated, Room, Session } from './room.ts';
 
 /** Whether a room is persistent and members-only. */
@@ -24,8 +25,18 @@ export function absentMembers(room: Room, isConnected: (session: Session) => boo
   return [...room.affiliations.keys()].filter((user) => {
     const member = localMemberOf(room, user);
     // One session may have left while another has stayed.
-    return member !== undefined && (member.exit === undefined || sleeping.has(user)) && !present.has(user);
+    const hasLeft = (member?.exit === 'left' || member?.exit === 'kicked') && !sleeping.has(user);
+    return member !== undefined && !hasLeft && !present.has(user);
   });
+}
+
+/** An affiliation as it is recorded when somebody grants it. Anybody can make a user a member without asking, and make
+ *  the room a group later, so it is not the user's room before the user has entered. */
+export function asGranted(room: Room, user: BareJid, to: Affiliated, by: BareJid): Affiliated {
+  const { serverDomain } = room.surroundings;
+  const isNew = (room.affiliations.get(user)?.affiliation ?? 'outcast') === 'outcast';
+  const isUnasked = isNew && by !== serverDomain && user.endsWith(`@${serverDomain}`);
+  return isUnasked && sessionsOf(room, user).length === 0 ? { ...to, exit: 'never-entered' } : to;
 }
 
 /** Records how a member's last visit has ended.
