@@ -1,6 +1,7 @@
 /** Sending over HTTP. Not here: crashes, workers and nodes (processes.long.test.ts). @module */
 import { expect, test } from 'vitest';
-import { until } from '../embedded/embedded.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { drain, until } from '../embedded/embedded.ts';
 import { withBackend } from './backend.ts';
 import { juliet, sendAndRead, shop, team } from './scenarios.ts';
 
@@ -46,4 +47,16 @@ test('a key holds without archives', async () => {
   expect(answers.map(({ isDuplicate }) => isDuplicate).sort()).toEqual([false, true]);
   await expect(send(order)).rejects.toThrow(/^429/);
   await expect(lines('juliet')).rejects.toThrow('501 Archives are off.');
+});
+
+test('a failure of the archive is not taken for a block, if the recipient has blocked somebody else', async () => {
+  const inner = memoryStore();
+  const perform: typeof inner.perform = (request) =>
+    request.op === 'archive.append' ? Promise.reject(new Error('the disk is full')) : inner.perform(request);
+  const { send, online } = await withBackend({ store: { ...inner, perform } });
+  const client = await online('juliet');
+  client.send('<iq type="set" id="b"><block xmlns="urn:xmpp:blocking"><item jid="romeo@localhost"/></block></iq>');
+  await drain(client);
+  await expect(send(order)).rejects.toThrow(/^503/);
+  await expect(send({ ...order, from: 'romeo' })).rejects.toThrow(/^403/);
 });

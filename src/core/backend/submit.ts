@@ -13,6 +13,8 @@ import type { Fate } from '../kernel/observer.ts';
 import { answerTo } from '../kernel/question.ts';
 import { accept } from '../messages/accept.ts';
 import { routeAgain, SKEW } from '../messages/repeated.ts';
+import { readPrivacy } from '../privacy/document.ts';
+import { denialBy, subscriptionOf, unknownContact } from '../privacy/list.ts';
 import { inTurn, type Turns } from '../pubsub/turns.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
@@ -126,11 +128,11 @@ function* sendToUser(kernel: Kernel, attempt: Attempt): Task<Outcome> {
   yield* isUnderWay ? routeAgain(kernel, message, to, since) : (accept(kernel, message, to, { account: from }) ?? []);
   if (!isOurs) return { archived: 0, isDuplicate: false };
   const archived = yield* numberIn(kernel, received, attempt);
-  return archived > 0 ? { archived, isDuplicate: false } : yield* refusalOfAccount(kernel, to.bare);
+  return archived > 0 ? { archived, isDuplicate: false } : yield* refusalOfAccount(kernel, to.bare, from);
 }
 
 /** Without an archive, only the fate tells of a refusal. A message that has none in time waits for a client. */
-function* sendUnarchived(kernel: Kernel, { message, to }: Attempt): Task<Outcome> {
+function* sendUnarchived(kernel: Kernel, { message, from, to }: Attempt): Task<Outcome> {
   const { home } = kernel;
   const call = { type: 'message.send', address: to.bare, xml: serialize(message), timeoutMs: fateTimeoutMs } as const;
   const result = home?.isNeighbour(to)
@@ -138,17 +140,29 @@ function* sendUnarchived(kernel: Kernel, { message, to }: Attempt): Task<Outcome
     : { value: yield* sendAndAwaitFate(kernel, message, fateTimeoutMs) };
   if ('condition' in result) return new StanzaError(result.condition, result.text);
   const isRefused = ['bounced', 'dropped'].includes((result.value as Fate | null)?.fate ?? '');
-  return isRefused ? yield* refusalOfAccount(kernel, to.bare) : { archived: 0, isDuplicate: false };
+  return isRefused ? yield* refusalOfAccount(kernel, to.bare, from) : { archived: 0, isDuplicate: false };
 }
 
 /** Why an account has not taken a message. Its home may be another, whose bounce names no reason. */
-function* refusalOfAccount({ config }: Kernel, account: BareJid): Task<StanzaError> {
+function* refusalOfAccount({ config }: Kernel, account: BareJid, sender: BareJid): Task<StanzaError> {
   const { exists, offline, guarded } = yield* ask({ op: 'account.read', account });
   if (!exists) return noAccount(account);
   if (offline >= config.offlineLimit)
     return new StanzaError('resource-constraint', `${offline} messages wait for ${account} already (offline.limit).`);
-  if (guarded === true) return new StanzaError('forbidden', `${account} has blocked the sender.`);
+  if (guarded === true && (yield* hasBlocked(account, sender)))
+    return new StanzaError('forbidden', `${account} has blocked the sender.`);
   return new StanzaError('service-unavailable', 'The store does not have the message. It may or may not have arrived.');
+}
+
+/** Whether a privacy list of an account denies a sender's messages. Any list counts: a session may have it active. */
+function* hasBlocked(account: BareJid, sender: BareJid): Task<boolean> {
+  const privacy = readPrivacy(yield* ask({ op: 'privacy.read', account }));
+  const peer = parseJid(sender);
+  if (privacy === undefined || peer === undefined) return false;
+  const { records } = yield* ask({ op: 'roster.read', account });
+  const record = records.find(({ jid }) => jid === sender);
+  const facts = record === undefined ? unknownContact : { subscription: subscriptionOf(record), groups: record.groups };
+  return [...privacy.lists.values()].some((list) => denialBy(list, 'message', peer, facts) !== undefined);
 }
 
 /** The number under which an archive has the message; 0 if it has none. */
