@@ -25,6 +25,14 @@ export function addressIn<T>(read: () => T): T {
 export const accountIn = (server: OperatedServer, name: string): BareJid =>
   addressIn(() => localOf(name, server.config().domain));
 
+/** @throws BackendError if the address belongs to a built-in service, which has no users */
+export function refuseService(server: OperatedServer, address: string): void {
+  const { rooms, pubsub, files } = server.config();
+  const domain = address.slice(address.indexOf('@') + 1);
+  if ([rooms.domain, pubsub?.enabled && pubsub.domain, files?.enabled && files.domain].includes(domain))
+    throw new BackendError('bad-request', `${address} is no user: ${domain} is a service of this server.`);
+}
+
 export const noAccount = (account: string): BackendError => backendErrorOf(noSuchAccount(account));
 
 /** @throws (rejects) BackendError unless the name is that of an existing account */

@@ -1,7 +1,7 @@
 /** Operations on the contacts of an account. Not here: their steps (../control/contacts.ts). @module */
 import { userOf } from '../control/addresses.ts';
 import { serverContacts, type ServerContacts } from '../control/contacts.ts';
-import { accountIn, accountName, addressIn } from './addresses.ts';
+import { accountIn, accountName, addressIn, refuseService } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
 import { inTime } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
@@ -34,7 +34,9 @@ export const contactOperations = {
     async run(context, input) {
       const isDescribed = input.name !== undefined || input.groups !== undefined;
       const details = isDescribed ? { name: input.name ?? '', groups: input.groups ?? [] } : undefined;
-      await inTime(contactsOf(context).add(...pairIn(context, input), details));
+      const [account, other] = pairIn(context, input);
+      refuseService(context, other);
+      await inTime(contactsOf(context).add(account, other, details));
       return {};
     },
   }),

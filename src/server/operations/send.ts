@@ -6,7 +6,7 @@ import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { userOf } from '../control/addresses.ts';
 import { isRoom } from '../conversations/list.ts';
-import { accountIn, addressIn } from './addresses.ts';
+import { accountIn, addressIn, refuseService } from './addresses.ts';
 import { BackendError } from './backend-error.ts';
 import { inTime } from './nodes.ts';
 import { operation } from './operation.ts';
@@ -45,6 +45,7 @@ export const send = operation({
     const config = context.config();
     const [from, to] = [accountIn(context, input.from), addressIn(() => userOf(input.to, config.domain))];
     const isToRoom = isRoom(config, to);
+    if (!isToRoom) refuseService(context, to);
     if (input.nick !== undefined && !isToRoom)
       throw new BackendError('bad-request', `"nick" is for rooms, and ${to} is no room of this server.`);
     if (key !== undefined && !('servesBackends' in context.store))
