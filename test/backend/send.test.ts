@@ -1,9 +1,9 @@
 /** Sending over HTTP. Not here: crashes, workers and nodes (processes.long.test.ts). @module */
 import { expect, test } from 'vitest';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
-import { drain, until } from '../embedded/embedded.ts';
+import { drain, joining, until } from '../embedded/embedded.ts';
 import { withBackend } from './backend.ts';
-import { juliet, sendAndRead, shop, team } from './scenarios.ts';
+import { juliet, room, sendAndRead, shop, team } from './scenarios.ts';
 
 const order = { from: 'shop', to: 'juliet', body: '<b>5 € & "more"</b>\n🌹' };
 
@@ -30,12 +30,15 @@ test('the key may be a header, text stays text, and each refusal says why', asyn
     [{ to: 'none@rooms.localhost' }, '404 There is no room none@rooms.localhost.'],
     [{ from: 'shop@mantua.test' }, 'is not an address of localhost'],
     [{ to: 'juliet@localhost/phone' }, 'has a resource'],
+    [{ to: 'x@pubsub.localhost' }, '400 x@pubsub.localhost is no user'],
+    [{ to: 'x@upload.localhost' }, '400 x@upload.localhost is no user'],
     [{ nick: 'Shop' }, '400 "nick" is for rooms'],
     [{ body: '\0' }, '400 "body" contains a control character.'],
   ] as const)
     await expect(send({ ...order, ...input })).rejects.toThrow(refusal);
   await expect(call('contacts.set', { account: 'shop', contact: 'Shop' })).rejects.toThrow(/^400 .* own contact/);
   await expect(call('contacts.set', { account: 'shop', contact: 'nobody' })).rejects.toThrow(/^404/);
+  await expect(call('contacts.set', { account: 'shop', contact: room })).rejects.toThrow(/^400 .* is no user/);
   expect(await bodies({ account: 'juliet' })).toEqual([order.body, order.body, order.body]);
   const message = await until(await online('juliet'), '<markable');
   expect([message.attrs.id, message.getChildText('body')]).toEqual([json['id'], order.body]);
@@ -59,4 +62,30 @@ test('a failure of the archive is not taken for a block, if the recipient has bl
   await drain(client);
   await expect(send(order)).rejects.toThrow(/^503/);
   await expect(send({ ...order, from: 'romeo' })).rejects.toThrow(/^403/);
+});
+
+test('a message that the archive of a room has failed to take is sent again with the same key', async () => {
+  const inner = memoryStore();
+  let isFull = false;
+  const perform: typeof inner.perform = (request) =>
+    isFull && request.op === 'archive.append' ? Promise.reject(new Error('the disk is full')) : inner.perform(request);
+  const { server, send, bodies, online } = await withBackend({ store: { ...inner, perform } });
+  await server.rooms.create(team);
+  const client = await online('juliet');
+  client.send(joining(team, 'J'));
+  await until(client, '<subject');
+  const post = { ...order, to: room, idempotencyKey: 'k' };
+  isFull = true;
+  await expect(send(post)).rejects.toThrow(/^503/);
+  const { id } = (await until(client, '<markable')).attrs;
+  isFull = false;
+  expect(await send(post)).toEqual({ id, archiveId: expect.any(String), isDuplicate: false });
+  expect(await send(post)).toMatchObject({ id, isDuplicate: true });
+  expect(await bodies({ with: room })).toEqual([order.body]);
+});
+
+test('a room without an archive accepts a message', async () => {
+  const { server, send } = await withBackend({ archive: { rooms: false } });
+  await server.rooms.create(team);
+  expect(await send({ ...order, to: room })).toEqual({ id: expect.any(String), isDuplicate: false });
 });

@@ -47,6 +47,9 @@ const turnsOf = new WeakMap<Kernel, Turns>();
 
 const noAccount = (jid: string): StanzaError => new StanzaError('item-not-found', `There is no account ${jid}.`);
 
+const notStored = (): StanzaError =>
+  new StanzaError('service-unavailable', 'The store does not have the message. It may or may not have arrived.');
+
 /** Carries out the call `message.submit`. */
 export function* submitMessage(kernel: Kernel, call: Submission): Task<Submitted | StanzaError> {
   const { from, nick, idempotency } = call;
@@ -107,7 +110,9 @@ function* sendToRoom(kernel: Kernel, attempt: Attempt): Task<Outcome> {
   payload.cnode(message);
   const answer = yield* answerTo(kernel, { to, type: 'set', payload });
   if (answer instanceof StanzaError) return refusalOfRoom(to, answer);
-  return { archived: yield* numberIn(kernel, { owner: to.bare }, attempt), isDuplicate: false };
+  const archived = yield* numberIn(kernel, { owner: to.bare }, attempt);
+  // The occupants have the message, but absent members get it only from the archive.
+  return archived === 0 && answer?.name === 'archiving' ? notStored() : { archived, isDuplicate: false };
 }
 
 const refusalOfRoom = ({ bare }: Jid, error: StanzaError): StanzaError =>
@@ -151,7 +156,7 @@ function* refusalOfAccount({ config }: Kernel, account: BareJid, sender: BareJid
     return new StanzaError('resource-constraint', `${offline} messages wait for ${account} already (offline.limit).`);
   if (guarded === true && (yield* hasBlocked(account, sender)))
     return new StanzaError('forbidden', `${account} has blocked the sender.`);
-  return new StanzaError('service-unavailable', 'The store does not have the message. It may or may not have arrived.');
+  return notStored();
 }
 
 /** Whether a privacy list of an account denies a sender's messages. Any list counts: a session may have it active. */

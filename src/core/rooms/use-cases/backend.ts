@@ -44,7 +44,8 @@ export function receiveBackend(room: Room, received: Received, payload: Element)
   }
 }
 
-/** The answer goes out behind the message, and so only once that is archived. */
+/** The answer goes out behind the message, and so only once the archive has answered. If the post names an author, it
+ *  says whether the archive should have the message. */
 function post(room: Room, received: Received, payload: Element): readonly Sent[] {
   const { from, at } = received;
   const [message] = ownChildren(payload, 'message');
@@ -59,7 +60,9 @@ function post(room: Room, received: Received, payload: Element): readonly Sent[]
     type: 'groupchat',
   });
   said.children = [...message.children, occupantIdElement(occupantIdOf(room.key, author))];
-  return [broadcast(room, said, author, at), ...answer(received, null)];
+  const sent = broadcast(room, said, author, at);
+  const expectsArchive = sent.archive !== undefined && author !== from.bare;
+  return [sent, ...answer(received, expectsArchive ? new Element('archiving', { xmlns: NS.roomsBackend }) : null)];
 }
 
 function describe({ creator, configuration, affiliations, surroundings: { limits } }: Room): Element {
