@@ -114,6 +114,8 @@ export interface Config extends OtherDomains {
   /** Two minutes where neither this nor `unauthenticatedTimeoutMs` is given. */
   readonly slowLoginTimeoutMs?: number;
   readonly offline: { readonly limit: number; readonly asideDays: number };
+  /** The accounts whose archived messages don't wait for a client. */
+  readonly archiveOnly?: readonly string[];
   /** Whose messages are archived, and for how long. */
   readonly archive?: { readonly accounts: boolean; readonly rooms: boolean; readonly days: number | false };
   /** Whether telephones are woken. */
@@ -233,6 +235,7 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
     componentHost: componentHostOf(config.componentHost, host),
     data: resolve(sources[0]?.directory ?? '', config.data),
     admins: accountsOf('admins', config.admins, domain, sources),
+    ...(config.archiveOnly && { archiveOnly: accountsOf('archiveOnly', config.archiveOnly, domain, sources) }),
     ...(config.pushText && { pushText: accountsOf('pushText', config.pushText, domain, sources) }),
     // An operator who has chosen a time for logins gets no other unasked.
     ...(sources.every(({ value }) => value['unauthenticatedTimeoutMs'] === undefined)
@@ -266,7 +269,12 @@ function componentHostOf(given: string | readonly string[] | undefined, host: re
 }
 
 /** An account of another server is not ours to trust: its server could log in as it. */
-function accountsOf(key: 'admins' | 'pushText', accounts: readonly string[] = [], domain: string, sources: readonly ConfigSource[]): readonly string[] {
+function accountsOf(
+  key: 'admins' | 'archiveOnly' | 'pushText',
+  accounts: readonly string[] = [],
+  domain: string,
+  sources: readonly ConfigSource[],
+): readonly string[] {
   const prepared = accounts.map((account) => parseBare(account) ?? account);
   const stranger = prepared.findIndex((account) => !account.endsWith(`@${domain}`));
   const source = sources.findLast(({ value }) => value[key] !== undefined);

@@ -635,6 +635,10 @@ export interface ServerSettings {
         readonly asideDays?: number | undefined;
       }
     | undefined;
+  /** Accounts that read their messages in the archive, as a backend does. A message that finds no client of
+   *  theirs is archived and doesn't wait for one, so offline.limit doesn't bounce it. It is gone after
+   *  archive.days. Messages that are not archived wait as usual. */
+  readonly archiveOnly?: readonly string[] | undefined;
   /** Messages that clients can read later, on each device (XEP-0313). */
   readonly archive?:
     | {

@@ -148,6 +148,8 @@ export interface CoreConfig extends AccountLimits {
   readonly asideTime?: number;
   /** What is archived. Nothing without it; with it the core needs `secret`, and the store has to be an `ArchivingStore`. */
   readonly archive?: ArchiveConfig;
+  /** The bare JIDs of accounts for which an archived message that finds no client doesn't wait (decision 0050). */
+  readonly archiveOnly?: readonly string[];
   /** What accounts may publish. Nothing without it; with it the store has to be a `NodeStore`. */
   readonly pubsub?: PubsubConfig;
   /** Whether clients can have their users woken by the services of their makers (XEP-0357); false unless given. */

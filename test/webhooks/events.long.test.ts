@@ -161,6 +161,14 @@ test('a message over HTTP has one event, however often it is sent with its key',
   );
 });
 
+test('each reply to an account under archiveOnly has an event', async () => {
+  const receiver = await Receiver.open();
+  const webhooks = { ...receiver.settings, concurrency: 1 };
+  const { online } = await withBackend({ webhooks, archiveOnly: ['shop@localhost'], offline: { limit: 1 } });
+  (await online('juliet')).send(chat('shop', 'a') + chat('shop', 'b'));
+  await eventually(() => receiver.dataOf('message.sent')).toMatchObject([{ id: 'a' }, { id: 'b' }]);
+});
+
 test('only the chosen types are sent, and no text by default', async () => {
   const receiver = await Receiver.open();
   const { online } = await embedded({ webhooks: { ...receiver.settings, events: ['message.sent'] } });

@@ -125,8 +125,12 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string, positi
   // Whoever comes while it is written had no part in this.
   kernel.onDecision?.(decisionOf(kernel, message, to, { reach }));
   const screened = account?.exists !== undefined;
+  // Without `offline`, the store would not tell of privacy lists that nobody has asked.
+  if (isArchiveOnly(kernel, to)) return { ...entry, offline: { limit: 0, screened } };
   return { ...entry, offline: { limit: kernel.config.offlineLimit, screened, required: true } };
 }
+
+const isArchiveOnly = ({ config }: Kernel, { bare }: Jid): boolean => config.archiveOnly?.includes(bare) === true;
 
 interface Sides {
   /** The message, written. */
@@ -192,8 +196,9 @@ function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, ent
     return whenScreenable(kernel, message, to, () => accept(kernel, message, to));
   const id = typeof result === 'object' ? result.id : undefined;
   const xml = id ? mark(kernel, message, text, to.bare, id) : text;
-  // A store that has archived it without letting it wait has not stored it (DESIGN D15).
-  const isStored = typeof result === 'object' && Boolean(id) && result.waits === true;
+  // A store that has archived it without letting it wait has not stored it (DESIGN D15), unless it need not wait.
+  const waits = typeof result === 'object' && id ? result.waits : undefined;
+  const isStored = waits === true || (waits === false && isArchiveOnly(kernel, to));
   // A note outlives its account in memory for a moment.
   if (isStored && entry === undefined) noteLeft(kernel, to.bare, id);
   if (isStored) return hasBeenStored(kernel, message, to, entry);

@@ -63,6 +63,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...(archive !== undefined && {
       archive: { accounts: archive.accounts, rooms: archive.rooms, time: retentionMs(archive.days) },
     }),
+    ...(config.archiveOnly && { archiveOnly: config.archiveOnly }),
     ...(push !== undefined && { push }),
     ...(config.pushText && { pushText: config.pushText }),
     ...(pubsub?.enabled === true && { pubsub: pubsubOf(pubsub, config) }),
