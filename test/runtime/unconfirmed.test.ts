@@ -185,8 +185,8 @@ describe('beside a stalled session', () => {
     play(async (scene) => {
       const old = await logIn(scene, 'old', { presence: 5 });
       const desk = await logIn(scene, 'desk');
-      scene.sent.push(scene.write(JULIET, 'chat', '<body>This fits into the socket.</body>'));
-      await scene.settle();
+      // This fills the socket for a moment, which is no stall.
+      await scene.chat(JULIET, 1);
       await scene.act('she stops reading', () => scene.stall(old, 5_000));
       await scene.chat(JULIET, 1);
       expect(scene.idsOf(desk)).toEqual([]);

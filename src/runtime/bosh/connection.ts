@@ -7,7 +7,6 @@ import { SECOND_HEADER, StreamReader } from '../../core/xml/reader.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import { elementNameOf, elementTypeOf } from '../../core/xml/start-tag.ts';
 import type { Security } from '../channel.ts';
-import type { Timeout } from '../clock.ts';
 import { Connection } from '../connection/connection.ts';
 import { boshFraming } from '../connection/framing.ts';
 import type { Surroundings } from '../connection/surroundings.ts';
@@ -21,9 +20,6 @@ import { greetingOf, inactivityMsOf, maxRequestBytesOf, waitMsOf } from './terms
 
 /** An answer takes further batches of output until it has so many characters. Each answer costs a round trip. */
 const answerLength = 131_072;
-
-/** Each answer waits for the next request, so only a client that takes longer than this counts as blocked. */
-const roundTripMs = 1_000;
 
 const malformed: ReaderEvent = { type: 'error', condition: 'not-well-formed' };
 const tooLarge: ReaderEvent = { type: 'error', condition: 'policy-violation', text: 'too many bytes in one request' };
@@ -62,8 +58,6 @@ export class BoshConnection extends Connection {
   #isClosed = false;
   #end: 'closing tag' | 'hang-up' | undefined;
   #streamError: string | undefined;
-  /** Runs while output waits for the client's next request. */
-  #roundTrip: Timeout | 'over' | undefined;
 
   get carrier(): Carrier {
     return { transport: 'bosh' };
@@ -232,16 +226,8 @@ export class BoshConnection extends Connection {
   }
 
   protected override reportBlocked(): void {
-    if (this.session.state === 'abandoned' || this.#roundTrip === 'over') return super.reportBlocked();
-    this.#roundTrip ??= this.surroundings.driver.turn.clock.setTimeout(() => {
-      this.#roundTrip = 'over';
-      super.reportBlocked();
-    }, roundTripMs);
-  }
-
-  #endRoundTrip(): void {
-    if (this.#roundTrip !== 'over') this.surroundings.driver.turn.clock.clearTimeout(this.#roundTrip);
-    this.#roundTrip = undefined;
+    if (this.session.state === 'abandoned') this.writer.reportBlocked();
+    else super.reportBlocked();
   }
 
   /** Messages must, and so must the goodbyes: a server that stops would not be there to repeat them. */
@@ -262,7 +248,7 @@ export class BoshConnection extends Connection {
   }
 
   #release(): void {
-    this.#endRoundTrip();
+    this.writer.endWait();
     for (const { written } of this.#answered.splice(0)) written();
     this.askFlush();
   }
@@ -297,7 +283,7 @@ export class BoshConnection extends Connection {
   }
 
   #lose(): void {
-    this.#endRoundTrip();
+    this.writer.endWait();
     this.#waiting = [];
     this.#answered = [];
     this.lost();

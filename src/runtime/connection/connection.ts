@@ -144,6 +144,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
         return this.writer.returnUnsent();
       case 'reportLoss':
         this.#pressure.end();
+        this.writer.endWait();
         if (this.#pulse !== undefined) liveness.forget(this.#pulse);
         return driver.feed({ type: 'stream.lost', stream });
     }
@@ -247,7 +248,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   }
 
   protected reportBlocked(): void {
-    this.writer.reportBlocked();
+    if (this.peer === 'client') this.writer.beginWait();
   }
 
   progressed(): void {

@@ -2,9 +2,14 @@
  *  §4.6; decision 0045. Not here: the batches (output.ts), how much may wait (pressure.ts), whether the connection
  *  still sends (connection.ts). @module */
 import type { StreamId } from '../../core/input.ts';
+import type { Timeout } from '../clock.ts';
 import { lingerOf } from '../limits.ts';
 import { Output } from './output.ts';
 import type { Surroundings } from './surroundings.ts';
+
+/** A burst fills any socket for a moment, and each BOSH answer waits for the next request. So only a peer that takes no
+ *  write for this long counts as blocked. */
+const blockedAfterMs = 1_000;
 
 /** The connection that a writer writes to. */
 export interface Sink {
@@ -32,6 +37,8 @@ export class Writer {
   readonly #written = (error?: Error | null): void => this.#wasWritten(error);
   /** The core has had `stream.blocked` since the last confirmation. */
   #isBlockReported = false;
+  /** Runs while a write waits for the peer. */
+  #wait: Timeout | 'over' | undefined;
 
   constructor(sink: Sink, surroundings: Surroundings) {
     this.#sink = sink;
@@ -54,6 +61,21 @@ export class Writer {
   /** Hands the socket all that waits, whether or not it has room. */
   writeAll(): void {
     while (this.output.waiting > 0) this.#sink.write(this.output.take(), this.#written);
+  }
+
+  /** A write waits for the peer. The core is told if that lasts. */
+  beginWait(): void {
+    if (this.#wait === 'over') return this.reportBlocked();
+    this.#wait ??= this.#surroundings.driver.turn.clock.setTimeout(() => {
+      this.#wait = 'over';
+      this.reportBlocked();
+    }, blockedAfterMs);
+  }
+
+  endWait(): void {
+    if (this.#wait === undefined) return;
+    if (this.#wait !== 'over') this.#surroundings.driver.turn.clock.clearTimeout(this.#wait);
+    this.#wait = undefined;
   }
 
   /** Tells the core if a message waits for the peer to make room. */
@@ -84,6 +106,7 @@ export class Writer {
   }
 
   #wasWritten(error: Error | null | undefined): void {
+    this.endWait();
     // A write that was pending when its socket was destroyed may be reported without an error.
     if (error || this.#sink.isDestroyed) this.output.hasFailed = true;
     else if (!this.output.hasFailed) this.#confirm();

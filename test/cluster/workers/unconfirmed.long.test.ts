@@ -49,19 +49,22 @@ const text = 'x'.repeat(40_000);
 const mostInKernel = Number(readFileSync('/proc/sys/net/ipv4/tcp_wmem', 'utf8').split('\t')[2]);
 
 test.each(
-  (['tcp', 'websocket', 'bosh'] as const).flatMap((transport) =>
-    ['web', 'other'].map((resource, shard) => ({ transport, resource, shard })),
-  ),
-)('a client stalls over $transport, and the next one binds $resource', async ({ transport, resource, shard }) => {
-  const name = nameAt(shard, transport);
+  (['tcp', 'websocket', 'bosh'] as const).flatMap((transport) => [
+    { transport, resource: 'web', to: 'bare', shard: 0 },
+    { transport, resource: 'other', to: 'bare', shard: 1 },
+    { transport, resource: 'other', to: 'full', shard: 0 },
+  ]),
+)('a client stalls over $transport, the next binds $resource: $to JID', async ({ transport, resource, to, shard }) => {
+  const name = nameAt(shard, transport + to);
   await server.register(name);
   const old = await stall[transport](name);
   // A megabyte stays in the server.
   const count = Math.ceil((1_000_000 + (old === undefined ? 0 : mostInKernel)) / text.length);
   const romeo = await server.online('romeo');
-  const addresses = [`${name}@localhost`, `${name}@localhost/web`];
   const write = (id: number) =>
-    romeo.send(`<message to='${addresses[id % 2]}' type='chat' id='${id}'><body>${text}</body></message>`);
+    romeo.send(
+      `<message to='${name}@localhost${to === 'full' ? '/web' : ''}' type='chat' id='${id}'><body>${text}</body></message>`,
+    );
   for (let id = 1; id < count; id += 1) write(id);
   romeo.send("<iq id='done' type='get'><ping xmlns='urn:xmpp:ping'/></iq>");
   await until(romeo, 'done');
