@@ -121,11 +121,13 @@ export class Notifier implements Push {
     const wakesByCopy = notice.isCall && copies?.some(({ push }) => push !== undefined) === true;
     this.#withServices(account, (services) => {
       if (services === undefined) return;
-      const due = services.filter(({ client }) => {
-        return !spared.includes(client) && !notice.settled.has(client) && admitted?.includes(client) !== false;
+      const due = services.filter((service) => {
+        const { client } = service;
+        const isSettled = notice.settled.has(client) || notice.settled.has(endpointOf(service));
+        return !spared.includes(client) && !isSettled && admitted?.includes(client) !== false;
       });
       if (isStored && !wakesByCopy && due.length + notice.settled.size === 0) this.#skip(account, message, 'no-device');
-      for (const { client } of due) notice.settled.add(client);
+      for (const service of due) notice.settled.add(service.client).add(endpointOf(service));
       for (const client of new Set(due.map((each) => each.client)))
         this.#dispatcher.notify({ account, client }, [notice]);
     });
@@ -284,6 +286,9 @@ export class Notifier implements Push {
     this.#kernel.run(this.services.read(account), useAll, useAll);
   }
 }
+
+/** A device without a lasting name registers the same node under each new resourcepart, which has no line feed. */
+const endpointOf = ({ jid, node }: Enabled): string => `${jid}\n${node}`;
 
 const isAmong = (services: readonly Enabled[] | undefined, { jid, node, client }: Enabled): boolean =>
   services?.some((each) => each.jid === jid && each.node === node && each.client === client) === true;
