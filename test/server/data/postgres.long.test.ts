@@ -150,6 +150,15 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
 
   test('is copied there and back with every row as it was, and goes on counting', async () => {
     await fillAll(await sqliteStore({ directory: data }));
+    const source = await sqliteStore({ directory: data });
+    const batch = { id: 'b', at: 1, events: 1, bytes: 2, body: '{}' };
+    for (const request of [
+      { op: 'event.append', owner: juliet, at: 1, json: '{}' },
+      { op: 'batch.replace', events: [], batches: [], by: [batch] },
+      { op: 'idempotency.claim', account: juliet, key: 'k', digest: 'd', id: 'm', at: 1, since: 0 },
+    ])
+      await source.perform(request as never);
+    await source.close();
     const { stdout } = await waystate(['store', 'copy', data, overTcp], { env: { PGPASSWORD: password } });
     expect(stdout).toContain(
       'Copied 2 accounts, 2 roster entries, 4 offline messages, '
