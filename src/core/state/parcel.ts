@@ -34,7 +34,7 @@ export interface Notice {
   /** Who has sent it, and how it begins; only where push services may learn that. */
   readonly sender: string | undefined;
   readonly text: string | undefined;
-  /** The devices that have acknowledged it or been notified, by name. */
+  /** The devices that have acknowledged it or been notified, by name, and the nodes that were notified. */
   readonly settled: Set<string>;
 }
 

@@ -61,10 +61,9 @@ test.each(
   // A megabyte stays in the server.
   const count = Math.ceil((1_000_000 + (old === undefined ? 0 : mostInKernel)) / text.length);
   const romeo = await server.online('romeo');
+  const address = `${name}@localhost${to === 'full' ? '/web' : ''}`;
   const write = (id: number) =>
-    romeo.send(
-      `<message to='${name}@localhost${to === 'full' ? '/web' : ''}' type='chat' id='${id}'><body>${text}</body></message>`,
-    );
+    romeo.send(`<message to='${address}' type='chat' id='${id}'><body>${text}</body></message>`);
   for (let id = 1; id < count; id += 1) write(id);
   romeo.send("<iq id='done' type='get'><ping xmlns='urn:xmpp:ping'/></iq>");
   await until(romeo, 'done');
