@@ -98,12 +98,15 @@ class Sight extends Stage {
         if (type === 'unavailable') reader.sees = false;
         else reader.sees = to === session.jid ? 'at the full JID' : reader.sees || 'at the bare JID';
       }
-      for (const { from, type, status } of presencesIn(run.take(session))) {
+      const read = presencesIn(run.take(session));
+      // A client is not available while its initial presence waits for the store, that is, before the echo.
+      const echo = read.findIndex(({ from, type }) => from === session.jid && type === 'available');
+      for (const [index, { from, type, status }] of read.entries()) {
         if (from.startsWith(ROMEO) || type.includes('subscribe')) continue;
         run.expect(`${session.name} reads presence of`, from, this.juliet.jid);
         run.check(status !== undefined && !isSubscribed && `${session.name} reads her status unsubscribed`);
         // Her home can't know who has heard directed presence for the bare JID.
-        const isExact = this.isBlocked || (state.isShown && !this.#wasBareTold);
+        const isExact = this.isBlocked || (state.isShown && index > echo && !this.#wasBareTold);
         const isIdle = type === 'unavailable' && !reader.believes && isExact;
         run.check(isIdle && `${session.name} reads that she has gone, and does not see her`);
         reader.believes = type === 'available';
