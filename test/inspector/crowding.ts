@@ -1,5 +1,6 @@
 /** A crowd at work: a real core with thousands of sessions, driven in this process without sockets; messages, presence,
  *  rooms, ends and new sessions, the same for the same seed. Not here: at what rate, and who looks (crowd.ts). @module */
+import { tell } from '../../src/core/traces/recording.ts';
 import { parse } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { contentsOf } from '../../properties/world/contents.ts';
@@ -123,7 +124,7 @@ export class Crowd {
     const entropy = stream.padEnd(32, '-');
     const session = { account, resource, stream, jid: `${account}/${resource}` };
     this.sessions[place] = session;
-    this.#feed({ type: 'stream.opened', stream, channel });
+    this.#feed({ type: 'stream.opened', stream, channel, confirms: true });
     this.#feed({ type: 'stream.header', stream, header, entropy });
     this.say(session, "<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'/>");
     this.#feed({ type: 'sasl.succeeded', stream, account });
@@ -141,12 +142,16 @@ export class Crowd {
     }
   }
 
-  #step(input: Input): void {
-    for (const effect of this.#core.step(input, this.#clock())) {
+  #step(input: Parameters<typeof tell>[1]): void {
+    for (const effect of tell(this.#core, input, this.#clock())) {
       if (effect.type === 'store') this.#requests.push(effect);
       else if (effect.type === 'report') throw effect.error;
       else if (effect.type === 'startTimer') this.#start(effect);
       else if (effect.type === 'cancelTimer') this.#cancel(effect.timer);
+      else if (effect.type === 'send' && effect.sequence !== undefined) {
+        // The runtime confirms each write too. Without that the core keeps up to 64 messages for each session.
+        this.#step({ type: 'stream.confirmed', stream: effect.stream, sequence: effect.sequence });
+      }
     }
   }
 
