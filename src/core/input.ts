@@ -143,7 +143,8 @@ export type AnyOrder =
   /** All that was sent up to this `sequence` has left the process. On a stream that was opened with `confirms`, the
    *  messages that are unconfirmed at `stream.lost` go elsewhere. */
   | { readonly type: 'stream.confirmed'; readonly stream: StreamId; readonly sequence: number }
-  /** The next confirmation waits for the client: its socket is full, or it makes no BOSH request. */
+  /** The next confirmation waits for the client: its socket is full, or it makes no BOSH request. Report it only when
+   *  that lasts (the runtime waits a second), or a burst sends a healthy client's messages to a second device too. */
   | { readonly type: 'stream.blocked'; readonly stream: StreamId }
   /** The connection is gone, and these stanzas have not left the process, or not whole; `stream.lost` follows. */
   | { readonly type: 'stream.unsent'; readonly stream: StreamId; readonly stanzas: readonly string[] }
