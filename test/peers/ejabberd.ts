@@ -41,6 +41,10 @@ ${modules.map((name) => `  ${name}: {}\n`).join('')}`;
  *  has from the C library, whose /etc/hosts libnss_wrapper puts another file in place of. */
 const inetrc = '{resolv_conf,"/dev/null"}.\n{lookup,[file]}.\n';
 
+/** libnss_wrapper reads its file at the first lookup, and a second lookup at that moment can crash Erlang. Dialback
+ *  makes two at once, so one is made before ejabberd starts. */
+const loadHosts = 'net:getaddrinfo("localhost").';
+
 const ejabberd: Program = {
   name: 'ejabberd', domain, rooms,
   files: (options, directory, { key, cert }) => ({
@@ -53,7 +57,7 @@ const ejabberd: Program = {
   }),
   command: (directory) => ({
     file: 'erl',
-    args: ['-noinput', '-mnesia', 'dir', `"${join(directory, 'db')}"`, '-s', 'ejabberd'],
+    args: ['-noinput', '-mnesia', 'dir', `"${join(directory, 'db')}"`, '-eval', loadHosts, '-s', 'ejabberd'],
     env: {
       ERL_LIBS: libraries(),
       ERL_INETRC: join(directory, 'inetrc'),
