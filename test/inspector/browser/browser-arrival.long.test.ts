@@ -17,8 +17,13 @@ const refusal = (to: string, id: string): string =>
   + "<not-acceptable xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></error></message>";
 const version = "<iq to='juliet@localhost/balcony' type='get' id='v'><query xmlns='jabber:iq:version'/></iq>";
 
-const set = (peer: Peer, payload: string): Promise<string> =>
-  peer.send(`<iq type='set' id='set'>${payload}</iq>`).hears('id="set"');
+let requests = 0;
+
+/** Each request has its own id, because `hears` also finds an earlier answer. */
+function set(peer: Peer, payload: string): Promise<string> {
+  const id = `set-${(requests += 1)}`;
+  return peer.send(`<iq type='set' id='${id}'>${payload}</iq>`).hears(`id="${id}"`);
+}
 
 describe.runIf(isInstalled)("why didn't this message arrive, in a browser", () => {
   const { open, complaints, picture } = browsing();
