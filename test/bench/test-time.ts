@@ -2,7 +2,7 @@
  *  need `npm ci` first. Each runs as in a fresh clone: its caches are removed, and its temporary folder is new.
  *  Arguments after the folder go to vitest. Linux only (`/proc`). @module */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -22,6 +22,8 @@ function measure(cwd: string, args: readonly string[]): { elapsed: number; proce
   for (const cache of caches) rmSync(join(cwd, cache), { recursive: true, force: true });
   // The name is short, because the paths of sockets below it are limited.
   const temporary = mkdtempSync(join(tmpdir(), 't'));
+  // Some tests act as another user.
+  chmodSync(temporary, 0o755);
   const env = { ...process.env, TMPDIR: temporary };
   const [startedAt, before] = [performance.now(), secondsOfChildren()];
   const { status } = spawnSync('npm', ['test', '--silent', '--', ...args], { cwd, env, stdio: 'inherit' });
