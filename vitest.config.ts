@@ -28,7 +28,6 @@ const waiting = [
 const longestOfShort = [
   'test/types.test.ts',
   'properties/theorems.test.ts',
-  'properties/web-socket.test.ts',
   'clients/javascript.test.ts',
 ];
 
@@ -44,36 +43,55 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** Files that take over three seconds of processor time each, in areas that have shorter tests too. `npm test`
+/** Files that take over two seconds of processor time each, in areas that have shorter tests too. `npm test`
  *  leaves them to the long tests, unless it is given their names. */
 const slow = [
   'test/cli/commands/account.test.ts',
+  'test/cli/commands/restore.test.ts',
   'test/clients/devices.test.ts',
+  'test/cluster/node/moving.test.ts',
+  'test/core/pubsub/outsiders.test.ts',
+  'test/core/rooms/outsiders.test.ts',
   'test/docs/code.test.ts',
   'test/hostile/flood.test.ts',
   'test/inspector/play/against-actors.test.ts',
+  'test/logins/invitations.test.ts',
+  'test/logins/ldap-leavers.test.ts',
+  'test/operations/interfaces.test.ts',
   'test/peers/in-doubt.test.ts',
   'test/properties/acts.test.ts',
   'test/properties/campaign.test.ts',
+  'test/properties/chat/check.test.ts',
   'test/properties/chat/hub.test.ts',
   'test/properties/cluster.test.ts',
   'test/properties/code-mutants.test.ts',
   'test/properties/counterexample.test.ts',
+  'test/properties/excuses.test.ts',
+  'test/properties/explore.test.ts',
   'test/properties/false-alarms.test.ts',
   'test/properties/federated-schedules.test.ts',
+  'test/properties/machines.test.ts',
   'test/properties/models/beliefs.test.ts',
+  'test/properties/models/stored.test.ts',
   'test/properties/operators.test.ts',
   'test/properties/prove.test.ts',
   'test/properties/regressions-losses.test.ts',
   'test/properties/regressions-messages.test.ts',
   'test/properties/regressions-repetitions.test.ts',
   'test/properties/regressions-sessions.test.ts',
+  'test/properties/restarts.test.ts',
+  'test/properties/schedules.test.ts',
+  'test/properties/servers.test.ts',
   'test/properties/simulate.test.ts',
   'test/properties/specification-histories.test.ts',
   'test/properties/store-scheduling.test.ts',
+  'test/properties/told.test.ts',
+  'test/properties/ways.test.ts',
+  'test/properties/web-socket.test.ts',
   'test/properties/wrong-cores.test.ts',
   'test/runtime/kill.test.ts',
   'test/stores/model.test.ts',
+  'test/stores/sqlite/owner.test.ts',
   'test/stores/sqlite/sqlite.test.ts',
   'test/verify/verify.test.ts',
 ];
