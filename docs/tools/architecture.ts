@@ -42,7 +42,8 @@ interface Box {
 export function importedBy(folder: string): readonly string[] {
   const layers = mayImport.map(([name]) => name).filter((name) => name !== folder);
   const targets = sourceFiles.filter((each) => layerOf(each) === folder).flatMap(importsOf);
-  return layers.filter((layer) => targets.some((target) => layerOf(target) === layer));
+  const imported = new Set(targets.map(layerOf));
+  return layers.filter((layer) => imported.has(layer));
 }
 
 /** The picture. */

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { bareOf, parseBare, parseJid, prepareDomainpart, prepareLocalpart, prepareResourcepart } from '../../../src/core/stanzas/jid.ts';
 import type { FullJid } from '../../../machines/vocabulary.ts';
 import { runs } from '../../effort.ts';
+import { codePoint } from '../../code-point.ts';
 
 // Modules that another file has loaded know nothing of the spy, and those loaded here are not for others.
 vi.hoisted(() => vi.resetModules());
@@ -86,7 +87,7 @@ describe('jid', () => {
   });
 
   it('jid: a normal form is its own normal form (RFC 7622 §4)', () => {
-    const part = fc.oneof(fc.string({ unit: 'grapheme', maxLength: 8 }), fc.string({ unit: 'binary', maxLength: 3 }),
+    const part = fc.oneof(fc.string({ unit: 'grapheme', maxLength: 8 }), fc.string({ unit: codePoint, maxLength: 3 }),
       fc.constantFrom('Straße', 'ΑΣ', 'ＡＢＣ', 'İ', 'é', 'e\u0301', 'אב1', 'كلمة', 'l·l', 'ー', 'カ・', '١٢', 'xn--bcher-kva', 'BÜCHER', '。', 'Ⅳ', 'ǅ', '\u1e9e', 'क्‍ष'));
     const address = fc.tuple(fc.oneof(fc.constant(''), part.map((local) => `${local}@`)), part, fc.oneof(fc.constant(''), part.map((resource) => `/${resource}`)));
     let legal = 0;
@@ -101,7 +102,8 @@ describe('jid', () => {
   });
 
   it('jid: no text at all makes a crash', () => {
-    fc.assert(fc.property(fc.string({ unit: fc.oneof(fc.constantFrom('@', '/', '.', '\ud800', '[', ']'), fc.string({ unit: 'binary', maxLength: 1 })) }), (text) => { parseJid(text); }), { numRuns: runs(10_000) });
+    const unit = fc.oneof(fc.constantFrom('@', '/', '.', '\ud800', '[', ']'), codePoint);
+    fc.assert(fc.property(fc.string({ unit }), (text) => { parseJid(text); }), { numRuns: runs(10_000) });
   });
 });
 

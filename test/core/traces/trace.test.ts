@@ -5,8 +5,9 @@ import { describe, expect, test } from 'vitest';
 import { TRACE_VERSION, TraceError, decodeTrace, encodeLine, encodeTrace } from '../../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../../src/core/traces/trace.ts';
 import { storyOf, streamed } from '../../inspector/page/story.ts';
+import { codePoint } from '../../code-point.ts';
 
-const word = fc.string({ unit: 'binary' });
+const word = fc.string({ unit: codePoint });
 const transition = fc.record({
   machine: word, of: word, event: fc.record({ type: word }), from: fc.jsonValue(), to: fc.jsonValue(),
   effects: fc.array(fc.record({ type: word, params: fc.jsonValue() }, { requiredKeys: ['type'] }), { maxLength: 3 }), ignored: fc.boolean(),

@@ -2,8 +2,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { detached } from '../../../src/core/xml/detached.ts';
+import { codePoint } from '../../code-point.ts';
 
 it('detached: the copy is equal, whatever it consists of', () => {
-  const text = fc.string({ unit: fc.oneof(fc.constantFrom('"', '\\', '\ud800', '\u2028', '\u0000'), fc.string({ unit: 'binary', maxLength: 1 })), maxLength: 40 });
+  const unit = fc.oneof(fc.constantFrom('"', '\\', '\ud800', '\u2028', '\u0000'), codePoint);
+  const text = fc.string({ unit, maxLength: 40 });
   fc.assert(fc.property(text, (any) => { expect(detached(any)).toBe(any); }));
 });

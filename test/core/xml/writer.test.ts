@@ -4,11 +4,13 @@ import { Element } from 'ltx';
 import { expect, it } from 'vitest';
 import { StreamReader } from '../../../src/core/xml/reader.ts';
 import { fanOut, serialize } from '../../../src/core/xml/writer.ts';
+import { codePoint } from '../../code-point.ts';
 
 const header = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
 
 /** Any text that XML can carry. */
-const text = fc.string({ unit: fc.oneof(fc.constantFrom('&', '<', '>', ']', '"', "'", '\t', '\n', '\r', '😀', '\ufffd'), fc.string({ unit: 'binary', minLength: 1, maxLength: 1 })) })
+const unit = fc.oneof(fc.constantFrom('&', '<', '>', ']', '"', "'", '\t', '\n', '\r', '😀', '\ufffd'), codePoint);
+const text = fc.string({ unit })
   .map((any) => any.replace(/[^\t\n\r\x20-\ufffd]/g, ''));
 const name = fc.constantFrom('a', 'body', 'x-1', 'é');
 

@@ -7,6 +7,7 @@ import type { SaslChannel, SaslExchange } from '../../../src/runtime/authenticat
 import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';
 import { boundChannel, challengeOf, encode, scramClient, storeOf, unboundChannel } from './client.ts';
+import { codePoint } from '../../code-point.ts';
 
 const juliet = 'juliet@im.example.com' as BareJid;
 let credentials: Credentials;
@@ -104,7 +105,7 @@ describe('every exchange', () => {
     });
 
   const anything = fc.oneof(
-    fc.string({ unit: 'binary' }),
+    fc.string({ unit: codePoint }),
     fc.uint8Array({ maxLength: 60 }).map(encode),
     fc.array(fc.constantFrom('n', 'y', 'p=tls-exporter', ',', '=', 'a=', 'n=juliet', 'r=abc', 'c=biws', 'p=', 'm=x', '\0', 'juliet', 'é')).map((parts) => encode(parts.join(''))),
     fc.constantFrom(undefined, '=', ''),
