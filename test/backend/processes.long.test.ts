@@ -1,13 +1,14 @@
 /** A backend's messages with a store that fails, with workers that are killed, and with nodes. @module */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import type { EmbeddedServerOptions } from '../../src/index.ts';
 import { performAt } from '../../src/server/control/control.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { ownerOf } from '../../src/stores/sqlite/owner.ts';
 import { eventually, secret, withNodes } from '../cluster/network/suite.ts';
 import { Served } from '../cluster/workers/serving.ts';
 import { Client } from '../console/client.ts';
-import { until } from '../embedded/embedded.ts';
+import { chat, drain, until } from '../embedded/embedded.ts';
 import { freePorts } from '../network/free-port.ts';
 import { backendOf, scopes, withBackend } from './backend.ts';
 import { juliet, room, sendAndRead, shop, team } from './scenarios.ts';
@@ -70,14 +71,31 @@ test('with workers each key has one message, also when a worker is killed among 
 }, 180_000);
 
 withNodes('a backend', ({ database, nats }) => {
-  test('sends once, whichever node it asks, and also after one has left', async () => {
+  async function startNodes(options: EmbeddedServerOptions = {}) {
     const node = (name: string) => {
       const nodes = { nats: nats.url, name, secret, shards: 2, leaseMs: 120_000 };
-      return withBackend({ data: join(database.directory, name), store: database.url(), nodes, metrics: true }, name);
+      const data = join(database.directory, name);
+      return withBackend({ data, store: database.url(), nodes, metrics: true, ...options }, name);
     };
     const [a, b] = [await node('a'), await node('b')];
     await eventually(async () => (await a.server.metrics()).match(/^waystate_node_shards.* 1$/gm)).toHaveLength(2);
     await Promise.all([a.server.accounts.create(shop, 'secret'), a.server.rooms.create(team)]);
+    return [a, b] as const;
+  }
+
+  test('finds replies beyond offline.limit in the archive of an account under archiveOnly', async () => {
+    const [a, b] = await startNodes({ archiveOnly: [`${shop}@localhost`], offline: { limit: 1 } });
+    const client = await a.online(juliet);
+    for (const body of ['a', 'b', 'c']) client.send(chat(shop, body));
+    await eventually(() => b.bodies({ account: shop })).toEqual(['c', 'b', 'a']);
+    expect(await drain(client)).not.toContain('<error');
+    const clerk = await b.online(shop);
+    client.send(chat(shop, 'live'));
+    expect((await until(clerk, '<body')).getChildText('body')).toBe('live');
+  });
+
+  test('sends once, whichever node it asks, and also after one has left', async () => {
+    const [a, b] = await startNodes();
     await sendAndRead([a, b], await a.online(juliet));
     await a.server.stop();
     for (const to of [juliet, room])
