@@ -8,7 +8,7 @@ export type { EmbeddedServer } from './embedded/server.ts';
 export type { ServerAccounts } from './embedded/accounts.ts';
 export type { ServerAdmin } from './embedded/admin-type.ts';
 export type { HistoryMessage, HistoryOptions, HistoryPage, ServerArchive } from './embedded/archive.ts';
-export { BackendError } from './server/operations/backend-error.ts';
+export { BackendError } from './server/calls/backend-error.ts';
 export type { Contact, ServerContacts } from './server/control/contacts.ts';
 export type { ServerEvents } from './embedded/events.ts';
 export type { Message, MessageContent, MessageFilter, OutgoingMessage, SentMessage } from './embedded/messages.ts';

@@ -31,6 +31,11 @@ describe('imports', () => {
     expect(reached.filter((file) => isIn(file, 'properties'))).toEqual([]);
   });
 
+  test('the operations build on the changes of accounts and rooms, and not the reverse', () => {
+    const imported = files.filter((file) => isIn(file, 'src/server/calls', 'src/server/control')).flatMap(importsOf);
+    expect(imported.filter((target) => isIn(target, 'src/server/operations'))).toEqual([]);
+  });
+
   test('nothing that is published imports the simulation of the whole server', () => {
     const others = modules.filter((file) => isIn(file, 'machines', 'src', 'properties') && !isIn(file, ...simulation));
     expect(others.filter((file) => importsOf(file).some((target) => isIn(target, ...simulation)))).toEqual([]);

@@ -5,7 +5,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import { lockOut } from '../core/accounts/changes.ts';
 import { accountsOf, type Made } from '../server/control/accounts.ts';
 import { makeChange } from '../server/control/change-host.ts';
-import { BackendError } from '../server/operations/backend-error.ts';
+import { BackendError } from '../server/calls/backend-error.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';

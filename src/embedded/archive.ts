@@ -8,8 +8,8 @@ import { messageTypeOf, ownChildren } from '../core/stanzas/stanza.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { serialize } from '../core/xml/writer.ts';
 import { addressOf, localOf } from '../server/control/addresses.ts';
-import { BackendError } from '../server/operations/backend-error.ts';
-import type { Calls } from '../server/operations/calls.ts';
+import { BackendError } from '../server/calls/backend-error.ts';
+import type { Calls } from '../server/calls/calls.ts';
 import type { Message } from './messages.ts';
 
 /** Which page of an archive is wanted. Without `after`, it is the newest that fits.

@@ -9,7 +9,7 @@ import { messageTypeOf, ownChildren } from '../core/stanzas/stanza.ts';
 import { serialize } from '../core/xml/writer.ts';
 import { stanzaOf } from '../runtime/stanza-of.ts';
 import { addressOf, localOf } from '../server/control/addresses.ts';
-import type { Calls } from '../server/operations/calls.ts';
+import type { Calls } from '../server/calls/calls.ts';
 import { isDuration } from './duration.ts';
 
 /** A message from a client, another server or a component.

@@ -21,7 +21,7 @@ import { stanzaOf } from '../runtime/stanza-of.ts';
 import { serverAccounts } from './accounts.ts';
 import { serverAdmin } from './admin.ts';
 import { serverArchive } from './archive.ts';
-import type { Calls } from '../server/operations/calls.ts';
+import type { Calls } from '../server/calls/calls.ts';
 import { serverContacts } from '../server/control/contacts.ts';
 import { listen } from './events.ts';
 import { filterExtension, sendMessage } from './messages.ts';

@@ -2,7 +2,7 @@
  *  can do. Not here: the operations (operations.ts). @module */
 import { accountsOf } from '../../../src/server/control/accounts.ts';
 import type { Accounts } from '../../../src/server/control/accounts.ts';
-import { BackendError } from '../../../src/server/operations/backend-error.ts';
+import { BackendError } from '../../../src/server/calls/backend-error.ts';
 import type { Page } from '../../../src/server/operations/page.ts';
 import { perform } from '../../../src/server/operations/perform.ts';
 import type { Device } from '../../simulator/client/device.ts';

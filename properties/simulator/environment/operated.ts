@@ -15,7 +15,7 @@ import { AuditTrail } from '../../../src/server/control/audit.ts';
 import { LastLogins } from '../../../src/server/control/last-logins.ts';
 import type { Engine } from '../../../src/server/engine/engine.ts';
 import { openQueries } from '../../../src/server/monitoring/queries.ts';
-import { Calls } from '../../../src/server/operations/calls.ts';
+import { Calls } from '../../../src/server/calls/calls.ts';
 import type { OperatedServer } from '../../../src/server/operations/operation.ts';
 import { GroupRegistry } from '../../../src/server/shared-groups/registry.ts';
 import { StoredGroups } from '../../../src/server/shared-groups/stored.ts';

@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Call } from '../../../src/core/call.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { BackendError } from '../../../src/server/operations/backend-error.ts';
+import { BackendError } from '../../../src/server/calls/backend-error.ts';
 import { operator } from '../../../src/server/operations/operation.ts';
 import { perform } from '../../../src/server/operations/perform.ts';
 import type { Device } from '../client/device.ts';

@@ -2,7 +2,7 @@
  *  options (../syntax/admin.ts). @module */
 import { printable } from '../../printable.ts';
 import { performAt } from '../../server/control/control.ts';
-import { BackendError } from '../../server/operations/backend-error.ts';
+import { BackendError } from '../../server/calls/backend-error.ts';
 import { entriesOf, labelOf, textOf, wordsOf, type Member } from '../../server/operations/members.ts';
 import type { Operation } from '../../server/operations/operation.ts';
 import { complaintAbout } from '../../server/operations/perform.ts';

@@ -6,17 +6,17 @@ import type { AnyOrder } from '../../core/input.ts';
 import { loginThrottle, type CountAttempt } from '../../runtime/logins/throttle.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
+import { Calls } from '../calls/calls.ts';
 import { BlockedDomains, BlockList } from '../network/blocked-domains.ts';
 import type { Certificates } from '../network/certificates.ts';
 import { AuditTrail } from '../control/audit.ts';
-import { revokeFormerAdmins } from '../control/former-admins.ts';
+import { revokeFormerAdmins } from './former-admins.ts';
 import { LastLogins } from '../control/last-logins.ts';
 import { reportKeeper } from '../control/reports.ts';
 import type { OpenedStore } from '../data/store.ts';
 import type { Engine, EngineParts } from '../engine/engine.ts';
 import { openQueries, type MachineState } from '../monitoring/queries.ts';
 import type { withWarnings } from '../monitoring/warnings.ts';
-import { Calls } from '../operations/calls.ts';
 import type { OperatedServer } from '../operations/operation.ts';
 import { pageHandler } from '../pages/handler.ts';
 import type { ServerParts } from '../server-parts.ts';
@@ -38,7 +38,7 @@ export interface AdministeredParts extends Pick<EngineParts, 'atStop'>, Pick<Ope
 }
 
 /** Loaded only for a server that has administrators. */
-const adHoc = () => import('../control/ad-hoc.ts');
+const adHoc = () => import('../operations/ad-hoc.ts');
 
 /** The operations that the core offers as ad-hoc commands. */
 export async function commandsOf({ admins = [] }: Config): Promise<Pick<CoreConfig, 'operations'>> {

@@ -6,8 +6,8 @@ import { Refusal } from '../../console/http.ts';
 import { openConsole, type ConsoleListener } from '../../console/listener.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { outageOf, unlessOutage } from '../monitoring/store-outage.ts';
-import { BackendError } from '../operations/backend-error.ts';
 import type { OperatedServer } from '../operations/operation.ts';
 
 /** What the console shares with the server's other ports. */

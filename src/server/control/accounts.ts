@@ -6,7 +6,7 @@ import { addAccount, deleteAccount, setDisabled, setPassword, type Changed } fro
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials } from '../../core/store/store.ts';
-import { succeeds } from '../operations/calls.ts';
+import { succeeds } from '../calls/calls.ts';
 import { makeChange, type ChangedServer } from './change-host.ts';
 import { invitationsOf, type Invitations } from './invitations.ts';
 import { lackingKeys, type AccountKeys } from './keys.ts';

@@ -9,10 +9,10 @@ import { credentialsFrom } from '../../core/store/keys.ts';
 import { awaiting, runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { RunningServer } from '../../runtime/server.ts';
+import { BackendError } from '../calls/backend-error.ts';
+import { succeeds } from '../calls/calls.ts';
+import { within } from '../calls/deadline.ts';
 import type { Engine } from '../engine/engine.ts';
-import { BackendError } from '../operations/backend-error.ts';
-import { succeeds } from '../operations/calls.ts';
-import { within } from '../operations/nodes.ts';
 import { storedSpellingOf } from '../engine/start-nodeprep.ts';
 import type { AuditTrail } from './audit.ts';
 

@@ -6,9 +6,9 @@ import type { Profile } from '../../core/kernel/shard-request.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { unpack } from '../../core/xml/packed.ts';
 import { serialize } from '../../core/xml/writer.ts';
+import { BackendError } from '../calls/backend-error.ts';
+import { succeeds, type Calls } from '../calls/calls.ts';
 import { localOf, userOf } from './addresses.ts';
-import { BackendError } from '../operations/backend-error.ts';
-import { succeeds, type Calls } from '../operations/calls.ts';
 
 /** An entry of a user's contact list (RFC 6121 §2.1.2).
  *  @public */

@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Status } from '../../cluster/node/status.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
-import { BackendError } from '../operations/backend-error.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import type { Accounts } from './accounts.ts';
 
 /** A server's control socket. */

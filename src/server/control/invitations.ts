@@ -7,7 +7,7 @@ import { creationOf, idOf, issue, shortIdOf, spend } from '../../core/features/i
 import type { Invitation } from '../../core/features/invitations/records.ts';
 import { parseBare, prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { runTask } from '../../core/store/run-task.ts';
-import { BackendError } from '../operations/backend-error.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { StoredGroups } from '../shared-groups/stored.ts';
 import { storedSpellingOf } from '../engine/start-nodeprep.ts';
 import { backendErrorOf, type ChangedServer } from './change-host.ts';

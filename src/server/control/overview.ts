@@ -8,7 +8,7 @@ import { PRE_AUTH, shardOf } from '../../core/shards.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
 import type { Metric, Metrics } from '../../runtime/driver/metrics.ts';
 import { version } from '../../version.ts';
-import { BackendError } from '../operations/backend-error.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { clusterMetrics } from './cluster-metrics.ts';
 
 interface Questions {

@@ -2,7 +2,7 @@
  *  domain (XEP-0045 §5.2). Not here: the request to the room (rooms.ts). @module */
 import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import { BackendError } from '../operations/backend-error.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { userOf } from './addresses.ts';
 
 /** A change of a room's lists. */

@@ -1,9 +1,9 @@
 /** Tells an administrator that the store is away. Its requests wait for half a minute, which suits a client's message,
  *  but not a person who looks for the cause. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { BackendError } from '../calls/backend-error.ts';
+import { within } from '../calls/deadline.ts';
 import type { OpenedStore } from '../data/store.ts';
-import { BackendError } from '../operations/backend-error.ts';
-import { within } from '../operations/nodes.ts';
 
 /** How long a read may take: of a store that reports a problem, and of one that doesn't. */
 const probeMs = { troubled: 1_000, otherwise: 8_000 };

@@ -1,9 +1,9 @@
 /** The addresses in the input of operations. Not here: how they are read (../control/addresses.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { noSuchAccount } from '../../core/accounts/changes.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { localOf } from '../control/addresses.ts';
 import { backendErrorOf } from '../control/change-host.ts';
-import { BackendError } from './backend-error.ts';
 import type { OperatedServer } from './operation.ts';
 import { text } from './schema.ts';
 

@@ -1,9 +1,9 @@
 /** Operations on the contacts of an account. Not here: their steps (../control/contacts.ts). @module */
+import { BackendError } from '../calls/backend-error.ts';
+import { inTime } from '../calls/deadline.ts';
 import { userOf } from '../control/addresses.ts';
 import { serverContacts, type ServerContacts } from '../control/contacts.ts';
 import { accountIn, accountName, addressIn, refuseService } from './addresses.ts';
-import { BackendError } from './backend-error.ts';
-import { inTime } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, pageOf, paging } from './page.ts';
 import { boolean, listOf, object, oneOf, text } from './schema.ts';

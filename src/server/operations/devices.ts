@@ -2,10 +2,11 @@
  *  Spec: XEP-0484. @module */
 import { expiryOf } from '../../runtime/sasl/token-records.ts';
 import { devicesOf, revokeTokens } from '../../runtime/sasl/tokens.ts';
+import { BackendError } from '../calls/backend-error.ts';
+import { within } from '../calls/deadline.ts';
 import { tokenLifetimeOf } from '../network/start-runtime.ts';
 import { accountName, existingAccountIn } from './addresses.ts';
-import { BackendError } from './backend-error.ts';
-import { gatheredPageOf, timeText, within } from './nodes.ts';
+import { gatheredPageOf, timeText } from './nodes.ts';
 import { operation } from './operation.ts';
 import { cutPage, paging } from './page.ts';
 import { object, text, time } from './schema.ts';

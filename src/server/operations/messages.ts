@@ -4,9 +4,9 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import type { MessageRow } from '../../inspector/views/message.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { unlessOutage } from '../monitoring/store-outage.ts';
 import { storedMessages, type Search } from '../monitoring/stored-messages.ts';
-import { BackendError } from './backend-error.ts';
 import { silentNodes, timeText } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, paging } from './page.ts';

@@ -2,10 +2,11 @@
 import { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
+import { BackendError } from '../calls/backend-error.ts';
+import { within } from '../calls/deadline.ts';
 import { mostRecords, type StoredRecord } from '../control/audit.ts';
 import { mostReports, readReports } from '../control/reports.ts';
-import { BackendError } from './backend-error.ts';
-import { timeText, within } from './nodes.ts';
+import { timeText } from './nodes.ts';
 import { operation } from './operation.ts';
 import { cutPage, defaultPageLength, pageOf, paging } from './page.ts';
 import { listOf, object, oneOf, text, time } from './schema.ts';

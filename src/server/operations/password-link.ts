@@ -2,11 +2,11 @@
  *  @module */
 import { passwordRefusal } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { backendErrorOf, passwordPolicyOf } from '../control/change-host.ts';
 import { pagesOriginOf } from '../pages/origin.ts';
 import { issuePasswordLink, openPasswordLinks, revokePasswordLink } from '../pages/password-links.ts';
 import { accountIn, accountName, noAccount } from './addresses.ts';
-import { BackendError } from './backend-error.ts';
 import { issuerOf } from './issuer.ts';
 import { timeText } from './nodes.ts';
 import { operation } from './operation.ts';

@@ -3,10 +3,10 @@
 import { faultsOf, type Fault } from '../../config/schema-check.ts';
 import type { Caller } from '../../console/host.ts';
 import { scopesOf } from '../../console/scopes.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { outageOf, unlessOutage } from '../monitoring/store-outage.ts';
 import { existingAccountIn } from './addresses.ts';
 import { operationsByName } from './all.ts';
-import { BackendError } from './backend-error.ts';
 import type { OperatedServer, Operation } from './operation.ts';
 
 /** The most characters of a text in an input. */

@@ -1,10 +1,10 @@
 /** Operations on rooms. Not here: the requests to a room (../control/rooms.ts). @module */
+import { BackendError } from '../calls/backend-error.ts';
+import { within } from '../calls/deadline.ts';
 import { memberChangeOf } from '../control/room-members.ts';
 import type { RoomSettings } from '../control/room-settings.ts';
 import { Rooms, affiliations, noRoom, type RoomDescription } from '../control/rooms.ts';
 import { addressIn } from './addresses.ts';
-import { BackendError } from './backend-error.ts';
-import { within } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, pageOf, paging } from './page.ts';
 import { boolean, integer, object, oneOf, text, type ValueOf } from './schema.ts';

@@ -4,11 +4,11 @@ import { Element } from 'ltx';
 import type { Submitted } from '../../core/call.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
+import { BackendError } from '../calls/backend-error.ts';
+import { inTime } from '../calls/deadline.ts';
 import { userOf } from '../control/addresses.ts';
 import { isRoom } from '../conversations/list.ts';
 import { accountIn, addressIn, refuseService } from './addresses.ts';
-import { BackendError } from './backend-error.ts';
-import { inTime } from './nodes.ts';
 import { operation } from './operation.ts';
 import { boolean, object, text } from './schema.ts';
 

@@ -3,14 +3,15 @@
 import { isIP } from 'node:net';
 import type { Config } from '../../config/config.ts';
 import { networkOf } from '../../runtime/address.ts';
+import { BackendError } from '../calls/backend-error.ts';
+import { within } from '../calls/deadline.ts';
 import { checkCertificate } from '../check/certificate.ts';
 import { checkNamedFiles } from '../check/named-files.ts';
 import { filesBytes, storeBytes } from '../monitoring/storage.ts';
 import { outageOf } from '../monitoring/store-outage.ts';
 import type { Warning } from '../monitoring/warnings.ts';
 import { webhookProblem, webhookStatus } from '../webhooks/status.ts';
-import { BackendError } from './backend-error.ts';
-import { gatheredPageOf, silentNodes, timeText, within } from './nodes.ts';
+import { gatheredPageOf, silentNodes, timeText } from './nodes.ts';
 import { operation } from './operation.ts';
 import { cutPage, paging } from './page.ts';
 import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } from './schema.ts';

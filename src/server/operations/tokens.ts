@@ -4,7 +4,7 @@ import { ApiTokens, maxTokens } from '../../console/api-tokens.ts';
 import { allScopes, scopesOf } from '../../console/scopes.ts';
 import { isInForce } from '../../core/accounts/grant.ts';
 import { runTask } from '../../core/store/run-task.ts';
-import { BackendError } from './backend-error.ts';
+import { BackendError } from '../calls/backend-error.ts';
 import { grantOf } from './issuer.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, pageOf, paging } from './page.ts';

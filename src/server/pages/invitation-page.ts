@@ -6,7 +6,7 @@ import { tokenIn } from '../../core/features/invitations/link.ts';
 import { accountAt, find, type Invitation } from '../../core/features/invitations/records.ts';
 import { signUp, type SignUpHost, type SignUpRefusal } from '../../core/features/invitations/sign-up.ts';
 import { runTask, type TaskPerformer } from '../../core/store/run-task.ts';
-import { performCommand } from '../control/ad-hoc.ts';
+import { performCommand } from '../operations/ad-hoc.ts';
 import { changeHostOf } from '../control/change-host.ts';
 import { nameIn } from '../control/invitations.ts';
 import type { OperatedServer } from '../operations/operation.ts';

@@ -3,8 +3,8 @@
 import { signingKeysOf, type WebhookSettings } from '../../config/config-webhooks.ts';
 import { invariant } from '../../core/invariant.ts';
 import { keepsEvents } from '../../core/store/event-operations.ts';
+import { within } from '../calls/deadline.ts';
 import type { Engine, EngineParts } from '../engine/engine.ts';
-import { within } from '../operations/nodes.ts';
 import { httpEndpoint } from './endpoint.ts';
 import { Sender, type SenderParts } from './sender.ts';
 import { webhookMetrics, type WebhookStatus } from './status.ts';

@@ -7,12 +7,12 @@ import { formElement, type FormField } from '../../core/stanzas/forms.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { networkText } from '../../runtime/address.ts';
-import { operationsByName } from '../operations/all.ts';
-import { BackendError } from '../operations/backend-error.ts';
-import { entriesOf, labelOf, membersOf, textOf, valueOf, type Member } from '../operations/members.ts';
-import { within } from '../operations/nodes.ts';
-import type { OperatedServer } from '../operations/operation.ts';
-import { perform } from '../operations/perform.ts';
+import { BackendError } from '../calls/backend-error.ts';
+import { within } from '../calls/deadline.ts';
+import { operationsByName } from './all.ts';
+import { entriesOf, labelOf, membersOf, textOf, valueOf, type Member } from './members.ts';
+import type { OperatedServer } from './operation.ts';
+import { perform } from './perform.ts';
 
 /** The choice that leaves an optional member out. A client submits an untouched checkbox as false, and a list with some
  *  choice, so `rooms.configure` would reset every setting. */

@@ -1,5 +1,5 @@
 /** Revokes the tokens and links of accounts that have left `admins`. They are refused in any case, but would work again
- *  if the account returned. Not here: their console sessions (../administration/start-console.ts). @module */
+ *  if the account returned. Not here: their console sessions (start-console.ts). @module */
 import { ApiTokens } from '../../console/api-tokens.ts';
 import { grantFor } from '../../core/accounts/grant.ts';
 import { revokeAdminsExcept } from '../../core/accounts/issuer.ts';
