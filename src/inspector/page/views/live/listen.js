@@ -43,7 +43,9 @@ function byWebSocket(params, listener) {
   let end = () => {
     clearTimeout(waiting);
     socket.onopen = socket.onmessage = socket.onclose = null;
-    socket.close();
+    // A browser reports a socket that is closed during its handshake as a failure.
+    if (isThrough === true && socket.readyState === WebSocket.CONNECTING) socket.onopen = () => socket.close();
+    else socket.close();
   };
   socket.onopen = () => {
     isThrough = true;
