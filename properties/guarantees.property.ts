@@ -6,7 +6,7 @@
  *      npm run guarantees -- --openfire    # both fail, where a route lasts only as long as presence
  *  @module */
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { startServers } from './guarantees/servers.ts';
 import type { Client, Servers } from './guarantees/servers.ts';
 
@@ -108,8 +108,8 @@ test("Nobody's route closes before they have been told that they left", async ()
             const told = read.filter(
               ({ name, attrs }) => name === 'presence' && attrs.from === from && attrs.type !== 'error',
             );
-            const types = told.map(({ attrs }) => attrs.type ?? 'available');
-            expect(types.at(-1), `the last presence of ${from} that ${jid} has read`).not.toBe('available');
+            const last = told.map(({ attrs }) => attrs.type ?? 'available').at(-1);
+            assert(last !== 'available', `${jid} was never told that ${from} has left`);
           }
         }
       }

@@ -1,11 +1,19 @@
 /** Gives fast-check the seed and the number of histories that a command has chosen (vitest.ts), and prints a
  *  counterexample with one round in each line. `npm test` has a fixed seed. @module */
 import fc from 'fast-check';
+import { parse } from 'ltx';
 import { expect } from 'vitest';
+import type { TraceStep } from '../../src/core/traces/trace.ts';
 import { saveTrace } from '../simulator/finding.ts';
 import { recordings } from './servers.ts';
 
 const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '20' } = process.env;
+
+/** Whether a server reads a message or presence. A shrunk history fails by its last one. */
+function isRelevant({ input }: TraceStep): boolean {
+  const { type, element = '' } = (input ?? {}) as { type?: string; element?: string };
+  return type === 'stream.element' && ['message', 'presence'].includes(parse(element).name);
+}
 
 fc.configureGlobal({
   seed: Number(WAYSTATE_SEED),
@@ -25,7 +33,7 @@ fc.configureGlobal({
     const title = `History ${numRuns} of seed ${seed} fails. Shrunk ${numShrinks} times:`;
     const error = errorInstance as Error;
     const statement = expect.getState().currentTestName ?? '';
-    const failure = { theorem: { name: 'A guarantee', statement }, fault: error.message };
+    const failure = { theorem: { name: 'One of the two guarantees', statement }, fault: error.message, isRelevant };
     const trace = scheduler && recordings.get(scheduler)?.finish(rounds, failure);
     const file = `traces/guarantee-${/^\w*/.exec(statement.toLowerCase())?.[0]}-${seed}.jsonl`;
     const command = trace === undefined ? [] : [saveTrace(file, trace)];

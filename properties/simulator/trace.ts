@@ -36,10 +36,10 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
 
 export interface Recording {
   readonly wrapCore: CoreWrapper;
-  /** The trace so far, whose last step is marked with the failure. */
+  /** The trace so far. The failure is marked at the last step, or at the last for which `isRelevant` holds. */
   readonly finish: (
     history: unknown,
-    failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>>,
+    failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>> & { isRelevant?(step: TraceStep): boolean },
     again?: string,
   ) => Trace;
 }
@@ -71,7 +71,7 @@ export function startRecording(servers: number, inner: CoreWrapper = (core) => c
       replay: { servers, history, cores, restarts },
       ...(again !== undefined && { again }),
     };
-    const last = steps.at(-1);
+    const last = steps.findLast((step) => failure?.isRelevant?.(step)) ?? steps.at(-1);
     if (failure === undefined || last === undefined) return { header, steps };
     const { name, statement, spec = [] } = failure.theorem;
     return {
@@ -81,7 +81,7 @@ export function startRecording(servers: number, inner: CoreWrapper = (core) => c
         theorem: { name, statement, spec },
         fault: failure.fault,
       },
-      steps: steps.with(-1, { ...last, broken: [name] }),
+      steps: steps.with(last.step - 1, { ...last, broken: [name] }),
     };
   };
   return { wrapCore, finish };

@@ -11,10 +11,13 @@ test('a route that lasts only as long as presence loses a message, and the goodb
   expect(isHolding).toBe(false);
   expect(output.split('Shrunk').slice(1).map(stepsIn)).toEqual([['message'], ['available', 'join', 'unavailable']]);
   const files = [...output.matchAll(/see it: npm run waystate -- inspect (\S+)/g)].map(([, file = '']) => file);
-  const routes = files.map((file) =>
-    decodeTrace(readFileSync(file, 'utf8')).steps.flatMap(({ transitions }) =>
-      transitions.filter(({ machine }) => machine === 'route').map(({ to }) => to),
-    ),
+  const traces = files.map((file) => decodeTrace(readFileSync(file, 'utf8')));
+  expect(traces.map(({ steps }) => steps.find(({ broken }) => broken)?.label)).toEqual([
+    expect.stringContaining('sends message'),
+    expect.stringContaining('sends presence unavailable'),
+  ]);
+  const routes = traces.map(({ steps }) =>
+    steps.flatMap(({ transitions }) => transitions.filter(({ machine }) => machine === 'route').map(({ to }) => to)),
   );
   expect(routes).toEqual([[], ['open', 'closed']]);
 });
