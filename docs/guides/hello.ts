@@ -1,6 +1,6 @@
 /** Two users of two servers write to each other, and say what has come: a check that the servers have found each other, and have
  *  believed each other. docs/guides/other-servers.md tells how to use it. @module */
-import { once } from 'node:events';
+import { randomUUID } from 'node:crypto';
 import { client, xml } from '@xmpp/client';
 import type { XmppClient } from '@xmpp/client';
 import type { Element } from 'ltx';
@@ -8,7 +8,7 @@ import type { Element } from 'ltx';
 const [one, oneService, other, otherService] = process.argv.slice(2);
 const password = process.env['WAYSTATE_PASSWORD'];
 if (one === undefined || oneService === undefined || other === undefined || otherService === undefined || password === undefined) {
-  console.error('Usage: WAYSTATE_PASSWORD=... node docs/guides/hello.ts JID WEBSOCKET JID WEBSOCKET');
+  console.error('Usage: WAYSTATE_PASSWORD=... node docs/guides/hello.ts JID URL JID URL');
   process.exit(2);
 }
 
@@ -21,9 +21,13 @@ function clientOf(jid: string, service: string): XmppClient {
 
 /** Sends a greeting, and tells what comes of it: the message, or the error that comes back. */
 async function greet(from: XmppClient, to: XmppClient, jid: string): Promise<boolean> {
-  const arrived = Promise.race([once(to, 'stanza'), once(from, 'stanza')]) as Promise<[Element]>;
-  await from.send(xml('message', { to: jid, type: 'chat' }, xml('body', {}, `Hello, ${jid}!`)));
-  const [stanza] = await arrived;
+  // Messages that have waited for the user come first, so the greeting is known by its id.
+  const id = randomUUID();
+  const arrived = new Promise<Element>((resolve) => {
+    for (const each of [from, to]) each.on('stanza', (stanza: Element) => stanza.attrs.id === id && resolve(stanza));
+  });
+  await from.send(xml('message', { to: jid, type: 'chat', id }, xml('body', {}, `Hello, ${jid}!`)));
+  const stanza = await arrived;
   const isThere = stanza.attrs.type !== 'error';
   console.log(isThere ? `${jid} has got: ${stanza.getChildText('body')}` : `It has come back: ${stanza.getChild('error')?.toString()}`);
   return isThere;
