@@ -516,7 +516,7 @@ export interface ServerSettings {
          *  reading from the stream for a while. Default: `64`. */
         readonly backlogLimit?: number | undefined;
         /** Maximum number of closing streams that wait for the last answer of a room. Above this limit, the
-         *  oldest one closes at once. Default: `1000`. */
+         *  oldest one closes at once, unless the server is stopping. Default: `1000`. */
         readonly drainingLimit?: number | undefined;
       }
     | undefined;

@@ -216,3 +216,38 @@ test('a dropped chat state that another server sends again is not read behind la
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a stop awaits the acknowledgements of more sessions than may drain otherwise (THEOREMS T3)', async () => {
+  const fault = await faultOf(
+    {
+      seed: 1851337034,
+      servers: 2,
+      config: {
+        'limits.maxAttributes': 16,
+        'resumption.longestSeconds': 4,
+        'resumption.queueBytes': 10004,
+        'accounts.drainingLimit': 1,
+        push: false,
+        'auth.downgradeProtection': false,
+        'offline.asideDays': 4,
+        'accounts.resourceLimit': 5,
+        'limits.silenceMs': 20004,
+      },
+      contacts: 'both',
+      store: 'sqlite',
+      storeLatencyMs: 2,
+      timerLatenessMs: 50,
+      links: 'mixed',
+    },
+    {
+      [JULIET]: { transport: 'starttls', login: 'scram', management: 'resumption', carbons: true, roster: true },
+      [ROMEO]: { login: 'sasl2', management: 'resumption', presence: -1, carbons: true },
+    },
+    [
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 4, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -171,6 +171,8 @@ function detach(kernel: Kernel, resource: Resource): void {
 
 /** Only so many routes drain at a time; when there are more, the oldest is told in the rooms' names. */
 function makeRoom(kernel: Kernel): void {
+  // A stop ends all sessions at once, and no new ones follow, so the limit would only cut goodbyes and receipts short.
+  if (!kernel.shutdown.matches('serving')) return;
   const [oldest] = kernel.draining;
   if (oldest !== undefined && kernel.draining.size > kernel.config.drainingLimit) advanceRoute(kernel, oldest, { type: 'route.displaced' });
 }

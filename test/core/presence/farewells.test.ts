@@ -359,6 +359,18 @@ describe('farewells: a remote room has the last word (XEP-0045 §7.14, DESIGN D5
     expect(stateOfRoutes()).toBe(1);
   });
 
+  test('at a stop all routes wait for their rooms, however many they are', async () => {
+    await here.account('nurse');
+    const nurse = await here.connect('nurse', 'hall');
+    await enter('garden');
+    nurse.send(`<presence to="garden@${rooms}/nurse"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
+    await net.settle();
+    here.feed({ type: 'server.stopping' });
+    await net.settle();
+    service.say(goodbye('garden'));
+    expect((await rest(juliet)).at(0)).toBe(`${occupant('garden')} unavailable 110`);
+  });
+
   test('the server stops: goodbyes first, then links and components are closed', async () => {
     await enter('garden');
     here.feed({ type: 'server.stopping' });
