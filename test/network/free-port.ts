@@ -1,17 +1,30 @@
 /** Ports on which nobody listens, for tests that must know a port before its server starts. @module */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
 
-/** Distinct ports that are free at this moment.
- *  @param host `::` finds ports that are free for both IPv4 and IPv6 */
-export async function freePorts(count: number, host = '127.0.0.1'): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, host));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
+/** These lie below the ephemeral ports, which the system may give to any socket before the test's server listens. */
+const FIRST_PORT = 20_000;
+const PORT_COUNT = 12_000;
+
+/** Processes with neighbouring ids begin far apart. */
+let offset = process.pid * 997;
+
+/** One port that is free at this moment, and that this process has not been given lately.
+ *  @param host `::` finds a port that is free for both IPv4 and IPv6 */
+export async function freePort(host = '127.0.0.1'): Promise<number> {
+  for (let tries = 1; ; tries += 1) {
+    const port = FIRST_PORT + ((offset += 1) % PORT_COUNT);
+    const server = createServer().listen(port, host);
+    try {
+      await once(server, 'listening');
+      await once(server.close(), 'close');
+      return port;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || tries === PORT_COUNT) throw error;
+    }
+  }
 }
 
-/** One port that is free at this moment. */
-export const freePort = async (host?: string): Promise<number> => (await freePorts(1, host))[0] ?? 0;
+/** Several such ports. */
+export const freePorts = (count: number, host?: string): Promise<readonly number[]> =>
+  Promise.all(Array.from({ length: count }, () => freePort(host)));
