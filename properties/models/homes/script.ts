@@ -186,12 +186,24 @@ export async function perform(world: World, act: Act, id: string): Promise<void>
     device.logIn(true);
     await world.loop.pass(LOGIN_MS);
   }
+  if (act.do === 'password') await resumeReading(world, device.account, id);
   if (act.do === 'probe an arrival') probeArrival(world, device, deviceOf(world, act.to));
   else if (act.do === 'wait for the store') waitForStore(world, device, act.closes);
   else if (act.do in performers) performers[act.do as keyof typeof performers](world, act as never, id);
   else {
     const other = deviceOf(world, (act as { to: number }).to).sessions.at(-1) as Session;
     device.online((session) => extraActs[act.do as keyof typeof extraActs](session, other, id, world));
+  }
+}
+
+/** Lets the clients of an account read on before the server closes their sockets. One that did so later would answer
+ *  into a closed socket, and it would be chance how much it reads before the reset. */
+async function resumeReading(world: World, account: string, id: string): Promise<void> {
+  for (const by of CAST) {
+    const device = deviceOf(world, by);
+    if (device.account !== account || device.session?.stream.deafSince === undefined) continue;
+    await perform(world, listen(by), id);
+    await world.loop.pass(LOGIN_MS);
   }
 }
 
