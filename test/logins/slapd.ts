@@ -2,10 +2,11 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { connect, createServer, type AddressInfo } from 'node:net';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '../network/free-port.ts';
 import { createAuthority } from '../peers/authority.ts';
 
 export const hasSlapd = existsSync('/usr/sbin/slapd');
@@ -13,14 +14,6 @@ export const suffix = 'dc=example,dc=org';
 export const manager = { dn: `cn=manager,${suffix}`, password: 'manager secret' };
 /** The entry of the nth person. */
 export const dnOf = (n: number) => `cn=person${n},${suffix}`;
-
-export async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}
 
 async function accepts(port: number) {
   const socket = connect(port, '127.0.0.1');
