@@ -90,6 +90,11 @@ describe.runIf(hasLoopbackRange)('servers: domains (RFC 6120 §4.9.3.9, §8.1.2.
     expect(await stream.end()).toBe('invalid-from');
   });
 
+  test('a trusted certificate for our own domain, as the host of its website has: invalid-from', async () => {
+    const website = await authority.issue([server.domain]);
+    await expect(open(server.domain, website)).rejects.toThrow('invalid-from');
+  });
+
   test('a header for a domain that is not served: host-unknown', async () => {
     await expect(open('mantua.test', good, 'padua.test')).rejects.toThrow('host-unknown');
   });

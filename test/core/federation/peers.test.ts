@@ -63,7 +63,9 @@ async function opened(attrs = ''): Promise<{ readonly stream: StreamId; readonly
 }
 
 beforeEach(async () => {
-  world = new InProcess({ config: { domain: 'verona.test', secret, federation: { ...defaultFederation, deny: ['evil.test'] } } });
+  const federation = { ...defaultFederation, deny: ['evil.test'] };
+  const services = { rooms: { domain: 'rooms.verona.test' }, components: [{ domain: 'post.verona.test', secret }] };
+  world = new InProcess({ config: { domain: 'verona.test', secret, federation, ...services } });
   await world.account('juliet');
   juliet = await world.connect('juliet', 'balcony');
 });
@@ -115,6 +117,18 @@ describe('peer: who it is (XEP-0178, XEP-0220)', () => {
     const rogue = new Rogue({ ...secure, certified: ['mantua.test', 'padua.test'] }).say(header('from="mantua.test" to="verona.test"'));
     expect(rogue.say(`<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="EXTERNAL">${btoa('padua.test')}</auth>`).all).toContain('<invalid-authzid/>');
   });
+
+  test.each(['verona.test', 'VERONA.test.', 'rooms.verona.test', 'post.verona.test'])(
+    'a certificate for %s, which is served here, proves nothing (RFC 6120 §8.1.2.2)',
+    (domain) => {
+      const claim = header(`from="${domain}" to="verona.test"`);
+      const rogue = new Rogue({ ...secure, certified: ['verona.test', '*.verona.test'] }).say(claim);
+      rogue.say('<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="EXTERNAL">=</auth>');
+      rogue.say(claim).say(toJuliet(`romeo@${domain}`));
+      expect(rogue.all).not.toContain('<success');
+      expect(rogue.fault).toBe('invalid-from');
+    },
+  );
 
   test('proofs that fail again and again: policy-violation (RFC 6120 §6.4.5)', () => {
     const rogue = new Rogue(secure).say(header('from="mantua.test" to="verona.test"'));

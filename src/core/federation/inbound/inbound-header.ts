@@ -64,6 +64,8 @@ export class InboundHeader {
     if (local === undefined || local.local !== undefined || !this.#rules.isHosted(local.domain)) return { type: 'stream.failed', condition: 'host-unknown' }; // §4.9.3.6
     if (!isServed(version)) return { type: 'stream.failed', condition: 'unsupported-version' }; // §4.7.5
     if ((from !== undefined && this.peer === undefined) || (certified !== undefined && this.peer !== certified)) return { type: 'stream.failed', condition: 'invalid-from' }; // §4.9.3.9
+    if (this.peer !== undefined && this.#rules.isHosted(this.peer))
+      return { type: 'stream.failed', condition: 'invalid-from', text: 'That domain is served here.' };
     if (this.peer !== undefined && !this.#rules.mayFederate(this.peer)) return { type: 'stream.failed', condition: 'policy-violation', text: 'This server does not speak with yours.' };
     return { type: 'header.received' };
   }
