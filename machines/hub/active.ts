@@ -17,12 +17,13 @@ import { restoreUsers, saveUsers } from './snapshot.ts';
 import type { SavedUser } from './snapshot.ts';
 import { Sockets } from './sockets.ts';
 import type { Peer } from './sockets.ts';
-import { takesLogEntries } from './storage/capabilities.ts';
 import { Logs } from './storage/logs.ts';
 import { Outage } from './storage/outage.ts';
+import { Share } from './storage/sharing.ts';
 import { shutDown } from './storage/shutdown.ts';
 import type { HandOver } from './storage/shutdown.ts';
 import { stoppedError, Tenure } from './storage/tenure.ts';
+import { isWrapped, takesLogEntries } from './storage/wrappers.ts';
 import { Writes } from './storage/writes.ts';
 import { createMemoryHubStore, logsIn } from './store.ts';
 import { DEFAULT_STORE_TIMEOUT_MS, limits, Users } from './users.ts';
@@ -41,6 +42,7 @@ function partsOf(
   options: HubOptions<unknown, unknown>,
   store: HubParts['store'],
   tenure: Tenure,
+  share: Share,
 ): HubParts & { readonly sockets: Sockets } {
   const { resumptionTimeout = 30_000, heartbeat = 10_000, queueLimit = 1_000 } = options;
   const { clock } = tenure;
@@ -67,7 +69,13 @@ function partsOf(
   let lastId = 0;
   const nextId = (): string => `${prefix}.${++lastId}`;
   const members = new Members();
-  const logs = new Logs(store, members, nextId, outage, clock, report);
+  const given: HubParts['store'] = options.store ?? store;
+  const access = {
+    mayAppend: () => share.mayAppend && takesLogEntries(given, options.roomLogs),
+    mayCheckpoint: () => share.mayCheckpoint,
+    bypassesLoad: () => isWrapped(given) || given.appendToLog === undefined,
+  };
+  const logs = new Logs(store, access, members, nextId, outage, clock, report);
   const users = new Users((user) => logs.load(user));
   const contactsOf = contacts && guarded((user) => [...contacts(user)], []);
   const audience = new Audience(users, members, clock, {
@@ -84,12 +92,7 @@ function partsOf(
     ...shared,
     rooms,
     sockets,
-    mail: new Mail({
-      ...shared,
-      rooms,
-      queueLimit,
-      hasLogs: options.roomLogs !== false && takesLogEntries(options.store ?? store),
-    }),
+    mail: new Mail({ ...shared, rooms, queueLimit }),
     settings: {
       clock,
       delays: { resumptionTimeout, drainTimeout: limits.drainTimeout },
@@ -111,7 +114,8 @@ export function startHub(
   const tenure = new Tenure(options.clock ?? systemClock);
   const memory = createMemoryHubStore(restore?.store);
   const store = options.store === undefined ? memory : tenure.guard(options.store);
-  const parts = partsOf(options, store, tenure);
+  const share = new Share(options.store ?? memory);
+  const parts = partsOf(options, store, tenure, share);
   const { users, members, audience, writes, logs, outage, rooms, mail, sockets, clock, nextId, report } = parts;
   const connections = new Connections(parts);
   const commands = new Commands(parts, options);
@@ -240,6 +244,7 @@ export function startHub(
   function halt(): void {
     phase = 'stopped';
     tenure.end();
+    share.end();
     requests.abandon();
     sockets.dropAll();
     outage.wake();
@@ -257,7 +262,8 @@ export function startHub(
       ...snapshot(),
       ...((doubt !== undefined || tenure.hasEnded) && { isOfRunningHub: true }),
     });
-    const steps = { requests, settled, snapshot: last, halt };
+    const refuseRequests = (): void => void (phase = 'stopped');
+    const steps = { requests, tenure, settled, snapshot: last, refuseRequests, halt };
     return shutDown({ ...parts, ...lasting, ...steps, hasDefaultStore: store === memory }, timeoutMs, handOver);
   }
 

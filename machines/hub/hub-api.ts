@@ -52,7 +52,8 @@ export interface HubOptions<Message, Status, Calls = object> {
   /** Milliseconds for which requests wait for a store that is away, or that another hub owns, before they fail. May be
    *  0 or `Infinity`. Default: 30,000. */
   readonly storeTimeout?: number | undefined;
-  /** Whether a room's message is stored once, where the store can do that, and not for each member. Default: true. */
+  /** Whether a room's message is stored once, in a log, and not for each member. The store's `add` and `load` then
+   *  don't see it. Default: only with a store of your own that has `HubRoomLogs`. */
   readonly roomLogs?: boolean | undefined;
   /** The snapshot of the hub that this one replaces. One that the store has from that hub comes first. */
   readonly restore?: HubSnapshot | undefined;
@@ -150,8 +151,9 @@ export interface Hub<Message, Status> {
   /** Closes all sockets, finishes pending work, cancels all timers, and returns the last snapshot. Nobody is said to
    *  have left. A store that has owners keeps the snapshot for the next hub. Don't await it inside `allow` or
    *  `onMessage`.
-   *  @param options `timeout` is how many milliseconds it may take; default 5,000. A client's request that is not done
-   *  is carried out again by the next hub, with the same `id`. The snapshot's `unsaved` says what the store lacks. */
+   *  @param options `timeout` is how many milliseconds it waits for callbacks, and for a store that doesn't answer;
+   *  default 5,000. A client's request that is not done is carried out again by the next hub, with the same `id`. The
+   *  snapshot's `unsaved` says what the store lacks. */
   stop(options?: { readonly timeout?: number }): Promise<HubSnapshot>;
 }
 

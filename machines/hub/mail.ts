@@ -6,6 +6,7 @@ import { which } from '../which.ts';
 import { HubError } from './hub-api.ts';
 import type { HubAddress, HubMessage } from './protocol.ts';
 import type { RoomParts, Rooms } from './rooms.ts';
+import { appendRefused } from './storage/logs.ts';
 import type { HubStoredMessage } from './store.ts';
 import { isLive, limits, NO_LIMIT } from './users.ts';
 import type { Queued, User, UserConnection } from './users.ts';
@@ -30,8 +31,6 @@ function recipientsOf(user: User, addressed: string | undefined): [readonly User
 export interface MailParts extends RoomParts {
   readonly rooms: Rooms;
   readonly queueLimit: number;
-  /** A room's message goes into its log, and not into each member's mailbox. */
-  readonly hasLogs: boolean;
 }
 
 type Message = HubMessage<unknown> & { readonly to: HubAddress };
@@ -78,27 +77,36 @@ export class Mail {
     return true;
   }
 
-  /** Nobody gets the message before the store has it for all members who have space. */
   #sendToRoom(room: string, message: HubStoredMessage): Promise<void> {
-    const { users, members, rooms, audience, logs, hasLogs, report } = this.#hub;
-    return users.runAll(members.of(room), async (all) => {
+    const { users, members, logs } = this.#hub;
+    return users.runAll(members.of(room), (all) => {
       const present = all.filter(({ name }) => members.has(name, room));
-      const limitOf = this.#limitsIn(room);
-      const hasSpace = hasLogs
-        ? present.map((user) => this.#hasSpaceInLogs(user, limitOf(user)))
-        : await this.#addCopies(present, message, limitOf);
-      const recipients = present.filter((_, index) => hasSpace[index]);
-      const appendOrFind = (): Promise<number | undefined> =>
-        recipients.length > 0 ? logs.append(room, message, recipients) : logs.find(room, message.id, present);
-      const earlier = hasLogs ? await appendOrFind() : undefined;
-      const queued = { ...message, isLogged: hasLogs, isBulk: recipients.length > BULK_RECIPIENTS };
-      audience.flush(room);
-      if (earlier === undefined) for (const user of recipients) this.deliver(user, queued);
-      // An earlier hub may have died after it stored the message, and before it noted who misses it.
-      const hasIt = ({ name }: User): boolean => earlier !== undefined && logs.isUnread(name, room, earlier);
-      const full = present.filter((user, index) => !hasSpace[index] && !hasIt(user));
-      await Promise.all(full.map((user) => rooms.overflow(user, room).catch(report)));
+      return this.#sendToMembers(room, message, present, logs.access.mayAppend()).catch((error: unknown) => {
+        if (error !== appendRefused) throw error;
+        return this.#sendToMembers(room, message, present, false);
+      });
     });
+  }
+
+  /** Nobody gets the message before the store has it for all members who have space. Only in the turn of them all.
+   *  @param isLogged it goes into the room's log, and not into each member's mailbox */
+  async #sendToMembers(room: string, message: HubStoredMessage, present: User[], isLogged: boolean): Promise<void> {
+    const { rooms, audience, logs, report } = this.#hub;
+    const limitOf = this.#limitsIn(room);
+    const hasSpace = isLogged
+      ? present.map((user) => this.#hasSpaceInLogs(user, limitOf(user)))
+      : await this.#addCopies(present, message, limitOf);
+    const recipients = present.filter((_, index) => hasSpace[index]);
+    const appendOrFind = (): Promise<number | undefined> =>
+      recipients.length > 0 ? logs.append(room, message, recipients) : logs.find(room, message.id, present);
+    const earlier = isLogged ? await appendOrFind() : undefined;
+    const queued = { ...message, isLogged, isBulk: recipients.length > BULK_RECIPIENTS };
+    audience.flush(room);
+    if (earlier === undefined) for (const user of recipients) this.deliver(user, queued);
+    // An earlier hub may have died after it stored the message, and before it noted who misses it.
+    const hasIt = ({ name }: User): boolean => earlier !== undefined && logs.isUnread(name, room, earlier);
+    const full = present.filter((user, index) => !hasSpace[index] && !hasIt(user));
+    await Promise.all(full.map((user) => rooms.overflow(user, room).catch(report)));
   }
 
   /** A member who is away keeps half of her space for the messages to herself. */

@@ -1,8 +1,8 @@
 /** The store of a hub in memory. Not here: what any store must do (storage/contract.ts). @module */
-import { withHiddenAppend } from './storage/capabilities.ts';
 import type { HubLogCheckpoint, HubLogEntry, HubLogHead, HubRoomLogs } from './storage/capabilities.ts';
 import type { HubStore, HubStoredMessage, HubStoredUser } from './storage/contract.ts';
 import { includes } from './storage/ranges.ts';
+import { builtIn } from './storage/wrappers.ts';
 
 export type { HubStore, HubStoredMessage, HubStoredUser };
 
@@ -62,7 +62,7 @@ export function createMemoryHubStore(contents: Iterable<readonly [string, HubSto
     else logs.set(room, { cursors, entries });
   }
 
-  return withHiddenAppend<MemoryHubStore & HubRoomLogs>({
+  return builtIn<MemoryHubStore & HubRoomLogs>({
     add(user, message, limit) {
       const mailbox = mailboxes.get(user) ?? new Map<string, HubStoredMessage & Positioned>();
       if (mailbox.has(message.id)) return Promise.resolve(true);

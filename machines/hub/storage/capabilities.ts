@@ -1,6 +1,6 @@
 /** What a store may offer beyond `HubStore`: one owner at a time, and a log for each room. These are interfaces of
  *  their own, so that a store that is declared as `Required<HubStore>` needs neither. @module */
-import type { HubStore, HubStoredMessage } from './contract.ts';
+import type { HubStoredMessage } from './contract.ts';
 
 /** The answer to a hub that asks for a store: what the last owner has left, or who has the store now. */
 export type HubClaim =
@@ -10,12 +10,13 @@ export type HubClaim =
 /** Lets the hubs of several processes take turns with one store. */
 export interface HubOwnership {
   /** Makes the caller the owner, unless another one lives. From then on, all calls of earlier owners must fail. A
-   *  handover is given out once.
-   *  @param onLost is called when another owner has taken the store. With `isFinal` the hub must not ask again,
-   *  because this object is closed or was given to another hub. */
+   *  handover is given out once. The hubs that are given the same object may own the store together.
+   *  @param onLost is called when another owner has taken the store. With `isFinal` the hub must not ask again, as
+   *  when this object is closed. */
   acquireOwnership(onLost: (isFinal: boolean) => void): Promise<HubClaim>;
-  /** Keeps a text for the next owner, and lets go. Without a text it lets go even if it rejects. */
-  releaseOwnership(handover?: string): Promise<void>;
+  /** Keeps a text for the next owner, and lets go. Without a text it lets go even if it rejects.
+   *  @param onLost what the caller gave to `acquireOwnership`, which tells the hubs of one object apart */
+  releaseOwnership(handover?: string, onLost?: (isFinal: boolean) => void): Promise<void>;
 }
 
 /** The numbers of some entries of a log, both ends included. */
@@ -59,24 +60,4 @@ export interface HubRoomLogs {
     user: string,
     unread: readonly (readonly [room: string, range: HubLogRange])[],
   ): Promise<{ readonly state?: string | undefined; readonly messages: readonly (HubStoredMessage | HubLogEntry)[] }>;
-}
-
-/** The methods that each built-in store was made with, by its `appendToLog`. */
-const originals = new WeakMap<object, HubStore>();
-
-/** Hides `appendToLog` from a spread. A wrapper such as `{ ...store, add }` counts on seeing each message in its `add`,
- *  so it gets a copy for each member. It still reads what the logs hold. */
-export function withHiddenAppend<Store extends HubStore & HubRoomLogs>(store: Store): Store {
-  const logs: { readonly appendToLog: object } = store;
-  originals.set(logs.appendToLog, { ...store });
-  return Object.defineProperty(store, 'appendToLog', { enumerable: false });
-}
-
-/** Whether a room's message may go into a store's log. A wrapper by assignment, inheritance or proxy has the hidden
- *  `appendToLog` without asking for it, and a log would bypass the methods that it has replaced. */
-export function takesLogEntries(store: HubStore & Partial<HubRoomLogs>): boolean {
-  if (store.appendToLog === undefined) return false;
-  const original = originals.get(store.appendToLog);
-  if (original === undefined || Object.keys(store).includes('appendToLog')) return true;
-  return (['add', 'remove', 'load'] as const).every((name) => store[name] === original[name]);
 }

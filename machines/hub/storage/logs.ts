@@ -1,6 +1,7 @@
 /** The logs of a hub's rooms, and each member's cursor: the entries that she has yet to acknowledge. Cursors move in
  *  memory, and reach the store in checkpoints, so a crash repeats messages and loses none. Not here: who gets a message
  *  (../mail.ts), what a checkpoint holds (cursors.ts). @module */
+import { HubError } from '../hub-api.ts';
 import type { Members } from '../members.ts';
 import type { HubClock } from '../platform.ts';
 import type { Queued, User } from '../users.ts';
@@ -18,6 +19,8 @@ const READERS_PER_MS = 10;
 const LONGEST_DELAY_MS = 1_000;
 const RETRY_MS = 5_000;
 
+type LoadWithLogs = HubRoomLogs['loadWithLogs'];
+
 interface Log {
   readonly room: string;
   readonly cursors: Cursors;
@@ -32,7 +35,19 @@ interface Log {
   timer?: unknown;
 }
 
+/** What a hub may do with the logs of its store. Each answer can change while it runs. */
+export interface LogAccess {
+  readonly mayAppend: () => boolean;
+  readonly mayCheckpoint: () => boolean;
+  /** `loadWithLogs` may not give the state and the mailbox as `load` does. */
+  readonly bypassesLoad: () => boolean;
+}
+
+/** Ends an append that has waited until the hub may not append any more. */
+export const appendRefused = new HubError('failed', 'Another hub uses the logs');
+
 export class Logs {
+  readonly access: LogAccess;
   readonly #store: HubStore & HubRoomLogs;
   readonly #members: Members;
   readonly #nextId: () => string;
@@ -46,6 +61,7 @@ export class Logs {
   /** @param store is asked for logs only after `adopt` or `append` */
   constructor(
     store: HubStore,
+    access: LogAccess,
     members: Members,
     nextId: () => string,
     outage: Outage,
@@ -53,6 +69,7 @@ export class Logs {
     report: (error: unknown) => void,
   ) {
     this.#store = store as HubStore & HubRoomLogs;
+    this.access = access;
     this.#members = members;
     this.#nextId = nextId;
     this.#outage = outage;
@@ -102,7 +119,8 @@ export class Logs {
   }
 
   /** Stores a message for some members of a room; only in the turn of them all.
-   *  @returns its number if an earlier hub has stored it, so that it is on its way already */
+   *  @returns its number if an earlier hub has stored it, so that it is on its way already
+   *  @throws (rejects) `appendRefused`, or what the store throws */
   append(room: string, message: HubStoredMessage, members: readonly User[]): Promise<number | undefined> {
     const log = this.#logOf(room);
     const names = members.map(({ name }) => name);
@@ -110,7 +128,10 @@ export class Logs {
       const place = { room, number: log.cursors.last + 1 };
       const isSame = names.length === log.recipients.length && names.every((name, at) => name === log.recipients[at]);
       const checkpoint = isSame ? undefined : log.cursors.checkpointFor(names);
-      const write = (): Promise<number> => this.#store.appendToLog({ ...message, ...place }, checkpoint);
+      const write = (): Promise<number> =>
+        this.access.mayAppend()
+          ? this.#store.appendToLog({ ...message, ...place }, checkpoint)
+          : Promise.reject(appendRefused);
       log.recipients = [];
       const number = await this.#outage.retry(room, write).catch((error: unknown) => {
         // A write that fails may have happened. A checkpoint deletes each entry that no cursor has.
@@ -135,7 +156,7 @@ export class Logs {
       this.#cursorOf(room, name).map((range) => [room, range] as const),
     );
     if (unread.length === 0) return this.#outage.retry(name, () => this.#store.load(name));
-    const stored = await this.#outage.retry(name, () => this.#store.loadWithLogs(name, unread));
+    const stored = await this.#outage.retry(name, () => this.#loadWithLogs(name, unread));
     const messages = stored.messages.flatMap((message): Queued | [] => {
       if (!('room' in message)) return message;
       const { id, json, room, number } = message;
@@ -179,6 +200,16 @@ export class Logs {
   flush(): Promise<unknown>[] {
     for (const log of this.#byRoom.values()) if (log.checkpoint === 'delayed') this.#save(log).catch(this.#report);
     return [...this.#byRoom.values()].flatMap(({ calls }) => calls.finished ?? []);
+  }
+
+  /** Behind a wrapper, `loadWithLogs` gives only the entries and the order. */
+  async #loadWithLogs(...[user, unread]: Parameters<LoadWithLogs>): ReturnType<LoadWithLogs> {
+    const unwrapped = await this.#store.loadWithLogs(user, unread);
+    if (!this.access.bypassesLoad()) return unwrapped;
+    const { state, messages } = await this.#store.load(user);
+    const mailbox = new Map(messages.map((message) => [message.id, message]));
+    const ordered = unwrapped.messages.flatMap((each) => ('room' in each ? each : (mailbox.get(each.id) ?? [])));
+    return { state, messages: [...new Set([...ordered, ...messages])] };
   }
 
   #logOf(room: string): Log {
@@ -235,7 +266,8 @@ export class Logs {
       this.#clock.clearTimeout(log.timer);
       log.checkpoint = 'saved';
       log.recipients = [];
-      const write = this.#store.checkpointLog.bind(this.#store);
+      const write: HubRoomLogs['checkpointLog'] = (name, checkpoint) =>
+        this.access.mayCheckpoint() ? this.#store.checkpointLog(name, checkpoint) : Promise.resolve();
       return log.cursors.save(this.#leaversOf(log), this.#nextId, write).catch((error: unknown) => {
         if (log.checkpoint === 'saved') this.#saveLater(log, 'failed', RETRY_MS);
         throw error;

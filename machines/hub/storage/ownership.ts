@@ -9,7 +9,11 @@ import { report, systemClock } from '../platform.ts';
 import type { HubClock } from '../platform.ts';
 import { within } from '../work.ts';
 import type { HubOwnership } from './capabilities.ts';
+import type { HubStore } from './contract.ts';
+import { snapshotOf } from './handover.ts';
+import { SILENCE_MS } from './shutdown.ts';
 import { stoppedError } from './tenure.ts';
+import { handoverFormOf } from './wrappers.ts';
 
 const POLL_MS = 200;
 
@@ -26,7 +30,7 @@ export class Ownership {
   /** The request for the store that is under way. */
   attempt: Promise<void> | undefined;
   readonly #options: HubOptions<unknown, unknown>;
-  readonly #store: HubOwnership;
+  readonly #store: HubStore & HubOwnership;
   readonly #clock: HubClock;
   /** In the order of their coming, each with its timer. */
   readonly #waiters = new Map<Waiter, unknown>();
@@ -39,7 +43,7 @@ export class Ownership {
   constructor(options: HubOptions<unknown, unknown>) {
     const { store, clock = systemClock, restore } = options;
     this.#options = options;
-    this.#store = store as HubOwnership;
+    this.#store = store as HubStore & HubOwnership;
     this.#clock = clock;
     this.restore = restore;
     if (store?.acquireOwnership === undefined) this.#activate();
@@ -71,17 +75,28 @@ export class Ownership {
 
   async stop(timeoutMs: number): Promise<HubSnapshot> {
     const end = this.#clock.now() + timeoutMs;
-    if (this.attempt !== undefined) await within(this.#clock, timeoutMs, this.attempt);
+    if (this.attempt !== undefined) await within(this.#clock, Math.max(timeoutMs, SILENCE_MS), this.attempt);
     // A claim whose answer has failed may have taken the store.
-    if (this.role === 'standby') this.#store.releaseOwnership().catch(() => {});
+    if (this.role === 'standby') void this.#release();
     this.#retire();
     if (this.active === undefined) return this.snapshot();
-    const handOver = (text: string): Promise<void> =>
-      this.#isOwner ? this.#store.releaseOwnership(text) : Promise.reject(stoppedError());
-    const snapshot = await this.active.stop(Math.max(0, end - this.#clock.now()), this.#isOwner ? handOver : undefined);
-    // The failure is reported already, and the time for waiting is over.
-    if (snapshot.unsaved?.handover === true && this.#isOwner) this.#store.releaseOwnership().catch(() => {});
+    const leftMs = (): number => Math.max(0, end - this.#clock.now());
+    const form = this.#isOwner ? handoverFormOf(this.#store) : 'none';
+    const leave = (text: string): Promise<void> =>
+      this.#isOwner ? this.#store.releaseOwnership(text, this.#lose) : Promise.reject(stoppedError());
+    const snapshot = await this.active.stop(leftMs(), form === 'none' ? undefined : { form, leave });
+    if (form !== 'none' && snapshot.unsaved?.handover !== true) return snapshot;
+    const released = this.#release();
+    // A failure is reported already, and the time for waiting is over then.
+    if (this.#isOwner && snapshot.unsaved === undefined)
+      await within(this.#clock, Math.max(leftMs(), SILENCE_MS), released);
     return snapshot;
+  }
+
+  /** Lets go without a handover, which a store does even if it rejects. */
+  async #release(): Promise<void> {
+    const release = async (): Promise<void> => this.#options.store?.releaseOwnership?.(undefined, this.#lose);
+    await release().catch(() => {});
   }
 
   #ask(): void {
@@ -100,14 +115,21 @@ export class Ownership {
       return this.#standBy(`its store is in use by ${claim.holder}`);
     }
     const { handover } = claim;
-    if (this.#isStopped) return this.#store.releaseOwnership(handover);
     this.#isOwner = true;
-    this.#activate(handover);
+    const snapshot = handover === undefined ? undefined : await this.#read(handover);
+    if (!this.#isOwner) return;
+    if (this.#isStopped) return this.#store.releaseOwnership(handover, this.#lose);
+    this.#activate(snapshot);
   }
 
-  #activate(handover?: string): void {
-    const restore = handover === undefined ? this.restore : (JSON.parse(handover) as HubSnapshot);
-    const hub = (this.active = startHub(this.#options, restore, handover !== undefined));
+  /** @returns undefined if the store fails; the hub then starts as if there were no handover */
+  #read(handover: string): Promise<HubSnapshot | undefined> {
+    const { defaultStatus, onError } = this.#options;
+    return snapshotOf(handover, this.#store, defaultStatus).catch((error: unknown) => void report(error, onError));
+  }
+
+  #activate(handover?: HubSnapshot): void {
+    const hub = (this.active = startHub(this.#options, handover ?? this.restore, handover !== undefined));
     this.restore = this.#reason = undefined;
     for (const waiter of this.#takeWaiters()) waiter.run(hub);
     this.#announce();

@@ -1,32 +1,43 @@
-/** The orderly stop of an active hub: it finishes its requests, saves its changes, and hands its connections over, all
- *  within one time limit. @module */
+/** The orderly stop of an active hub: it finishes its requests, saves its changes, and hands its connections over.
+ *  Only a store that keeps answering is waited for beyond the time limit. @module */
 import type { HubParts } from '../connections.ts';
 import { HubError } from '../hub-api.ts';
 import type { HubSnapshot, HubUnsaved } from '../hub-api.ts';
 import type { HubClock } from '../platform.ts';
 import type { Requests } from '../requests.ts';
 import { within } from '../work.ts';
+import { referencesOf, storeReferenced } from './handover.ts';
+import type { Tenure } from './tenure.ts';
+import type { HandoverForm } from './wrappers.ts';
 
 /** The shares of the time limit by which requests and writes must be done. The rest is for the handover. */
 const [REQUESTS_SHARE, WRITES_SHARE] = [0.8, 0.9];
 const RETRY_MS = 100;
+/** Once the time is over, a store that has given no answer for so long counts as away. */
+export const SILENCE_MS = 500;
 
 /** What a stop uses of its hub. */
-export interface Shutdown extends Pick<HubParts, 'users' | 'writes' | 'logs' | 'outage'> {
+export interface Shutdown extends Pick<HubParts, 'users' | 'writes' | 'logs' | 'outage' | 'store'> {
   /** These two go on working after `halt`. */
   readonly clock: HubClock;
   readonly report: (error: unknown) => void;
   /** The default store needs no time, so requests get all of it. */
   readonly hasDefaultStore: boolean;
   readonly requests: Requests;
+  readonly tenure: Tenure;
   /** Calls `then` at a moment when nothing is pending. */
   readonly settled: (then?: () => void) => Promise<void>;
   readonly snapshot: () => HubSnapshot;
+  /** Refuses the program's further requests. */
+  readonly refuseRequests: () => void;
   readonly halt: () => void;
 }
 
 /** Leaves a snapshot in the store for the next owner. */
-export type HandOver = (text: string) => Promise<void>;
+export interface HandOver {
+  readonly form: Exclude<HandoverForm, 'none'>;
+  readonly leave: (text: string) => Promise<void>;
+}
 
 export async function shutDown(hub: Shutdown, timeoutMs: number, handOver?: HandOver): Promise<HubSnapshot> {
   const { clock, hasDefaultStore } = hub;
@@ -35,13 +46,17 @@ export async function shutDown(hub: Shutdown, timeoutMs: number, handOver?: Hand
   hub.outage.wake();
   await within(clock, leftOf(hasDefaultStore ? 1 : REQUESTS_SHARE), hub.requests.drain());
   hub.requests.abandon();
-  const { snapshot, users, rooms } = await saveAndHalt(hub, hasDefaultStore ? Infinity : leftOf(WRITES_SHARE));
-  const isHandedOver =
-    handOver !== undefined && (await succeeds(clock, leftOf(1), () => handOver(JSON.stringify(snapshot))));
+  const hasReferences = handOver?.form === 'references';
+  const writingMs = hasDefaultStore ? Infinity : Math.max(leftOf(WRITES_SHARE), begun + SILENCE_MS - clock.now());
+  const { snapshot, users, rooms } = await saveAndHalt(hub, writingMs, hasReferences);
+  const isSaved = users.length + rooms.length === 0;
+  const textOf = (): string => JSON.stringify(hasReferences ? referencesOf(snapshot) : snapshot);
+  const leavingMs = Math.max(leftOf(1), isSaved ? SILENCE_MS : 0);
+  const isHandedOver = handOver !== undefined && (await succeeds(clock, leavingMs, () => handOver.leave(textOf())));
   const unsaved: HubUnsaved = { users, rooms, handover: handOver !== undefined && !isHandedOver };
   // The next hub goes on from the store's copy, so the program's copy will be outdated.
   const result = isHandedOver ? { ...snapshot, isOfRunningHub: true } : snapshot;
-  if (users.length + rooms.length === 0 && !unsaved.handover) return result;
+  if (isSaved && !unsaved.handover) return result;
   const changes = `unconfirmed changes of ${users.length} users and ${rooms.length} rooms`;
   const what = unsaved.handover ? `its connections, and ${changes}` : changes;
   hub.report(new HubError('failed', `The hub has stopped without saving ${what}`, { data: unsaved }));
@@ -50,8 +65,8 @@ export async function shutDown(hub: Shutdown, timeoutMs: number, handOver?: Hand
 
 type FinalState = Omit<HubUnsaved, 'handover'> & { readonly snapshot: HubSnapshot };
 
-async function saveAndHalt(hub: Shutdown, timeoutMs: number): Promise<FinalState> {
-  const { users, writes, logs } = hub;
+async function saveAndHalt(hub: Shutdown, timeoutMs: number, hasReferences: boolean): Promise<FinalState> {
+  const { users, writes, logs, clock, tenure } = hub;
   const unsavedUsers = (): string[] =>
     [...users.byName.values()].flatMap(({ name, unsaved, storage }) => (unsaved || storage.size > 0 ? name : []));
   let final: FinalState | undefined;
@@ -63,10 +78,18 @@ async function saveAndHalt(hub: Shutdown, timeoutMs: number): Promise<FinalState
   const save = async (): Promise<void> => {
     await hub.settled();
     const commits = unsavedUsers().map((name) => users.run(name, (user) => writes.commit(user)));
-    await Promise.allSettled([...commits, logs.commit()]);
+    const referenced = hasReferences ? [...users.byName.values()].filter((user) => user.connections.length > 0) : [];
+    const copies = referenced.map(({ name }) => users.run(name, (user) => storeReferenced(hub, user)));
+    await Promise.allSettled([...commits, ...copies, logs.commit()]);
     await hub.settled(halt);
   };
-  await within(hub.clock, timeoutMs, save());
+  const saving = save();
+  let waitMs = timeoutMs;
+  while (!(await within(clock, waitMs, saving))) {
+    hub.refuseRequests();
+    waitMs = tenure.answeredAt + SILENCE_MS - clock.now();
+    if (waitMs <= 0) break;
+  }
   return halt();
 }
 

@@ -17,6 +17,8 @@ export const stoppedError = (): HubError => new HubError('closed', 'The hub has 
 
 export class Tenure {
   readonly clock: ReturnType<typeof scopedClock>;
+  /** When a call of the store has last succeeded. */
+  answeredAt = -Infinity;
   #hasEnded = false;
 
   constructor(clock: HubClock) {
@@ -33,11 +35,13 @@ export class Tenure {
       (name: keyof Store) =>
       async (...args: unknown[]): Promise<unknown> => {
         try {
-          if (!this.#hasEnded) return await (store[name] as (...args: unknown[]) => unknown)(...args);
+          if (this.#hasEnded) throw stoppedError();
+          const answer = await (store[name] as (...args: unknown[]) => unknown)(...args);
+          this.answeredAt = this.clock.now();
+          return answer;
         } catch (error) {
-          if (!this.#hasEnded) throw error;
+          throw this.#hasEnded ? stoppedError() : error;
         }
-        throw stoppedError();
       };
     const present = METHODS.filter((name) => typeof store[name] === 'function');
     return Object.fromEntries(present.map((name) => [name, guarded(name)])) as unknown as Store;

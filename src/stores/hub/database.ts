@@ -38,6 +38,8 @@ export class FencedOut extends Error {
 }
 
 export interface Database {
+  /** Whether it knows the statement `append`. */
+  readonly takesLogEntries: boolean;
   /** Carries statements out as one transaction, and gives the rows of each.
    *  @param epoch that of the caller, which the transaction checks first; undefined for a caller that is no owner
    *  @throws FencedOut */

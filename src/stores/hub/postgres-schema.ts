@@ -12,9 +12,10 @@ const [NO_TABLE, NO_PRIVILEGE] = ['42P01', '42501'];
 
 /** As with the server's fence, a write holds the owner's row until it commits: a new owner waits for it, and after that
  *  no write of the old one finds its epoch. Writes are numbered, so that one which was given up can't follow a later
- *  one. Each statement is planned once, perhaps while its table is empty, and must take its index all the same. */
-const TRANSACT = `
-  CREATE OR REPLACE FUNCTION hub_transact(_epoch text, _write bigint, _statements jsonb)
+ *  one. Each statement is planned once, perhaps while its table is empty, and must take its index all the same.
+ *  @param number the SQL for the number of a log's entry */
+const functionOf = (name: string, number: string): string => `
+  CREATE OR REPLACE FUNCTION ${name}(_epoch text, _write bigint, _statements jsonb)
   RETURNS TABLE (statement int, key text, value text, number bigint, place bigint)
   LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
   #variable_conflict use_column
@@ -43,17 +44,18 @@ const TRANSACT = `
         INSERT INTO hub_messages (name, id, json, number) VALUES (_name, _args->>2, _args->>3, (_args->>4)::bigint)
         ON CONFLICT DO NOTHING;
       WHEN 'find' THEN
-        RETURN QUERY SELECT _index, id, '', number, position FROM hub_messages WHERE name = _name AND id = _args->>2;
+        RETURN QUERY SELECT _index, id, '', ${number}, position FROM hub_messages
+        WHERE name = _name AND id = _args->>2;
       WHEN 'remove' THEN
         DELETE FROM hub_messages
         WHERE name = _name AND id = ANY (ARRAY(SELECT jsonb_array_elements_text((_args->>2)::jsonb)));
       WHEN 'trim' THEN
-        DELETE FROM hub_messages WHERE name = _name AND number BETWEEN (_args->>2)::bigint AND (_args->>3)::bigint;
+        DELETE FROM hub_messages WHERE name = _name AND ${number} BETWEEN (_args->>2)::bigint AND (_args->>3)::bigint;
       WHEN 'entries' THEN
-        RETURN QUERY SELECT _index, id, hub_messages.json, number, position FROM hub_messages
-        WHERE name = _name AND number BETWEEN (_args->>2)::bigint AND (_args->>3)::bigint;
+        RETURN QUERY SELECT _index, id, hub_messages.json, ${number}, position FROM hub_messages
+        WHERE name = _name AND ${number} BETWEEN (_args->>2)::bigint AND (_args->>3)::bigint;
       WHEN 'messages' THEN
-        RETURN QUERY SELECT _index, id, hub_messages.json, number, position FROM hub_messages WHERE name = _name;
+        RETURN QUERY SELECT _index, id, hub_messages.json, ${number}, position FROM hub_messages WHERE name = _name;
       WHEN 'save' THEN
         INSERT INTO hub_states VALUES (_name, _args->>2) ON CONFLICT (name) DO UPDATE SET state = excluded.state;
       WHEN 'state' THEN
@@ -64,11 +66,15 @@ const TRANSACT = `
       WHEN 'members' THEN RETURN QUERY SELECT _index, name, room, 0::bigint, 0::bigint FROM hub_members;
       WHEN 'heads' THEN
         RETURN QUERY SELECT _index, name, state,
-          (SELECT max(number) FROM hub_messages WHERE name = hub_states.name), 0::bigint
+          (SELECT max(${number}) FROM hub_messages WHERE name = hub_states.name), 0::bigint
         FROM hub_states WHERE starts_with(name, _name);
       END CASE;
     END LOOP;
   END $$`;
+
+/** The functions that carry out a transaction. The second does without the column `number`, which only the owner of the
+ *  tables can add. It can't append to a log, but reads those that a hub with more rights may write later. */
+export const TRANSACT = { migrated: 'hub_transact', unmigrated: 'hub_transact_1' } as const;
 
 /** One transaction. The lock makes a second first start wait, and the script then changes nothing for it. */
 const MIGRATION = `
@@ -80,8 +86,18 @@ const MIGRATION = `
   CREATE TABLE IF NOT EXISTS hub_members (name text, room text, PRIMARY KEY (name, room));
   ALTER TABLE hub_messages ADD COLUMN IF NOT EXISTS number bigint;
   CREATE INDEX IF NOT EXISTS hub_log_entries ON hub_messages (name, number) WHERE number IS NOT NULL;
-  ${TRANSACT};
+  ${functionOf(TRANSACT.migrated, 'number')};
   INSERT INTO hub_states VALUES ('${reserved.version}', '${SCHEMA_VERSION}') ON CONFLICT DO NOTHING`;
+
+/** Fails unless the tables are there, and the role may read them. */
+const WITHOUT_MIGRATION = `
+  SELECT pg_advisory_xact_lock(${lockKeys.hubSchema});
+  SELECT FROM hub_states, hub_messages, hub_members LIMIT 0;
+  DO $do$ BEGIN
+    IF to_regproc('${TRANSACT.unmigrated}') IS NULL THEN
+      ${functionOf(TRANSACT.unmigrated, "(to_jsonb(hub_messages)->>'number')::bigint")};
+    END IF;
+  END $do$`;
 
 /** The tables of a later schema on the search path are those of another hub. */
 const VERSION = `
@@ -89,21 +105,28 @@ const VERSION = `
   WHERE name = $1 AND tableoid = to_regclass(quote_ident(current_schema) || '.hub_states')`;
 
 /** Brings the schema up to date. If it is, this only reads.
- *  @throws (rejects) Error if the schema is newer, or is older and the role may not change it */
-export async function migrate(query: Query): Promise<void> {
+ *  @returns the function to call; `unmigrated` for a role that may create objects, but doesn't own the tables
+ *  @throws (rejects) Error if the schema is newer, or is older and the role may create nothing */
+export async function migrate(query: Query): Promise<keyof typeof TRANSACT> {
   const [row] = await query(VERSION, [reserved.version]).catch((error: unknown) => {
     if (stateOf(error) === NO_TABLE || stateOf(error) === NO_PRIVILEGE) return [];
     throw error;
   });
   const version = Number(row?.['state'] ?? 0);
   checkVersion(version);
-  if (version === SCHEMA_VERSION) return;
-  await query(MIGRATION).catch((cause: unknown) => {
-    if (stateOf(cause) !== NO_PRIVILEGE) throw cause;
-    throw new Error(
-      `This role can neither find nor create the tables of the hub (schema ${SCHEMA_VERSION}). Open the store once as `
-        + "the database's owner, and grant the role access to hub_states, hub_messages and hub_members.",
-      { cause },
+  if (version === SCHEMA_VERSION) return 'migrated';
+  const refusalOf = (script: string): Promise<unknown> =>
+    query(script).then(
+      () => undefined,
+      (error: unknown) => error,
     );
-  });
+  const cause = await refusalOf(MIGRATION);
+  if (cause === undefined) return 'migrated';
+  if (stateOf(cause) !== NO_PRIVILEGE) throw cause as Error;
+  if ((await refusalOf(WITHOUT_MIGRATION)) === undefined) return 'unmigrated';
+  throw new Error(
+    `This role can neither find nor create the tables of the hub (schema ${SCHEMA_VERSION}). Open the store once as `
+      + "the database's owner, and grant the role access to hub_states, hub_messages and hub_members.",
+    { cause },
+  );
 }

@@ -9,7 +9,7 @@ import { stateOf } from '../postgres/failure.ts';
 import { FencedOut, isWrite } from './database.ts';
 import type { Database, Row } from './database.ts';
 import { Lease } from './postgres-lease.ts';
-import { FENCED_OUT, migrate } from './postgres-schema.ts';
+import { FENCED_OUT, migrate, TRANSACT } from './postgres-schema.ts';
 import type { Query } from './postgres-schema.ts';
 import { sqlStore } from './sql-store.ts';
 
@@ -48,12 +48,13 @@ const queryOf =
     throw new Error(`PostgreSQL has not answered in ${PATIENCE_MS / 1_000} s`);
   };
 
-function databaseOf(query: Query, lease: Lease): Database {
+function databaseOf(query: Query, lease: Lease, schema: keyof typeof TRANSACT): Database {
   let writes = 0;
   return {
+    takesLogEntries: schema === 'migrated',
     async transact(statements, epoch) {
       const values = [epoch ?? null, statements.some(isWrite) ? ++writes : null, JSON.stringify(statements)];
-      const rows = await query('SELECT * FROM hub_transact($1, $2, $3::text::jsonb)', values).catch(
+      const rows = await query(`SELECT * FROM ${TRANSACT[schema]}($1, $2, $3::text::jsonb)`, values).catch(
         (error: unknown) => {
           throw stateOf(error) === FENCED_OUT ? new FencedOut() : error;
         },
@@ -82,14 +83,12 @@ export async function postgresHubStore(database: string | PostgresPool): Promise
   const own = typeof database === 'string' ? [connectionTo(database), connectionTo(database)] : [];
   const [forCalls = database as PostgresPool, forLease = forCalls] = own;
   const disconnect = async (): Promise<void> => void (await Promise.all(own.map((pool) => pool.end())));
-  try {
-    await migrate(queryOf(forCalls));
-  } catch (error) {
+  const schema = await migrate(queryOf(forCalls)).catch(async (error: unknown) => {
     await disconnect();
     throw error;
-  }
+  });
   const lease = new Lease(queryOf(forLease), own.length > 0);
-  return sqlStore(databaseOf(queryOf(forCalls), lease), async (flush) => {
+  return sqlStore(databaseOf(queryOf(forCalls), lease, schema), async (flush) => {
     await flush();
     await lease.release();
     await disconnect();

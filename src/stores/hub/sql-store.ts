@@ -1,15 +1,16 @@
 /** The methods of a hub's store as statements, and the ownership that fences them. Not here: SQL and locks (sqlite.ts,
  *  postgres.ts). @module */
 import { randomUUID } from 'node:crypto';
-import { withHiddenAppend } from '../../../machines/hub/storage/capabilities.ts';
 import type { HubLogCheckpoint, HubOwnership, HubRoomLogs } from '../../../machines/hub/storage/capabilities.ts';
 import type { HubStore } from '../../../machines/hub/storage/contract.ts';
-import { FencedOut } from './database.ts';
+import { builtIn } from '../../../machines/hub/storage/wrappers.ts';
+import { FencedOut, isWrite } from './database.ts';
 import type { Database, Row, Statement } from './database.ts';
 import { Groups } from './groups.ts';
 import { keyOf, reserved, textOf } from './keys.ts';
 
 type Run = (statements: readonly Statement[]) => Promise<Row[][]>;
+type OnLost = (isFinal: boolean) => void;
 
 const logKeyOf = (room: string): string => reserved.logs + keyOf(room);
 
@@ -65,17 +66,22 @@ function methodsOf(run: Run): Required<HubStore> & HubRoomLogs {
   };
 }
 
-/** A store on a database.
+/** A store on a database. It owns the database for all hubs that are given this object.
  *  @param close ends the claim and the connections, once it has called `flush` for the open calls */
 export function sqlStore<Closed>(
   database: Database,
   close: (flush: () => Promise<void>) => Closed,
 ): Required<HubStore> & HubRoomLogs & HubOwnership & { close(): Closed } {
   const groups = new Groups(database);
-  /** The hub that has asked for the store last, and the epoch that it has or asks for. */
-  let onLost: ((isFinal: boolean) => void) | undefined;
+  /** The hubs that have asked for the store, and not let go yet. */
+  const hubs = new Map<OnLost, 'staying' | 'leaving'>();
+  /** The next owner could not tell whose handover it gets, so hubs that have shared the store leave none. */
+  let isShared = false;
+  /** The epoch that the store has or asks for. */
   let epoch = randomUUID();
   let isOwner = false;
+  /** The epoch that another owner has ended. A wrapper may still hold writes of it, which must fail. */
+  let lostEpoch: string | undefined;
 
   function release(): void | Promise<void> {
     [epoch, isOwner] = [randomUUID(), false];
@@ -84,41 +90,52 @@ export function sqlStore<Closed>(
 
   function lose(lost: string | undefined): void {
     if (lost !== epoch) return;
+    if (isOwner) lostEpoch = lost;
     void release();
-    onLost?.(false);
+    for (const onLost of [...hubs.keys()]) onLost(false);
   }
 
-  function run(statements: readonly Statement[], fence = isOwner ? epoch : undefined): Promise<Row[][]> {
+  const fenceOf = (statements: readonly Statement[]): string | undefined =>
+    isOwner ? epoch : statements.some(isWrite) ? lostEpoch : undefined;
+
+  function run(statements: readonly Statement[], fence = fenceOf(statements)): Promise<Row[][]> {
     return groups.run(statements, fence).catch((error: unknown) => {
       if (error instanceof FencedOut) lose(fence);
       throw error;
     });
   }
 
-  return withHiddenAppend({
+  return builtIn({
     ...methodsOf(run),
-    async acquireOwnership(listener: NonNullable<typeof onLost>) {
-      if (listener !== onLost) onLost?.(true);
-      onLost = listener;
+    // A hub gives such a store a copy for each member, whatever its option `roomLogs`.
+    ...(!database.takesLogEntries && { appendToLog: undefined as never }),
+    async acquireOwnership(onLost: OnLost) {
+      hubs.set(onLost, 'staying');
+      isShared ||= [...hubs.values()].filter((state) => state === 'staying').length > 1;
       const wanted = epoch;
       const holder = await database.claim(wanted, () => lose(wanted));
       if (holder !== undefined) return { isOwner: false, holder };
-      if (listener !== onLost) return { isOwner: false, holder: 'a later hub of this process' };
       const taking = (['state', 'deleteState'] as const).map((kind): Statement => [kind, reserved.handover]);
       const [handovers] = await run(taking, wanted);
       if (wanted !== epoch) throw new FencedOut();
-      if (listener !== onLost) return { isOwner: false, holder: 'a later hub of this process' };
-      isOwner = true;
+      [isOwner, lostEpoch] = [true, undefined];
       return { isOwner, handover: handovers?.[0]?.value as string | undefined };
     },
-    async releaseOwnership(handover?: string) {
+    async releaseOwnership(handover?: string, onLost?: OnLost) {
       const mine = epoch;
-      if (handover !== undefined) await run([['save', reserved.handover, handover]], mine);
+      // A caller that doesn't name itself may be any of the hubs, so all lose the store, and the others ask again.
+      const leavers = [...hubs.keys()].filter((each) => each === (onLost ?? each));
+      for (const each of leavers) hubs.set(each, 'leaving');
+      if (handover !== undefined && !isShared) await run([['save', reserved.handover, handover]], mine);
+      for (const each of leavers) hubs.delete(each);
+      if (leavers.length > 1) for (const each of leavers) each(false);
+      if (hubs.size > 0) return;
+      [isShared, lostEpoch] = [false, undefined];
       if (mine === epoch) await release();
     },
     close() {
-      onLost?.(true);
-      onLost = undefined;
+      for (const onLost of [...hubs.keys()]) onLost(true);
+      hubs.clear();
       return close(() => groups.flush());
     },
   });

@@ -111,6 +111,7 @@ function databaseOf(connection: DatabaseSync, lockFile: string | undefined): Dat
     JSON.parse(String(prepared.state.get(reserved.owner)?.['value'] ?? '{}')) as object;
   let lock: Lock | undefined;
   return {
+    takesLogEntries: true,
     transact(statements, epoch) {
       try {
         connection.exec(statements.some(isWrite) ? 'BEGIN IMMEDIATE' : 'BEGIN');

@@ -36,7 +36,13 @@ const roomOf =
     const folder = mkdtempSync(join(tmpdir(), 'waystate-bench-'));
     process.on('exit', () => rmSync(folder, { recursive: true }));
     const store = code.sqliteHubStore(join(folder, 'hub.db'));
-    const hub = code.createHub({ store, persistent: () => true, contacts: () => [], showsMembers: () => isShown });
+    const hub = code.createHub({
+      store,
+      roomLogs: true,
+      persistent: () => true,
+      contacts: () => [],
+      showsMembers: () => isShown,
+    });
     await Promise.all(Array.from({ length: Number(process.argv[3]) }, (_, number) => hub.join(`u${number}`, 'all')));
     return attach(http, hub);
   };

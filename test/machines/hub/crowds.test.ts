@@ -11,7 +11,7 @@ const names = Array.from({ length: 120 }, (_, number) => `user ${number}`);
 
 test('a message and its acknowledgements take one call of the store each, and leave nothing behind', async () => {
   const [memory, calls] = [createMemoryHubStore(), [] as string[]];
-  const net = new Network({ store: intercepted(memory, (name, call) => calls.push(name) && call()) });
+  const net = new Network({ roomLogs: true, store: intercepted(memory, (name, call) => calls.push(name) && call()) });
   const tabs = await net.connect(...names);
   await Promise.all(names.map((name) => net.hub.join(name, 'all')));
   await net.settle();
@@ -90,7 +90,8 @@ test('over any history, logs give each member what a copy for each would, and en
   const property = fc.asyncProperty(cases, async ([acts, isTight, hasCrashes]) => {
     async function play(roomLogs: boolean): Promise<string[]> {
       const store = hasCrashes ? createMemoryHubStore() : undefined;
-      const net = new Network({ store, roomLogs, persistent: () => true, queueLimit: isTight ? 6 : 1_000 });
+      const options = { store, roomLogs, persistent: () => true, queueLimit: isTight ? 6 : 1_000 };
+      const net = new Network(options);
       const lines: string[] = [];
       const last = users.map((user) => ['read', user, ''] as const);
       for (const [index, [kind, user, room]] of [...acts, ...last].entries()) {
@@ -99,6 +100,11 @@ test('over any history, logs give each member what a copy for each would, and en
         // With logs, direct messages take no space from those of rooms.
         if (kind === 'tell' && !isTight) lines.push(await codeOf(net.hub.send({ user }, `#${index}`)));
         if (kind === 'remove') await net.hub.removeUser(user);
+        if (kind === 'restart' && hasCrashes) {
+          // On the same object, the next hub would take the crashed one for alive, and use no logs.
+          await net.hub.settled();
+          options.store = createMemoryHubStore(options.store!.contents());
+        }
         if (kind === 'restart') await net.restart(hasCrashes ? 'crash' : 'deploy');
         if (kind !== 'read') continue;
         const tab = net.open(user);
@@ -107,7 +113,7 @@ test('over any history, logs give each member what a copy for each would, and en
         lines.push(...tab.heard());
         read += tab.messages.length;
       }
-      expect(JSON.stringify([store?.contents(), await net.hub.stop()])).not.toMatch(/#|logs/);
+      expect(JSON.stringify([options.store?.contents(), await net.hub.stop()])).not.toMatch(/#|logs/);
       return lines;
     }
     expect(await play(true)).toEqual(await play(false));
@@ -117,7 +123,7 @@ test('over any history, logs give each member what a copy for each would, and en
 });
 
 test('a member without space hears of her gap, although the hub has crashed right after the append', async () => {
-  const options = { store: createMemoryHubStore(), persistent: () => true, queueLimit: 2 };
+  const options = { store: createMemoryHubStore(), persistent: () => true, roomLogs: true, queueLimit: 2 };
   let isDead = false;
   const store = intercepted(options.store, (name, call) =>
     isDead && name !== 'appendToLog' ? new Promise(() => {}) : call(),
@@ -133,7 +139,7 @@ test('a member without space hears of her gap, although the hub has crashed righ
   expect(juliet.messages).toEqual(['second']);
 
   net.wires.clear();
-  net.hub = new Network(options).hub;
+  net.hub = new Network({ ...options, store: createMemoryHubStore(options.store.contents()) }).hub;
   juliet.client.reconnect();
   await net.settle();
   const tabs = [juliet, net.open('romeo'), net.open('nurse')];

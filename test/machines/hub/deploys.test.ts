@@ -99,11 +99,11 @@ test('a snapshot that a later hub has gone on from brings nobody back', async ()
   expect((await launch({ restore })).hub.membersOf('staff')).toEqual(['juliet']);
 });
 
-test('a store that is given to a second hub stops the first, and a stop at once finishes what was asked', async () => {
+test("a store that is given to a second hub stays the first one's too, and a stop at once finishes what was asked", async () => {
   const { net, old } = await fleet();
   const hub = createHub({ store: old.store, clock: net.clock });
   const sent = codeOf(hub.send({ user: 'nurse' }, 'kept'));
-  const { unsaved } = await hub.stop();
-  expect([old.hub.role(), await sent, unsaved]).toEqual(['stopped', 'done', undefined]);
+  const { unsaved } = await hub.stop({ timeout: 0 });
+  expect([old.hub.role(), await sent, unsaved]).toEqual(['active', 'done', undefined]);
   expect((await old.store.load('nurse')).messages).toHaveLength(1);
 });

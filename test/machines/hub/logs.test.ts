@@ -15,7 +15,7 @@ async function read(net: Network, user: string): Promise<string[]> {
 test.each([true, false])('checkpoints do not grow with guests who have left; a host reads: %s', async (hasHost) => {
   const store = sqliteHubStore(':memory:');
   const spies = [vi.spyOn(store, 'checkpointLog'), vi.spyOn(store, 'appendToLog')];
-  const net = new Network({ store, persistent });
+  const net = new Network({ store, persistent, roomLogs: true });
   await net.connect('host');
   if (hasHost) await net.hub.join('host', 'inn');
   for (let guest = 0; guest < 300; guest++) {
@@ -40,7 +40,7 @@ test('2,000 members who leave at once cost one write each, however much they hav
     if (name === 'add' || name === 'checkpointLog') writes++;
     return call();
   });
-  const net = new Network({ store, persistent, showsMembers: () => false });
+  const net = new Network({ store, persistent, roomLogs: true, showsMembers: () => false });
   const names = Array.from({ length: 2_000 }, (_, number) => `user ${number}`);
   await Promise.all([...names, 'host'].map((name) => net.hub.join(name, 'all')));
   for (const text of 'abc') await net.hub.send({ room: 'all' }, text);
@@ -64,7 +64,7 @@ test.each(['none', 'before', 'after'])(
         if (fails) throw new Error('away');
         return result;
       });
-      const net = new Network({ store, persistent });
+      const net = new Network({ store, persistent, roomLogs: true });
       await net.connect('host');
       await net.hub.join('host', 'inn');
       for (const texts of ['ab', 'cd']) {
@@ -82,7 +82,7 @@ test.each(['none', 'before', 'after'])(
       expect(JSON.stringify(memory.contents())).not.toContain('logs');
       for (const [contents, expected] of crashes) {
         const left = createMemoryHubStore(JSON.parse(contents));
-        const next = new Network({ store: left, persistent });
+        const next = new Network({ store: left, persistent, roomLogs: true });
         expect((await read(next, 'guest')).join('')).toMatch(new RegExp(`^(?=${expected})a?b?c?d?$`));
         await read(next, 'host');
         expect(JSON.stringify(left.contents())).not.toContain('logs');
@@ -92,7 +92,7 @@ test.each(['none', 'before', 'after'])(
 );
 
 test('a send that is repeated while all are full is a gap only for those who lack it', async () => {
-  const options = { store: createMemoryHubStore(), persistent, queueLimit: 2 };
+  const options = { store: createMemoryHubStore(), persistent, roomLogs: true, queueLimit: 2 };
   let isDead = false;
   const store = intercepted(options.store, (name, call) =>
     isDead && name !== 'appendToLog' ? new Promise(() => {}) : call(),
@@ -110,7 +110,7 @@ test('a send that is repeated while all are full is a gap only for those who lac
 
   // The sender is full too: she acknowledges nothing for longer than a burst may last.
   net.wires.clear();
-  const next = new Network({ ...options, allow: () => allowed });
+  const next = new Network({ ...options, store: createMemoryHubStore(options.store.contents()), allow: () => allowed });
   let allow!: (isAllowed: boolean) => void;
   const allowed = new Promise<boolean>((resolve) => (allow = resolve));
   net.hub = next.hub;

@@ -19,7 +19,13 @@ withPostgres('the store of a hub', (cluster) => {
     return store;
   }
   async function launch(store: HubStore) {
-    const hub = createHub<string>({ store, persistent: () => true, storeTimeout: Infinity, onError() {} });
+    const hub = createHub<string>({
+      store,
+      persistent: () => true,
+      roomLogs: true,
+      storeTimeout: Infinity,
+      onError() {},
+    });
     await hub.settled();
     return hub;
   }
@@ -59,6 +65,25 @@ withPostgres('the store of a hub', (cluster) => {
     await drop();
     const old = await previous.postgresHubStore(cluster.url());
     await checkUpgrade(old, () => old.close().then(() => opened()));
+  });
+
+  test('a role that ran a hub of 741f7705 on the tables of another goes on, also when those are migrated', async () => {
+    const url = await cluster.database('older');
+    const asGuest = url.replace('user=waystate', 'user=guest');
+    await (await previous.postgresHubStore(url)).close();
+    const grants = 'GRANT CREATE ON SCHEMA public TO guest; GRANT ALL ON ALL TABLES IN SCHEMA public TO guest';
+    await cluster.sql(`CREATE ROLE guest LOGIN; ${grants}`, 'older');
+    const old = await previous.postgresHubStore(asGuest);
+    await checkUpgrade(old, () => old.close().then(() => opened(asGuest)));
+    const stores = [await opened(asGuest), await opened(url)];
+    for (const [index, store] of stores.entries()) {
+      const hub = createHub({ store, persistent: () => true, roomLogs: true });
+      await hub.join('paris', 'inn');
+      await hub.send({ room: 'inn' }, `from ${index}`);
+      await hub.stop();
+    }
+    expect((await stores[0]!.load('paris')).messages).toHaveLength(1);
+    expect(await mailOf(stores[0]!, 'paris')).toEqual(['from 0', 'from 1']);
   });
 
   test('first starts at once all succeed, and one hub is active', async () => {
