@@ -10,6 +10,7 @@ import { historiesOf, historyShape } from './history.ts';
 import type { History } from './history.ts';
 import { Host } from './host.ts';
 import { play } from './play.ts';
+import { RoomTrial } from './room-trial.ts';
 import { Stage } from './stage.ts';
 import { statements } from './theorems.ts';
 import type { ChatTheoremName } from './theorems.ts';
@@ -29,7 +30,8 @@ export interface ChatCheckOptions {
   /** How many messages the program sends to the room at once. Up to half as many wait for a user who is away.
    *  Default: 1,200. */
   readonly burst?: number;
-  /** Whether users also visit the room `garden`. Default: if a message there arrives in a first trial. */
+  /** Whether users also visit the room `garden`. By default they do if a first trial finds it to be a room of its own;
+   *  otherwise the report says why not. Set it to true if your server has several rooms. */
   readonly secondRoom?: boolean;
 }
 
@@ -44,7 +46,6 @@ export interface ChatVerdict {
 }
 
 const names = Object.keys(statements) as ChatTheoremName[];
-const trialVisit: History = [{ user: 'juliet', tab: 0, deed: { do: 'visit', guest: 'romeo' }, isOverlapped: false }];
 
 /** Checks a server of any protocol, with its clients, for both guarantees, loss, duplicates, order, stale presence,
  *  access and true answers. Three users send, change status, join a room, lose the network, resume, reload and
@@ -76,16 +77,18 @@ export async function checkChat(
     if (!Number.isSafeInteger(value) || value < 1) throw new RangeError(`${name} must be a whole number, at least 1`);
   }
   if (!Number.isSafeInteger(seed)) throw new RangeError('seed must be a whole number');
-  const run = async (history: History): Promise<World> => {
+  const run = async (history: History, trial?: RoomTrial): Promise<World> => {
     const clock = createClock();
     const host = new Host(clock);
-    return play(new Stage(await makeServer(host.view), clock, host, timeoutMs), history, burst);
+    return play(new Stage(await makeServer(host.view), clock, host, timeoutMs), history, burst, trial);
   };
 
   const premises = Object.fromEntries(names.map((name) => [name, 0])) as Record<ChatTheoremName, number>;
   const found = new Map<ChatTheoremName, ChatFailure>();
-  const isServed = ({ faults }: World): boolean => !faults.has('no loss') && !faults.has('no errors');
-  const hasSecondRoom = secondRoom ?? isServed(await run(trialVisit));
+  const trial = new RoomTrial();
+  if (secondRoom === undefined) await run([], trial);
+  const obstacle = secondRoom === false ? 'secondRoom is false' : trial.obstacle;
+  const hasSecondRoom = obstacle === undefined;
   for (const drawn of historiesOf(seed, runs, acts)) {
     const history = drawn.filter(({ deed }) => hasSecondRoom || deed.do !== 'visit');
     const world = await run(history);
@@ -106,7 +109,7 @@ export async function checkChat(
   const lines = names.map(
     (name) => `${found.has(name) ? 'FAILS   ' : premises[name] > 0 ? 'holds   ' : 'not seen'}  ${name}`,
   );
-  if (!hasSecondRoom) lines.push('not seen  a second room');
+  if (!hasSecondRoom) lines.push(`not seen  a second room, and so whether rooms are kept apart: ${obstacle}`);
   const stories = failures.map(({ theorem, fault, story }) => `${theorem}: ${fault}\n${story}`);
   return { failures, premises, report: [lines.join('\n'), ...stories].join('\n\n') };
 }

@@ -1,9 +1,12 @@
 /** `checkChat` finds nothing in a right server, and each of its theorems refutes a wrong one. @module */
 import { describe, expect, test } from 'vitest';
+import * as example from '../../../docs/examples/check-hub-adapter.ts';
+import { createHubClient } from '../../../machines/hub/client.ts';
+import { createHub, createMemoryHubStore } from '../../../machines/index.ts';
 import { createClock } from '../../../properties/chat/clock.ts';
 import { statements } from '../../../properties/chat/theorems.ts';
 import { checkChat } from '../../../properties/index.ts';
-import type { ChatClock, ChatTheoremName, TestedChat } from '../../../properties/index.ts';
+import type { ChatClient, ChatClock, ChatHost, ChatTheoremName, TestedChat } from '../../../properties/index.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
 import { referenceChat } from './reference-chat.ts';
 import type { Mistake } from './reference-chat.ts';
@@ -38,6 +41,49 @@ describe('checkChat: a right server with a resumption window of 30 s', () => {
       'not seen  answers are true',
       'not seen  no reading after removal',
     ]);
+  });
+});
+
+describe('checkChat: an adapter with one room', () => {
+  const adapter = (host: ChatHost) => example.adapter(host, { createHub, createHubClient, createMemoryHubStore });
+  type Change = (client: Required<ChatClient>) => object;
+  const withClients = (change: Change) => (clock: ChatHost) => {
+    const server = adapter(clock);
+    const connect: TestedChat['connect'] = async (...given) => {
+      const client = (await server.connect(...given)) as Required<ChatClient>;
+      return { ...client, ...change(client) };
+    };
+    return { ...server, connect };
+  };
+  const ignoringNames: Change = ({ join, leave, sendToRoom }) => ({
+    join: () => join('lobby'),
+    leave: () => leave('lobby'),
+    sendToRoom: (_room: string, text: string) => sendToRoom('lobby', text),
+  });
+  const refusing: Change = ({ join }) => ({
+    join(room: string) {
+      if (room !== 'lobby') throw new Error('no such room');
+      return join(room);
+    },
+  });
+
+  test.each<[string, Change]>([
+    ['the lobby and the garden are one room', ignoringNames],
+    ['a message to the garden does not arrive', refusing],
+    ['leave always leaves the lobby', ({ leave }) => ({ leave: () => leave('lobby') })],
+    ['the clients have no leave', () => ({ leave: undefined })],
+  ])('needs no option, and the report says that %s', async (reason, change) => {
+    const { failures, report } = await checkChat(withClients(change), { runs: 15, burst: 20 });
+    expect(failures, report).toEqual([]);
+    expect(report).toContain(`not seen  a second room, and so whether rooms are kept apart: ${reason}`);
+  });
+
+  test('is refuted with secondRoom: true, and says nothing of a server that has two', async () => {
+    const options = { runs: 15, burst: 20 };
+    const { report } = await checkChat(withClients(ignoringNames), { ...options, secondRoom: true });
+    expect(report).toContain('FAILS     only addressees');
+    expect((await checkChat(adapter, options)).report).not.toContain('a second room');
+    expect((await checkChat(adapter, { runs: 1, secondRoom: false })).report).toContain('secondRoom is false');
   });
 });
 
