@@ -3,31 +3,17 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
-import { ConfigError } from '../config/config-error.ts';
 import type { SharedHttp } from '../server/data/files.ts';
 import { declineUpgrade } from '../runtime/listeners/declined-upgrade.ts';
-import { defaultPath } from '../runtime/listeners/http-door.ts';
 import type { RunningServer } from '../runtime/server.ts';
 
 type Upgrade = [request: IncomingMessage, socket: Duplex, head: Buffer];
 
-/** The domain that each HTTP server is reserved for. */
-const reserved = new WeakMap<Server, string>();
+/** The listeners for upgrades that are not the program's. */
+const ownListeners = new WeakSet<object>();
 
-/** Reserves the paths of XMPP on an HTTP server. All servers have the same, so a second would displace the first.
- *  @returns the function that releases them
- *  @throws ConfigError `config-conflict` */
-export function reserve(http: Server, domain: string): () => void {
-  const holder = reserved.get(http);
-  if (holder !== undefined) {
-    const problem = `already serves ${defaultPath} for ${holder}`;
-    const hint = "Await that server's stop() first, or give this one another HTTP server.";
-    const place = { prefix: '', subject: 'http', page: 'docs/guides/embed-server.md' };
-    throw new ConfigError({ code: 'config-conflict', key: 'http', problem, hint }, place);
-  }
-  reserved.set(http, domain);
-  return () => void reserved.delete(http);
-}
+/** Whether an XMPP server is attached. All have the same paths, so the one that was attached last gets the clients. */
+export const isTaken = (http: Server): boolean => http.listeners('upgrade').some((each) => ownListeners.has(each));
 
 /** What the links to files are made from. The server may begin to listen later. */
 export function describeHttp(http: Server): SharedHttp {
@@ -56,12 +42,14 @@ export function attach(http: Server, server: Pick<RunningServer, 'answer' | 'upg
     (isAttached && takes(event, args)) || emit(event, ...args);
   // Node reports upgrades only while somebody listens. Where the program doesn't, they stay ordinary requests for it.
   const onUpgrade = (...upgrade: Upgrade): void => {
-    if (http.listenerCount('upgrade') > 1) return;
+    const listeners = http.listeners('upgrade');
+    if (listeners[0] !== onUpgrade || !listeners.every((each) => ownListeners.has(each))) return;
     declineUpgrade(...upgrade, (request, response, proceed) => {
       proceed?.();
       return http.emit('request', request, response);
     });
   };
+  ownListeners.add(onUpgrade);
   Object.assign(http.on('upgrade', onUpgrade), { emit: wrapped });
   return () => {
     isAttached = false;

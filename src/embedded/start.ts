@@ -28,7 +28,7 @@ import { filterExtension, sendMessage } from './messages.ts';
 import { configOf, splitOptions, type EmbeddedServerOptions, type OwnOptions } from './options.ts';
 import { serverRooms } from './rooms.ts';
 import type { EmbeddedServer } from './server.ts';
-import { attach, describeHttp, reserve } from './shared-http.ts';
+import { attach, describeHttp, isTaken } from './shared-http.ts';
 
 /** A started server, and what it was started with. */
 interface Started {
@@ -39,7 +39,6 @@ interface Started {
   readonly setLevel: LeveledLog['setLevel'] | undefined;
   readonly running: RunningServer;
   readonly parts: OperatedServer;
-  readonly releaseHttp: (() => void) | undefined;
 }
 
 /** One for all servers of the process, so that their lines don't mix. */
@@ -54,13 +53,11 @@ export async function start(options: EmbeddedServerOptions): Promise<EmbeddedSer
   for (const sentence of warnings) log.warn({}, sentence);
   const { promise: parts, resolve: onStarted } = Promise.withResolvers<OperatedServer>();
   const program = { ...programOf(own), onStarted };
-  const releaseHttp = own.http && reserve(own.http, config.domain);
   const running = await startHere(config, { log, program, loadTraces: loadCounterexamples }).catch((cause: unknown) => {
-    releaseHttp?.();
     throw new Error(explainError(cause, config), { cause });
   });
   log.info({ domain: config.domain, ...running.addresses }, 'serving');
-  return serverOf({ own, settings, config, log, setLevel, running, releaseHttp, parts: await parts });
+  return serverOf({ own, settings, config, log, setLevel, running, parts: await parts });
 }
 
 function defaultLog({ logLevel: level }: Config): Pick<Started, 'log' | 'setLevel'> {
@@ -83,14 +80,12 @@ function serverOf(started: Started): EmbeddedServer {
   const { own, config, log, running, parts } = started;
   const { domain } = config;
   const { calls } = parts;
+  if (own.http && isTaken(own.http))
+    log.warn({ domain }, 'http serves another XMPP server already; new clients now come to this one');
   const detach = own.http && attach(own.http, parts.runtime);
   const observe: EmbeddedServer['observe'] = (observer) => parts.engine.driven.core.observe?.(observer) ?? (() => {});
   let stopping: Promise<void> | undefined;
-  const stop = (): Promise<void> => {
-    // A program may start the next server without waiting for this one's clients to leave.
-    if (stopping === undefined) started.releaseHttp?.();
-    return (stopping ??= calls.during(() => running.stop()).finally(detach));
-  };
+  const stop = (): Promise<void> => (stopping ??= calls.during(() => running.stop()).finally(detach));
   return {
     domain,
     addresses: running.addresses,

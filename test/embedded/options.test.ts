@@ -178,20 +178,19 @@ describe('the HTTP server of a program', () => {
     expect(await (await fetch(`http://${address}/`)).text()).toBe('ours');
   });
 
-  test('a second server is refused, also while the first starts, until that has stopped or failed', async () => {
-    const http = createHttpServer();
-    await expect(embedded({ http, groups: join(temporaryFolder(), 'missing.json') })).rejects.toThrow('missing.json');
-    const second = () => embedded({ http, domain: 'second.localhost' });
-    const message = expect.stringContaining('http already serves /xmpp-websocket for localhost');
-    const refusal = { code: 'config-conflict', key: 'http', message };
-    const outcomes = await Promise.allSettled([embedded({ http }), embedded({ http })]);
-    expect(outcomes.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: refusal }]);
-    await expect(second()).rejects.toMatchObject(refusal);
-    const hostMeta = `http://${await listen(http)}/.well-known/host-meta`;
-    expect(await (await fetch(hostMeta)).text()).toContain('ws://localhost');
-    await outcomes.find((outcome) => outcome.status === 'fulfilled')?.value.server.stop();
-    await second();
-    expect(await (await fetch(hostMeta)).text()).toContain('ws://second.localhost');
+  test('a second server gets the new clients, with a warning, until it stops', async () => {
+    const http = createHttpServer((_request, response) => response.writeHead(404).end());
+    const first = await embedded({ http });
+    const second = await embedded({ http, domain: 'second.localhost' });
+    const warning = expect.stringContaining('serves another XMPP server');
+    expect(first.logged('warn')).not.toContainEqual(warning);
+    expect(second.logged('warn')).toContainEqual(warning);
+    const address = await listen(http);
+    const hostMeta = async () => (await fetch(`http://${address}/.well-known/host-meta`)).text();
+    expect(await hostMeta()).toContain('ws://second.localhost');
+    await expect(once(new WebSocket(`ws://${address}/other`), 'open')).rejects.toThrow('404');
+    await second.server.stop();
+    expect(await hostMeta()).toContain('ws://localhost');
   });
 
   test('a new server takes over from one that is still stopping', async () => {
@@ -201,8 +200,6 @@ describe('the HTTP server of a program', () => {
     await Promise.all([server.stop(), embedded({ http, domain: 'second.localhost' })]);
     const hostMeta = await fetch(`http://${await listen(http)}/.well-known/host-meta`);
     expect(await hostMeta.text()).toContain('ws://second.localhost');
-    await server.stop();
-    await expect(embedded({ http })).rejects.toThrow('for second.localhost');
   });
 
   test('keeps its own WebSockets, also when they are added later', async () => {
