@@ -162,6 +162,16 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
     },
   );
 
+  test('an escape in Latin-1 means its letter too, and a negation of it never admits the entry', async () => {
+    const whole = 'j\\fcrgen\\28it\\29\\2a,=+\\5cx';
+    const verdictOf = async (filter: string) => {
+      const directory = await directoryOf(configWith(settingsWith({ filter })).ldap!);
+      return directory.check(...people[3], AbortSignal.timeout(30_000));
+    };
+    const filters = ['(uid=j\\fcrgen*)', `(uid=${whole})`, '(!(uid=j\\fcrgen*))', `(!(uid=${whole}))`];
+    expect(await Promise.all(filters.map(verdictOf))).toEqual(['accepted', 'accepted', 'refused', 'refused']);
+  });
+
   test.each(['(2.5.4.11=Vertrieb)', '(ou;lang-de=Vert*)', '2.5.4.11;lang-de=*', '(2.5.4.11:2.5.13.5:=Vertrieb)'])(
     'the filter %s, with an OID or an option, selects its entry (RFC 4512 §2.5)',
     async (filter) => {

@@ -20,7 +20,7 @@ const masked = (attribute: string): string =>
 const unmasked = (attribute: string): string =>
   attribute.replace(/_(2e|3b|5f)/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
 
-/** @throws Error when the filter is malformed, or has bytes that are not UTF-8 anywhere but in an equality */
+/** @throws Error when the filter is malformed */
 export function parseFilter(text: string): Filter {
   // ldapts takes each escape for a Latin-1 character. Once all else is escaped too, each character is one byte.
   const escaped = text.replace(/\P{ASCII}+/gu, (run) => Buffer.from(run).toString('hex').replace(/../g, '\\$&'));
@@ -30,26 +30,35 @@ export function parseFilter(text: string): Filter {
   } catch (error) {
     throw new Error(unmasked((error as Error).message), { cause: error });
   }
-  decode(filter);
-  return filter;
+  return decoded(filter);
 }
 
-function decode(filter: Filter): void {
+function decoded(filter: Filter): Filter {
   if (filter instanceof ExtensibleFilter) filter.matchType = unmasked(filter.matchType);
   else if ('attribute' in filter) filter.attribute = unmasked(String(filter.attribute));
-  if (filter instanceof AndFilter || filter instanceof OrFilter) filter.filters.forEach(decode);
-  else if (filter instanceof NotFilter) decode(filter.filter);
-  else if (filter instanceof EqualityFilter) filter.value = Buffer.from(String(filter.value), 'latin1');
+  if (filter instanceof EqualityFilter) return equalityOf(filter.attribute, String(filter.value));
+  if (filter instanceof AndFilter || filter instanceof OrFilter) filter.filters = filter.filters.map(decoded);
+  else if (filter instanceof NotFilter) filter.filter = decoded(filter.filter);
   else if (filter instanceof SubstringFilter) {
     filter.initial = textOf(filter.initial);
     filter.any = filter.any.map(textOf);
     filter.final = textOf(filter.final);
   } else if ('value' in filter) filter.value = textOf(String(filter.value));
+  return filter;
 }
 
-/** ldapts can send other bytes than UTF-8 only in an equality. */
-function textOf(latin1: string): string {
+/** Bytes that are not UTF-8 are a binary value, or text in Latin-1. Only the directory knows which the attribute has,
+ *  so it is asked for both. ldapts can send such bytes only in an equality. */
+function equalityOf(attribute: string, latin1: string): Filter {
   const bytes = Buffer.from(latin1, 'latin1');
-  if (isUtf8(bytes)) return bytes.toString();
-  throw new Error('escaped bytes that are not UTF-8 can only be compared with =, and without *');
+  const exact = new EqualityFilter({ attribute, value: bytes });
+  if (isUtf8(bytes) || /\p{Control}/u.test(textOf(latin1))) return exact;
+  return new OrFilter({ filters: [exact, new EqualityFilter({ attribute, value: textOf(latin1) })] });
 }
+
+/** Reads bytes as UTF-8, and those that are none as Latin-1, in which filters of 0.3.0 have their escapes. */
+const textOf = (latin1: string): string =>
+  latin1.replace(/[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g, (sequence) => {
+    const bytes = Buffer.from(sequence, 'latin1');
+    return isUtf8(bytes) ? bytes.toString() : sequence;
+  });
