@@ -498,8 +498,8 @@ export interface ServerAdmin {
       /** The value of "after" for the next page. The last page has none. */
       readonly next?: string | undefined;
     }>;
-    /** Creates a persistent room. It has no owner until you set one. A room for members only allows
-     *  encryption, unless you set "whois". */
+    /** Creates a persistent room. It has no owner until you set one. Only its moderators see the addresses
+     *  of occupants, unless you set "whois". */
     readonly create: (input: {
       /** The room, as lobby or lobby\@rooms.example.org. */
       readonly room: string;
@@ -661,7 +661,7 @@ export interface ServerAdmin {
       readonly account: string;
       /** "none" removes a member, and "outcast" bans the user. */
       readonly affiliation: 'owner' | 'admin' | 'member' | 'none' | 'outcast';
-      /** Whether a user whose account is created later may become an owner or an admin. */
+      /** Has no effect: a user without an account is always taken, with a warning. */
       readonly allowMissing?: boolean | undefined;
     }) => Promise<{
       /** The address of the room. */

@@ -40,12 +40,10 @@ export function serverRooms(server: OperatedServer): ServerRooms {
   const rooms = new Rooms(server, { by: 'program' });
   return {
     list: () => rooms.list(),
-    // Programs rely on the default that `RoomSettings` states: another would show their users' addresses.
-    create: async (room, settings = {}) => rooms.create(room, { ...settings, whois: settings.whois ?? 'moderators' }),
+    create: async (room, settings = {}) => rooms.create(room, settings),
     configure: (room, settings) => rooms.configure(room, settings),
     async setMembers(room, members) {
-      // With a program's own authenticator, the first login creates an account.
-      const changed = await rooms.setMembers(room, changesOf(members, server.config().domain), true);
+      const changed = await rooms.setMembers(room, changesOf(members, server.config().domain));
       const [doubt, ...others] = changed.flatMap(({ warning }) => warning ?? []);
       if (doubt !== undefined)
         server.log.warn({ room, doubt, others: others.length }, 'a member of a room may be misspelt');

@@ -11,6 +11,8 @@ import { pages, root } from './pages.ts';
 /** Programs of others, and what the pages want of them. */
 const others: Readonly<Record<string, string>> = {
   docker: 'not run; test/docs/dockerfile.long.test.ts carries out what the Dockerfile says of a running container',
+  jq: 'reads what a command has printed with --json',
+  xargs: 'runs a command for each line of a file',
   cat: 'writes a file from the lines below it',
   dot: 'draws what `waystate export --format dot` wrote',
   export: 'sets a variable of the shell',

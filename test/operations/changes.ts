@@ -28,7 +28,6 @@ const [account, nobody, room] = ['NAME@localhost', 'no-NAME@localhost', 'NAME@ro
 const [password, domain] = ['a new password', 'NAME.test'];
 const shutOut = { password: 'none', token: 'void', link: 'void' };
 const group = 'NAME';
-const library = 'server.accounts and rooms';
 
 export const rows: readonly Row[] = [
   {
@@ -113,7 +112,8 @@ export const rows: readonly Row[] = [
   },
   {
     change: ['rooms.setMember', { room, account: nobody, affiliation: 'owner' }],
-    except: { [library]: { record: `set-room-member ${room} ${nobody} affiliation=owner` } },
+    record: `set-room-member ${room} ${nobody} affiliation=owner`,
+    shows: ['rooms.members', { room }, 'has', nobody],
   },
   {
     change: ['rooms.destroy', { room }],

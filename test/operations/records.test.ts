@@ -33,7 +33,7 @@ test('audit records say what has changed, and outlast a restart and a change of 
     'prince@localhost/here change-affiliations hall@rooms.localhost verona.test=outcast',
     'prince@localhost/here configure-room hall@rooms.localhost '
       + 'isPasswordProtected=true isPublic=false passwordChanged=true',
-    'program create-room hall@rooms.localhost whois=moderators',
+    'program create-room hall@rooms.localhost',
     'program add-user prince@localhost',
   ]);
 });

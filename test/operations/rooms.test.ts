@@ -52,34 +52,38 @@ test('a room is created, given members, configured and destroyed', async () => {
   ).toBe('add-user create-room create-room configure-room set-room-member set-room-member destroy-room');
 });
 
-test('a name that may mean somebody else is refused, or gets a warning', async () => {
+test('a name that may mean somebody else gets a warning', async () => {
   const { admin } = await administered();
   await admin.accounts.add({ account: 'j.doe' });
   await admin.rooms.create({ room: 'hall' });
   const steps = [
-    [{ account: 'ana', affiliation: 'admin' }, /^There is no account ana@localhost. Check/],
+    [{ account: 'ana', affiliation: 'admin' }, /^ana@localhost: There is no account/],
     [{ account: 'ana', affiliation: 'member' }, /^ana@localhost: There is no account/],
     [{ account: 'ana', affiliation: 'owner', allowMissing: true }, /^ana@localhost: There is no account/],
     [{ account: 'anna', affiliation: 'none' }, /^anna@localhost: .* none of the room's lists/],
-    [{ account: 'spam.test', affiliation: 'outcast' }, /Write @spam.test for the domain/],
+    [{ account: 'spam.test', affiliation: 'outcast' }, /^spam.test@localhost: .* write @spam.test.$/],
     [{ account: 'j.doe', affiliation: 'member' }, /^j.doe@localhost: $/],
     [{ account: '@j.doe', affiliation: 'outcast' }, /^j.doe: $/],
-    [{ account: 'j.doe', affiliation: 'none' }, /^j.doe is a domain and an account/],
+    [{ account: 'j.doe', affiliation: 'admin' }, /^j.doe@localhost: If you meant the domain, write @j.doe.$/],
   ] as const;
   for (const [input, expected] of steps) {
-    const answer = admin.rooms.setMember({ room: 'hall', ...input });
-    expect(
-      await answer.then(
-        ({ account, warning = '' }) => `${account}: ${warning}`,
-        ({ message }: Error) => message,
-      ),
-    ).toMatch(expected);
+    const { account, warning = '' } = await admin.rooms.setMember({ room: 'hall', ...input });
+    expect(`${account}: ${warning}`).toMatch(expected);
   }
   expect((await admin.rooms.members({ room: 'hall' })).items).toEqual([
     { account: 'ana@localhost', affiliation: 'owner', isMissing: true },
     { account: 'j.doe', affiliation: 'outcast' },
-    { account: 'j.doe@localhost', affiliation: 'member' },
+    { account: 'j.doe@localhost', affiliation: 'admin' },
+    { account: 'spam.test@localhost', affiliation: 'outcast', isMissing: true },
   ]);
+});
+
+test('a room for members shows their addresses only if its creator says so', async () => {
+  const { admin } = await administered();
+  await admin.rooms.create({ room: 'patients', membersOnly: true, public: false });
+  await admin.rooms.create({ room: 'family', membersOnly: true, whois: 'anyone' });
+  expect(await admin.rooms.describe({ room: 'patients' })).toMatchObject({ whois: 'moderators' });
+  expect(await admin.rooms.describe({ room: 'family' })).toMatchObject({ whois: 'anyone' });
 });
 
 test('an announcement reaches every session as text', async () => {

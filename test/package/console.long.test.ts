@@ -184,7 +184,21 @@ describe.runIf(isInstalled)('the console in Chromium', () => {
     await button(page, 'Cancel').click();
 
     await follow(page, 'Rooms');
-    await act(page, 'Create a room', { Address: 'feast' });
+    await button(page, 'Create a room').click();
+    const form = page.getByRole('dialog');
+    const [membersOnly, whois] = [form.getByLabel('Members only'), form.getByLabel('Addresses are shown to')];
+    expect(await whois.inputValue()).toBe('moderators');
+    await membersOnly.check();
+    expect(await whois.inputValue()).toBe('anyone');
+    await whois.selectOption('moderators');
+    await membersOnly.uncheck();
+    await membersOnly.check();
+    expect(await whois.inputValue()).toBe('moderators');
+    await whois.selectOption('anyone');
+    await form.getByLabel('Address', { exact: true }).fill('feast');
+    await form.locator('.primary').click();
+    await shows('Possible');
+    expect(await page.getByText('Not possible').count()).toBe(0);
     await act(page, 'Change settings', { Name: 'The feast', 'New password': 'mask' });
     await shows('With the password');
     await act(page, 'Remove the password');

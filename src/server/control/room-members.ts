@@ -2,7 +2,6 @@
  *  domain (XEP-0045 §5.2). Not here: the request to the room (rooms.ts). @module */
 import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import { BackendError } from '../calls/backend-error.ts';
 import { userOf } from './addresses.ts';
 
 /** A change of a room's lists. */
@@ -16,12 +15,10 @@ export interface MemberChange {
 
 /** What is known of a change's room and user. */
 interface Facts {
-  /** The room's affiliations. */
-  readonly listed: Readonly<Record<string, Affiliation>>;
+  /** The room's affiliations before the change, if they were read. */
+  readonly listed: Readonly<Record<string, Affiliation>> | undefined;
   /** The user is of this server, and has no account. */
   readonly isMissing: boolean;
-  /** The caller has said that the account may be created later. */
-  readonly allowMissing: boolean;
 }
 
 /** Reads `juliet`, `juliet@example.org`, or `@example.org` for a domain.
@@ -34,22 +31,28 @@ export function memberChangeOf(name: string, affiliation: Affiliation, ownDomain
   return { jid: userOf(name, ownDomain), affiliation, alternative: mayBeDomain ? domainIn(name) : undefined };
 }
 
-/** The change that is meant.
- *  @throws BackendError if that is in doubt, or if whoever registers the name would rule the room */
-export function resolved(change: MemberChange, { listed, isMissing, allowMissing }: Facts): MemberChange {
+/** The change that is meant. A name is the user's, unless the room lists the domain and there is no such user. */
+export function resolved(change: MemberChange, facts: Facts): MemberChange {
   const { jid, affiliation, alternative } = change;
-  if (alternative !== undefined) {
-    const [isDomain, isUser] = [Object.hasOwn(listed, alternative), !isMissing || Object.hasOwn(listed, jid)];
-    if (isDomain && !isUser) return { jid: alternative, affiliation };
-    if (isDomain || !(isUser || allowMissing)) {
-      const doubt = isDomain ? `${alternative} is a domain and an account` : `There is no account ${jid}`;
-      throw new BackendError('bad-request', `${doubt}. Write @${alternative} for the domain, or ${jid} for the user.`);
-    }
-  }
-  if (isMissing && !allowMissing && (affiliation === 'owner' || affiliation === 'admin'))
-    throw new BackendError(
-      'item-not-found',
-      `There is no account ${jid}. Check the name, or create the account first.`,
-    );
-  return change;
+  const isDomain = isListed(alternative, facts) && facts.isMissing && !isListed(jid, facts);
+  return isDomain && alternative !== undefined ? { jid: alternative, affiliation } : change;
 }
+
+/** Why a resolved change may not concern whom the caller has meant; undefined if there is no doubt. */
+export function warningOf({ jid, affiliation, alternative }: MemberChange, facts: Facts): string | undefined {
+  const { listed, isMissing } = facts;
+  const doubts = [
+    affiliation === 'none'
+      && listed !== undefined
+      && !isListed(jid, facts)
+      && `${jid} was in none of the room's lists.`,
+    affiliation !== 'none' && isMissing && `There is no account ${jid}. Whoever gets that name has this affiliation.`,
+    alternative !== undefined
+      && (isMissing || isListed(alternative, facts))
+      && `If you meant the domain, write @${alternative}.`,
+  ];
+  return doubts.filter((doubt) => doubt !== false).join(' ') || undefined;
+}
+
+const isListed = (jid: BareJid | undefined, { listed = {} }: Facts): boolean =>
+  jid !== undefined && Object.hasOwn(listed, jid);

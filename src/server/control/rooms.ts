@@ -13,7 +13,7 @@ import { BackendError } from '../calls/backend-error.ts';
 import { succeeds, type Calls } from '../calls/calls.ts';
 import { localOf } from './addresses.ts';
 import type { ChangedServer } from './change-host.ts';
-import { resolved, type MemberChange } from './room-members.ts';
+import { resolved, warningOf, type MemberChange } from './room-members.ts';
 import { formOf, settingsIn, type RoomSettings } from './room-settings.ts';
 
 /** A room as it is now.
@@ -79,10 +79,8 @@ export class Rooms {
     return all.sort((one, other) => (one.jid < other.jid ? -1 : 1));
   }
 
-  async create(room: string, given: RoomSettings): Promise<boolean> {
-    if (given.persistent === false) throw new TypeError('an empty room must be persistent');
-    // Clients encrypt only where members see each other's addresses (XEP-0384).
-    const settings = given.membersOnly === true ? { ...given, whois: given.whois ?? 'anyone' } : given;
+  async create(room: string, settings: RoomSettings): Promise<boolean> {
+    if (settings.persistent === false) throw new TypeError('an empty room must be persistent');
     const form = formOf({ ...settings, persistent: true });
     const isNew = await succeeds(this.#ask(room, elementOf('create', NS.roomsBackend, [form])), 'conflict');
     if (isNew) this.#audit({ action: 'create-room', targets: [this.jidOf(room)], details: detailsOf(settings) });
@@ -94,24 +92,24 @@ export class Rooms {
     this.#audit({ action: 'configure-room', targets: [this.jidOf(room)], details: detailsOf(settings) });
   }
 
-  /** @param allowMissing whether a user of this server without an account may become an owner or an admin
+  /** @param known the room's affiliations, if the caller has read them
    *  @returns whom each change has concerned */
   async setMembers(
     room: string,
     wanted: readonly MemberChange[],
-    allowMissing: boolean,
+    known?: RoomDescription['members'],
   ): Promise<readonly ChangedMember[]> {
     // Without a doubt the request goes out at once, so a program's calls keep their order.
-    const isCertain = allowMissing && wanted.every(({ alternative }) => alternative === undefined);
-    const listed = isCertain ? undefined : await this.members(room);
-    const resolve = async (change: MemberChange): Promise<MemberChange> =>
-      resolved(change, { listed: listed ?? {}, isMissing: await this.isMissing(change.jid), allowMissing });
+    const isCertain = wanted.every(({ alternative }) => alternative === undefined);
+    const listed = known ?? (isCertain ? undefined : await this.members(room));
+    const factsOf = async ({ jid }: MemberChange) => ({ listed, isMissing: await this.isMissing(jid) });
+    const resolve = async (change: MemberChange): Promise<MemberChange> => resolved(change, await factsOf(change));
     const changes = isCertain ? wanted : await Promise.all(wanted.map(resolve));
     const { items: most } = this.#config.rooms.limits;
     for (let from = 0; from < changes.length; from += most)
       await this.#affiliate(room, changes.slice(from, from + most));
     return Promise.all(
-      changes.map(async (change) => ({ jid: change.jid, warning: await this.#warningOf(change, listed) })),
+      changes.map(async (change) => ({ jid: change.jid, warning: warningOf(change, await factsOf(change)) })),
     );
   }
 
@@ -179,14 +177,6 @@ export class Rooms {
       const targets = [this.jidOf(room), ...alike.map(({ jid }) => jid)];
       this.#audit({ action: 'set-room-member', targets, details: { affiliation } });
     }
-  }
-
-  /** @param before the room's affiliations before the change, if they were read */
-  async #warningOf({ jid, affiliation }: MemberChange, before: object | undefined): Promise<string | undefined> {
-    if (affiliation === 'none')
-      return before === undefined || Object.hasOwn(before, jid) ? undefined : `${jid} was in none of the room's lists.`;
-    if (!(await this.isMissing(jid))) return undefined;
-    return `There is no account ${jid}. Whoever gets that name has this affiliation.`;
   }
 
   #audit(change: AuditedChange): void {

@@ -60,8 +60,8 @@ export const roomOperations = {
   create: operation({
     title: 'Create a room',
     description:
-      'Creates a persistent room. It has no owner until you set one. A room for members only allows encryption, '
-      + 'unless you set "whois".',
+      'Creates a persistent room. It has no owner until you set one. Only its moderators see the addresses of '
+      + 'occupants, unless you set "whois".',
     input: object({ room: roomName }, { ...settings, password }),
     output: changed,
     audit: { action: 'create-room' },
@@ -143,14 +143,15 @@ export const roomOperations = {
         }),
         affiliation: oneOf('"none" removes a member, and "outcast" bans the user.', affiliations),
       },
-      { allowMissing: boolean('Whether a user whose account is created later may become an owner or an admin.') },
+      { allowMissing: boolean('Has no effect: a user without an account is always taken, with a warning.') },
     ),
     output: object({ room: address, account: user }, { warning: text('Why this may not be whom you meant.') }),
     audit: { action: 'set-room-member' },
-    async run(context, { room: name, account, affiliation, allowMissing = false }) {
+    async run(context, { room: name, account, affiliation }) {
       const room = roomIn(context, name);
       const change = addressIn(() => memberChangeOf(account, affiliation, context.config().domain));
-      const [made] = await roomsOf(context).setMembers(room, [change], allowMissing);
+      const rooms = roomsOf(context);
+      const [made] = await rooms.setMembers(room, [change], await rooms.members(room));
       return { room, account: made?.jid ?? change.jid, ...(made?.warning && { warning: made.warning }) };
     },
   }),

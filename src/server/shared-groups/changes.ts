@@ -91,7 +91,7 @@ export async function addMember(context: Context, group: string, account: BareJi
   await undoIfRemoved(context, account, async () => {
     await storeOf(context).removeMember(group, account);
     if (outcome.room !== undefined)
-      await roomsOf(context).setMembers(outcome.room, [{ jid: account, affiliation: 'none' }], true);
+      await roomsOf(context).setMembers(outcome.room, [{ jid: account, affiliation: 'none' }]);
   });
   return outcome;
 }
@@ -105,7 +105,7 @@ export async function removeMember(context: Context, group: string, account: Bar
   const affiliation = (await affiliationsOf(context, { room, creator }))?.[account];
   const isAdmitted = room !== undefined && affiliation !== undefined && affiliation !== 'outcast';
   const stays = affiliation !== 'member' || own.some((part) => part.group !== group && part.room === room);
-  if (isAdmitted && !stays) await roomsOf(context).setMembers(room, [{ jid: account, affiliation: 'none' }], true);
+  if (isAdmitted && !stays) await roomsOf(context).setMembers(room, [{ jid: account, affiliation: 'none' }]);
   await storeOf(context).removeMember(group, account);
   if (!isAdmitted) return {};
   return stays ? { warning: `${account} stays in ${room} as ${affiliation}.` } : { room };
@@ -130,7 +130,8 @@ function storeOf({ groups: { store } }: Context): StoredGroups {
 async function provideRoom(context: Context, group: string, name: string | undefined): Promise<RoomOutcome> {
   if (name === undefined || name === '') return {};
   const [rooms, room] = [roomsOf(context), roomIn(context, name)];
-  if (await rooms.create(room, { name: group, membersOnly: true, public: false })) return { room };
+  // The members have each other as contacts anyway, and clients encrypt only where they see addresses (XEP-0384).
+  if (await rooms.create(room, { name: group, membersOnly: true, public: false, whois: 'anyone' })) return { room };
   // A temporary room would end with its last occupant, and anybody could create the next one.
   if ((await rooms.describe(room))?.settings.persistent !== true)
     throw new BackendError('not-acceptable', `The room ${room} is temporary. Make it persistent first.`);
@@ -161,7 +162,7 @@ async function admit(
   const changes = accounts
     .filter((jid) => listed[jid] === undefined)
     .map((jid) => ({ jid, affiliation: 'member' as const }));
-  await roomsOf(context).setMembers(room, changes, true);
+  await roomsOf(context).setMembers(room, changes);
   const banned = accounts.filter((jid) => listed[jid] === 'outcast');
   return banned.length === 0 ? { room } : { warning: `The room ${room} has banned ${banned.join(', ')}.` };
 }

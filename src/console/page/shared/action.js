@@ -116,10 +116,10 @@ function fieldsOf({ properties = {}, required = [] }, { fields: options, only, c
   /** An empty field leaves the server's default, and an untouched setting what somebody else has set meanwhile.
    *  @param {(typeof fields)[number]} field */
   const isSent = ({ name, read }) => required.includes(name) || read() !== (current?.[name] ?? '');
-  return {
-    elements: fields.map(({ element }) => element),
-    entered: () => Object.fromEntries(fields.filter(isSent).map(({ name, read }) => [name, read()])),
-  };
+  const entered = () => Object.fromEntries(fields.filter(isSent).map(({ name, read }) => [name, read()]));
+  for (const { element } of fields)
+    element.addEventListener('change', () => fields.forEach(({ follow }) => follow(entered())));
+  return { elements: fields.map(({ element }) => element), entered };
 }
 
 /** @param {Result} result */

@@ -46,7 +46,14 @@ export function form(fields, buttons, send) {
 }
 
 /** How a field differs from what its schema says.
- *  @typedef {{ label?: string, hint?: string, value?: unknown, isLong?: boolean, minLength?: number }} FieldOptions */
+ *  @typedef {object} FieldOptions
+ *  @property {string} [label]
+ *  @property {string} [hint]
+ *  @property {unknown} [value]
+ *  @property {boolean} [isLong]
+ *  @property {number} [minLength]
+ *  @property {(entered: Readonly<Record<string, unknown>>) => string} [propose] the value that goes with those of the
+ *    other fields; the field follows it until the user changes the field */
 
 /** The password of an account is as long as the pages of invitations ask. */
 export const passwordOptions = { minLength: 8, hint: 'At least 8 characters.' };
@@ -61,7 +68,13 @@ export function schemaField(name, schema, isRequired, options) {
   const control = controlOf(schema, isRequired, value, options.isLong === true);
   if (options.minLength !== undefined) control.setAttribute('minlength', String(options.minLength));
   const isOptional = !isRequired && value === undefined && schema.type !== 'boolean';
-  return { name, read: () => valueOf(control, schema), element: field(label, control, { hint, isOptional }) };
+  let { propose } = options;
+  control.addEventListener('change', () => (propose = undefined));
+  /** @param {Readonly<Record<string, unknown>>} entered */
+  function follow(entered) {
+    if (propose !== undefined) control.value = propose(entered);
+  }
+  return { name, read: () => valueOf(control, schema), follow, element: field(label, control, { hint, isOptional }) };
 }
 
 /** `isMembersOnly` becomes `Members only`.

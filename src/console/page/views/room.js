@@ -30,7 +30,8 @@ export const roomView = (room) => [
       ask: {
         title: 'Add a member',
         submit: 'Add',
-        fields: { affiliation: { value: 'member' }, allowMissing: { label: 'The account comes later' } },
+        only: ['account', 'affiliation'],
+        fields: { affiliation: { value: 'member' } },
       },
       done: ({ account }) => `Set the affiliation of ${account}.`,
     }),

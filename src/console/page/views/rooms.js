@@ -35,8 +35,17 @@ const createButton = () =>
       title: 'Create a room',
       text: 'You can set its owner, its members and its other settings afterwards.',
       submit: 'Create',
-      only: ['room', 'name', 'description', 'membersOnly', 'public'],
-      fields: { room: { label: 'Address' }, public: { value: true } },
+      only: ['room', 'name', 'description', 'membersOnly', 'public', 'whois'],
+      fields: {
+        room: { label: 'Address' },
+        public: { value: true },
+        whois: {
+          label: 'Addresses are shown to',
+          value: 'moderators',
+          // Clients encrypt only where members see each other's addresses (XEP-0384).
+          propose: ({ membersOnly }) => (membersOnly ? 'anyone' : 'moderators'),
+        },
+      },
     },
     done: ({ room }) => `Created ${room}.`,
     next: ({ room }) => addressOf('rooms', room),
