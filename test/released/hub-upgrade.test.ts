@@ -1,4 +1,4 @@
-/** Snapshots, files, custom stores and clients of 741f7705 work with today's hub. PostgreSQL:
+/** Snapshots, files, custom stores and clients of 741f7705 and b6b4fd04 work with today's hub. PostgreSQL:
  *  test/stores/postgres/hub.long.test.ts. @module */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,7 +8,7 @@ import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
 import { codeOf, Network } from '../machines/hub/network.ts';
 import { checkUpgrade } from './hub-upgrade.ts';
-import { previous } from './hub.ts';
+import { previous, withOwners } from './hub.ts';
 
 test('a snapshot with the default store', () => checkUpgrade(undefined, () => undefined));
 
@@ -21,6 +21,26 @@ test('a SQLite file', async () => {
     onTestFinished(() => store.close());
     return store;
   });
+});
+
+test('a snapshot of b6b4fd04, with logs', () => checkUpgrade(undefined, () => undefined, withOwners));
+
+test('a SQLite file of b6b4fd04, with logs and a handover', async () => {
+  const file = join(temporaryFolder(), 'hub.db');
+  const [old, store] = [withOwners.sqliteHubStore(file), sqliteHubStore(file)];
+  onTestFinished(() => [old, store].forEach((each) => each.close()));
+  await checkUpgrade(old, () => store, withOwners);
+});
+
+test('a hub of b6b4fd04 starts as after a crash from the handover of a wrapped store', async () => {
+  const inner = sqliteHubStore(':memory:');
+  const net = new Network({ store: { ...inner, add: (...given) => inner.add(...given) } });
+  await net.cut((await net.connect('romeo'))[0]);
+  await net.hub.send({ user: 'romeo' }, 'kept');
+  await net.hub.stop();
+  net.makers.createHub = withOwners.createHub;
+  await net.restart('crash');
+  expect([(await net.connect('romeo'))[0].messages, net.errors]).toEqual([['kept'], []]);
 });
 
 test('a custom store that has every method of then', async () => {

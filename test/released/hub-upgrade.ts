@@ -1,4 +1,4 @@
-/** An upgrade from the hub of 741f7705, which itself writes the store and the snapshot. @module */
+/** An upgrade from a released hub, which itself writes the store and the snapshot. @module */
 import { expect } from 'vitest';
 import { createHubClient } from '../../machines/hub/client.ts';
 import { createHub } from '../../machines/index.ts';
@@ -11,9 +11,10 @@ import { previous } from './hub.ts';
 export async function checkUpgrade(
   store: HubStore | undefined,
   reopen: () => HubStore | undefined | Promise<HubStore>,
+  old: Partial<Network['makers']> = previous,
 ): Promise<void> {
   const options = { store, persistent: () => true };
-  const net = new Network(options, previous);
+  const net = new Network(options, old);
   const [juliet, romeo] = await net.connect('juliet', 'romeo');
   for (const user of ['juliet', 'romeo', 'nurse']) await net.hub.join(user, 'ball');
   await net.hub.setStatus('nurse', 'away');

@@ -1,29 +1,30 @@
 /** Who owns a hub's tables in PostgreSQL. As a node of a cluster does, the owner renews a lease by the database's
- *  clock, which a process that hangs or is cut off loses. As a single server does, it also holds an advisory lock if it
- *  has a connection of its own, so that its death shows at once. Neither is needed for safety: that is the fence's job
- *  (postgres-schema.ts). @module */
+ *  clock, which a process that hangs or is cut off loses. Each statement stands alone, so a pooler may give it to any
+ *  session. An owner with a server process of its own also names that, so that its death shows at once. Safety is the
+ *  fence's job (postgres-schema.ts). @module */
 import { hasLapsed, now, thisProcess } from '../postgres/ownership.ts';
+import { FencedOut } from './database.ts';
 import { reserved } from './keys.ts';
 import type { Query } from './postgres-schema.ts';
 
 const LEASE_MS = 10_000;
 const RENEWAL_MS = 1_000;
 
-/** The fields that a claim or a renewal writes. $2 is the epoch, and $3 whether the connection is to hold its lock. */
-const RENEWED = `jsonb_build_object(
-  'renewed', ${now},
-  'isLocked', CASE WHEN $3 THEN pg_try_advisory_lock_shared(hashtextextended($2, 0)) ELSE false END)`;
+/** The fields that a claim or a renewal writes. $3 is the process id that the connection was told at its login. A
+ *  pooler tells one of its own making, and its server processes say nothing of its clients. */
+const RENEWED = `jsonb_build_object('renewed', ${now}, 'backend', CASE WHEN pg_backend_pid() = $3 THEN $3 END)`;
 
-/** A restart of the database ends all locks, and says nothing of their holders: it gives the owner a whole lease. */
+/** A restart of the database ends all processes, and says nothing of their clients: it gives the owner a whole lease.
+ *  A hub of 0.4.0 renews the same lease, and names no process. */
 const CLAIM = `
   INSERT INTO hub_states
   VALUES ($1, jsonb_build_object('epoch', $2::text, 'holder', $4::text, 'lease', ${LEASE_MS}) || ${RENEWED})
   ON CONFLICT (name) DO UPDATE SET state = excluded.state WHERE (
-    SELECT epoch = $2 OR ${hasLapsed} OR (is_locked AND pg_try_advisory_xact_lock(hashtextextended(epoch, 0)))
+    SELECT epoch = $2 OR ${hasLapsed} OR (has_backend AND NOT EXISTS (SELECT FROM pg_stat_get_activity(backend)))
     FROM (
-      SELECT epoch, lease, greatest(renewed, started) AS renewed, "isLocked" AND renewed > started AS is_locked
-      FROM jsonb_to_record(hub_states.state::jsonb)
-          AS saved (epoch text, lease int, renewed bigint, "isLocked" boolean),
+      SELECT epoch, lease, backend, greatest(renewed, started) AS renewed,
+        backend IS NOT NULL AND renewed > started AS has_backend
+      FROM jsonb_to_record(hub_states.state::jsonb) AS saved (epoch text, lease int, renewed bigint, backend int),
         (SELECT (extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint AS started) AS database
     ) AS owner
   ) RETURNING 1`;
@@ -35,20 +36,23 @@ const RELEASE = `DELETE FROM hub_states WHERE ${IS_MINE}`;
 
 export class Lease {
   readonly #query: Query;
-  readonly #takesLock: boolean;
+  readonly #announcedPid: () => Promise<number | null>;
   #epoch: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  /** @param takesLock whether `query` uses one connection, which is the lease's alone */
-  constructor(query: Query, takesLock: boolean) {
+  /** @param announcedPid gives the process id that the connection of `query` was told; null if it is not the lease's
+   *  alone */
+  constructor(query: Query, announcedPid: () => Promise<number | null>) {
     this.#query = query;
-    this.#takesLock = takesLock;
+    this.#announcedPid = announcedPid;
   }
 
   /** @returns the other owner, if there is one */
   async claim(epoch: string, onFenced: () => void): Promise<string | undefined> {
     this.#epoch = epoch;
-    const taken = await this.#query(CLAIM, [reserved.owner, epoch, this.#takesLock, thisProcess()]);
+    const pid = await this.#announcedPid();
+    if (epoch !== this.#epoch) throw new FencedOut();
+    const taken = await this.#query(CLAIM, [reserved.owner, epoch, pid, thisProcess()]);
     if (taken.length > 0) return void this.#renewLater(epoch, onFenced);
     const [owner] = await this.#query(HOLDER, [reserved.owner]);
     return (owner?.['holder'] as string | undefined) ?? 'another process';
@@ -65,8 +69,9 @@ export class Lease {
   #renewLater(epoch: string, onFenced: () => void): void {
     if (epoch !== this.#epoch) return;
     const renew = async (): Promise<void> => {
+      const renewal = this.#announcedPid().then((pid) => this.#query(RENEW, [reserved.owner, epoch, pid]));
       // During an outage the lease may still be this owner's.
-      const rows = await this.#query(RENEW, [reserved.owner, epoch, this.#takesLock]).catch(() => undefined);
+      const rows = await renewal.catch(() => undefined);
       if (rows?.length === 0) onFenced();
       else this.#renewLater(epoch, onFenced);
     };

@@ -39,6 +39,12 @@ function connectionTo(connectionString: string): pg.Pool {
   return pool.on('error', () => {});
 }
 
+async function announcedPidOf(pool: pg.Pool | undefined): Promise<number | null> {
+  const client = await pool?.connect();
+  client?.release();
+  return (client as { readonly processID?: number } | undefined)?.processID ?? null;
+}
+
 /** A pool of the program may have no time limit of its own. */
 const queryOf =
   (pool: PostgresPool): Query =>
@@ -71,7 +77,7 @@ function databaseOf(query: Query, lease: Lease, schema: keyof typeof TRANSACT): 
 
 /** Opens a store for `createHub`, and creates or updates the tables `hub_states`, `hub_messages` and `hub_members` if
  *  need be. Otherwise the role needs only to read and write them. Each change is committed when its promise resolves.
- *  Of several hubs on these tables one is active, and the others wait.
+ *  Of several hubs on these tables one is active, and the others wait. The URL may be that of a pooler in any mode.
  *  @param database a URL such as `postgres://chat@localhost/chat`, or a pool of yours
  *  @throws (rejects) what the database answers, why it can't be reached, or that its schema is newer
  *  @public
@@ -87,7 +93,7 @@ export async function postgresHubStore(database: string | PostgresPool): Promise
     await disconnect();
     throw error;
   });
-  const lease = new Lease(queryOf(forLease), own.length > 0);
+  const lease = new Lease(queryOf(forLease), () => announcedPidOf(own[1]));
   return sqlStore(databaseOf(queryOf(forCalls), lease, schema), async (flush) => {
     await flush();
     await lease.release();

@@ -2,13 +2,15 @@
 import pg from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
 import { createHub } from '../../../machines/index.ts';
-import type { HubStore } from '../../../machines/index.ts';
+import type { HubOwnership, HubStore } from '../../../machines/index.ts';
 import { checkHubStore } from '../../../properties/index.ts';
 import { postgresHubStore } from '../../../src/stores/hub/postgres.ts';
 import { codeOf, Network } from '../../machines/hub/network.ts';
 import { checkUpgrade } from '../../released/hub-upgrade.ts';
-import { previous } from '../../released/hub.ts';
+import { previous, withOwners } from '../../released/hub.ts';
 import { checkOddNames } from '../hub-names.ts';
+import { Line } from './line.ts';
+import { pgBouncer, runsPgBouncer } from './pgbouncer.ts';
 import { withPostgres } from './suite.ts';
 
 withPostgres('the store of a hub', (cluster) => {
@@ -97,10 +99,12 @@ withPostgres('the store of a hub', (cluster) => {
     const asApp = url.replace('user=waystate', 'user=app');
     await cluster.sql('CREATE ROLE app LOGIN; REVOKE CREATE ON SCHEMA public FROM PUBLIC', 'chat');
     await expect(postgresHubStore(asApp)).rejects.toThrow("Open the store once as the database's owner");
-    await opened(url);
+    const owners = await launch(await opened(url));
     const tables = 'public.hub_states, public.hub_messages, public.hub_members';
     await cluster.sql(`GRANT SELECT, INSERT, UPDATE, DELETE ON ${tables} TO app`, 'chat');
     const hub = await launch(await opened(asApp));
+    expect(hub.role()).toBe('standby');
+    await owners.stop();
     await hub.join('romeo', 'ball');
     await hub.send({ room: 'ball' }, 'Come');
     expect((await hub.stop({ timeout: Infinity })).unsaved).toBeUndefined();
@@ -125,6 +129,69 @@ withPostgres('the store of a hub', (cluster) => {
     gate.resolve();
     expect([await late, old.role(), await mailOf(store, 'romeo')]).toEqual(['closed', 'standby', ['next']]);
     await old.stop();
+  });
+
+  /** Lets a standby ask for the store several times, without the wait for its timer. */
+  async function claims(store: HubOwnership): Promise<boolean[]> {
+    const [answers, onLost] = [[] as boolean[], () => {}];
+    for (let turn = 0; turn < 5; turn++) answers.push((await store.acquireOwnership(onLost)).isOwner);
+    await store.releaseOwnership();
+    return [...new Set(answers)];
+  }
+
+  test.runIf(runsPgBouncer).each([
+    ['today', 'today'],
+    ['b6b4fd04', 'today'],
+    ['today', 'b6b4fd04'],
+  ])('behind PgBouncer in transaction mode, a hub of %s stays active until it stops for one of %s', async (...pair) => {
+    await drop();
+    // All clients get the same session, in which a lock keeps nobody out.
+    const url = await pgBouncer(cluster, 'pool_mode = transaction', 'default_pool_size = 1');
+    const [first, second] = pair.map((name) => (name === 'today' ? { createHub, postgresHubStore } : withOwners));
+    const stores = [await first!.postgresHubStore(url), await second!.postgresHubStore(url)] as const;
+    const net = new Network({ store: stores[0], persistent: () => true }, first);
+    const [juliet] = await net.connect('juliet');
+    await net.hub.join('juliet', 'ball');
+    await net.settle();
+    await net.cut(juliet);
+    expect(await claims(stores[1])).toEqual([false]);
+    await net.hub.send({ room: 'ball' }, 'Come');
+    await net.hub.stop();
+    net.hub = new Network({ store: stores[1], persistent: () => true }, second).hub;
+    juliet.client.reconnect();
+    await net.settle();
+    expect([juliet.heard().slice(-2), net.errors]).toEqual([['resumed', 'Come'], []]);
+    await net.hub.stop();
+    for (const store of stores) await store.close();
+  });
+
+  test.runIf(runsPgBouncer)('an owner that is cut off from its pooler is replaced after its lease', async () => {
+    await drop();
+    const url = await pgBouncer(cluster, 'pool_mode = transaction');
+    const line = await Line.to({ host: cluster.host, port: Number(new URL(url).port) });
+    const [old, store] = [await launch(await opened(line.url)), await opened(url)];
+    line.down();
+    const late = codeOf(old.send({ user: 'romeo' }, 'late'));
+    expect(await claims(store)).toEqual([false]);
+    expect(await cluster.sql("SELECT FROM pg_locks WHERE locktype = 'advisory'")).toEqual([]);
+    // In place of the ten seconds of the lease.
+    await cluster.sql(`UPDATE hub_states SET state = state::jsonb || '{"lease": 0}' WHERE name LIKE '_owner'`);
+    const next = await launch(store);
+    await next.send({ user: 'romeo' }, 'next');
+    line.up();
+    expect([await late, old.role(), await mailOf(store, 'romeo')]).toEqual(['closed', 'standby', ['next']]);
+    await old.stop();
+  });
+
+  test('without a pooler, the end of its connection ends the lease of an owner', async () => {
+    await drop();
+    const line = await Line.to(cluster);
+    const [old, store] = [await launch(await opened(line.url)), await opened()];
+    await cluster.sql(`UPDATE hub_states SET state = state::jsonb || '{"lease": 600000}' WHERE name LIKE '_owner'`);
+    expect(await claims(store)).toEqual([false]);
+    line.down();
+    await expect.poll(() => claims(store), { timeout: 50_000 }).toEqual([true]);
+    await old.stop({ timeout: 0 });
   });
 
   test('sends wait through a crash of the database', async () => {
