@@ -1,25 +1,36 @@
-/** The exclusive ownership of a database. A connection-level lock keeps a second process out. The lock ends with the
- *  connection, so there is an epoch too: each new owner raises it, and each transaction checks it first. Not here: the
- *  transactions (fence.ts), a database that nodes share (cluster/). @module */
+/** The exclusive ownership of a database. A connection-level lock keeps a second process out, or a lease where the
+ *  connection is a pooler's. Both can end while their owner runs, so there is an epoch too: each new owner raises it,
+ *  and each transaction checks it first. Not here: the transactions (fence.ts), a database that nodes share (cluster/).
+ *  @module */
 import { randomUUID } from 'node:crypto';
 import { connected } from './connected.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure, stateOf } from './failure.ts';
 import { Fence, fenceFunction } from './fence.ts';
+import type { Attempt } from './fence.ts';
 import { migrate, replaceFunctions } from './migrate.ts';
 import { defaultPatienceMs, type PostgresStoreOptions } from './options.ts';
-import { endIncarnations, hasLapsed, lock, raiseEpoch, thisProcess } from './ownership.ts';
+import { awaitLeaseEnd, endIncarnations, hasLapsed, leaseMs, lock, now, raiseEpoch, thisProcess } from './ownership.ts';
 import { functionsOf } from './procedures.ts';
 
 const noTable = '42P01';
 /** The least time for the first commit, which may have a migration to write. */
 const leastCommitMs = 5_000;
+/** A busy store renews its lease no more often than this. */
+const renewalMs = 1_000;
+
+/** Sets the end of an epoch's lease. A connection that holds the lock needs none. */
+const setLease = (connection: Connection, epoch: number, isHeld = connection.isPooled): Promise<unknown> =>
+  connection.withTimeout(
+    connection.rows(`UPDATE shard SET lease_end = ${isHeld ? `${now} + ${leaseMs}` : 0} WHERE epoch = $1`, epoch),
+  );
 
 /** A database that this process owns.
  *  @internal */
 export class Claim extends Fence {
   readonly #options: PostgresStoreOptions;
   readonly #epoch: number;
+  #renewedAt = performance.now();
 
   private constructor(options: PostgresStoreOptions, name: string, epoch: number, connection: Connection) {
     super(options, name, connection, { name: 'fenced', key: epoch });
@@ -32,8 +43,10 @@ export class Claim extends Fence {
   static async take(options: PostgresStoreOptions, { mustExist = false } = {}): Promise<Claim> {
     const name = `waystate ${randomUUID()}`;
     return connected(options, name, async (connection) => {
-      await lock(connection, options);
-      await connection.run('BEGIN');
+      if (!connection.isPooled) await lock(connection, options);
+      await connection.begin();
+      if (connection.isPooled) await lock(connection, options, 'xact_lock');
+      await awaitLeaseEnd(connection, options);
       await migrate(connection, options.url, mustExist);
       await excludeNodes(connection, options.url);
       await replaceFunctions(
@@ -41,19 +54,47 @@ export class Claim extends Fence {
         functionsOf('alone') + fenceFunction('_epoch bigint', 'shard', 'id = 0 AND epoch = _epoch'),
       );
       const epoch = await raiseEpoch(connection, thisProcess());
+      await setLease(connection, epoch);
       await connection.within(
         Math.max(leastCommitMs, options.patienceMs ?? defaultPatienceMs),
-        connection.run('COMMIT'),
+        connection.end('COMMIT'),
       );
       return new Claim(options, name, epoch, connection);
     });
   }
 
+  /** Begins a transaction that may take any time, and may pause. Nothing renews a lease meanwhile, so it has the lock.
+   *  @throws (rejects) what the database answers */
+  async beginLong(): Promise<void> {
+    await this.begin();
+    if (!this.connection.isPooled) return;
+    await lock(this.connection, this.#options, 'xact_lock');
+    await this.connection.run('SET LOCAL lock_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0');
+  }
+
+  override async attempt(requests: readonly string[], writes: boolean): Promise<Attempt> {
+    if (this.connection.isPooled && performance.now() - this.#renewedAt >= renewalMs) {
+      this.#renewedAt = performance.now();
+      // The group finds out what is wrong, and may still read from a database that takes no writes.
+      await setLease(this.connection, this.#epoch).catch(() => {});
+    }
+    return super.attempt(requests, writes);
+  }
+
+  /** A lease that can't be given back lapses. */
+  override async close(): Promise<void> {
+    const { connection } = this;
+    if (connection.isPooled)
+      await Promise.all([connection.end('ROLLBACK'), setLease(connection, this.#epoch, false)]).catch(() => {});
+    await super.close();
+  }
+
   protected override async recount(connection: Connection): Promise<number> {
     // A standby that is still catching up refuses this, and is not taken for a database that has lost something.
     await this.#commitsBy(connection, 'SELECT * FROM shard WHERE id = 0 FOR KEY SHARE');
-    // Once the lock of the old connection is free, its transaction has ended one way or the other.
-    await lock(connection, this.#options);
+    if (!connection.isPooled) await lock(connection, this.#options);
+    // Once the row is free, the transaction of the old connection has ended one way or the other.
+    await setLease(connection, this.#epoch);
     return this.#commitsBy(connection, 'UPDATE shard SET commits = commits WHERE id = 0 RETURNING *');
   }
 

@@ -1,6 +1,8 @@
-/** One connection to the database, at the first of its hosts that can be used. Not here: TLS and authentication
- *  (client.ts), whose the database is (claim.ts), what follows when the connection is lost (store.ts). @module */
-import type pg from 'pg';
+/** One connection to the database, at the first of its hosts that can be used. A pooler may give each transaction to
+ *  another session, so behind one the settings are made in each transaction, and each statement has one. Not here: TLS
+ *  and authentication (client.ts), whose the database is (claim.ts), what follows when the connection is lost
+ *  (store.ts). @module */
+import pg from 'pg';
 import { clientFor } from './client.ts';
 import type { Target } from './client.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
@@ -12,17 +14,46 @@ import { hostName, readUrl, urlText } from './url.ts';
  *  @internal */
 export const silenceMs = 15_000;
 
-const settings = `
-  SET search_path = waystate;
-  SET standard_conforming_strings = on;
-  SET default_transaction_isolation = 'read committed';
-  SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0;
-  -- An answer means that it is durable. What is stricter than that stays.
-  SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off';
-  -- A machine that has died lets go of the database after half a minute, in place of two hours.
-  SET tcp_keepalives_idle = 15; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3; SET tcp_user_timeout = 30000;
-  -- Each statement is planned once, perhaps while its table is empty, and must take its index all the same.
-  SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET enable_bitmapscan = off; SET jit = off`;
+/** Settings of PostgreSQL, by name.
+ *  @internal */
+export type Settings = Readonly<Record<string, string | number>>;
+
+const storeSettings: Settings = {
+  search_path: 'waystate',
+  standard_conforming_strings: 'on',
+  statement_timeout: 0,
+  lock_timeout: 0,
+  // Each statement is planned once, perhaps while its table is empty, and must take its index all the same.
+  plan_cache_mode: 'force_generic_plan',
+  enable_seqscan: 'off',
+  enable_bitmapscan: 'off',
+  jit: 'off',
+};
+
+/** A machine that has died lets go of the database after half a minute, in place of two hours. */
+const directSettings: Settings = {
+  default_transaction_isolation: 'read committed',
+  idle_in_transaction_session_timeout: 0,
+  tcp_keepalives_idle: 15,
+  tcp_keepalives_interval: 5,
+  tcp_keepalives_count: 3,
+  tcp_user_timeout: 30_000,
+};
+/** The same behind a pooler, whose socket stays alive. */
+const pooledSettings: Settings = {
+  transaction_isolation: 'read committed',
+  idle_in_transaction_session_timeout: 30_000,
+};
+
+type Scope = 'SESSION' | 'LOCAL';
+
+/** An answer means that it is durable, so `synchronous_commit` is raised. What is stricter than that stays. */
+const scriptOf = (settings: Settings, scope: Scope): string =>
+  Object.entries(settings)
+    .map(([name, value]) => `SET ${scope} ${name} = ${pg.escapeLiteral(String(value))};`)
+    .join('')
+  + `SELECT set_config('synchronous_commit', 'on', ${scope === 'LOCAL'}) `
+  + "WHERE current_setting('synchronous_commit') = 'off'";
 
 /** How long a second connection that only looks at the first may take to answer. */
 const siblingSilenceMs = 2_000;
@@ -35,6 +66,9 @@ export class Connection {
   readonly #target: Target;
   readonly #silenceMs: number;
   #wasCut = false;
+  /** The settings that each transaction makes; undefined where the session has them. */
+  #local: Settings | undefined;
+  #isInTransaction = false;
 
   private constructor(target: Target, name: string, longestSilenceMs: number) {
     this.#silenceMs = longestSilenceMs;
@@ -44,10 +78,11 @@ export class Connection {
   }
 
   /** Opens a connection with the settings that the store needs.
-   *  @param name under which `pg_stat_activity` shows it */
+   *  @param name under which `pg_stat_activity` shows it. Sessions are ended by that name, so it is a setting: a pooler
+   *  would leave the name of the login on a session that serves another client. */
   static async open(options: DatabaseOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
-    const connection = await Connection.openPlain(options, name, longestSilenceMs);
-    await connection.#prepare(connection.run(settings));
+    const connection = await Connection.openPlain(options, 'waystate', longestSilenceMs);
+    await connection.#prepare(connection.#setUp(name));
     return connection;
   }
 
@@ -86,9 +121,16 @@ export class Connection {
     return this.#wasCut;
   }
 
-  /** The process id that the server announced at the login. A pooler announces one of its own making. */
-  get announcedPid(): number {
-    return (this.#client as pg.Client & { readonly processID: number }).processID;
+  /** Whether a connection of `open` goes through a pooler. Its mode can't be told for sure, so nothing may be left in
+   *  the session. */
+  get isPooled(): boolean {
+    return this.#local !== undefined;
+  }
+
+  /** Changes settings for the rest of the connection. Only between transactions. */
+  async configure(settings: Settings): Promise<void> {
+    if (this.#local === undefined) await this.run(scriptOf(settings, 'SESSION'));
+    else this.#local = { ...this.#local, ...settings };
   }
 
   /** Does something with a second, plain connection to the same host. */
@@ -100,7 +142,7 @@ export class Connection {
 
   /** Carries out one statement. It is sent at once, also when the one before has no answer yet. */
   async rows<Row extends object>(text: string, ...values: unknown[]): Promise<Row[]> {
-    return (await this.#client.query<Row>(text, values)).rows;
+    return (await this.#withSettings(() => this.#client.query<Row>(text, values))).rows;
   }
 
   /** Carries out a statement that always gives one row. */
@@ -108,9 +150,21 @@ export class Connection {
     return (await this.rows<Row>(text, ...values))[0] as Row;
   }
 
-  /** Carries out any number of statements. */
+  /** Carries out any number of statements. Transactions begin and end by `begin` and `end`. */
   async run(script: string): Promise<void> {
-    await this.#client.query(script);
+    await this.#withSettings(() => this.#client.query(script));
+  }
+
+  async begin(mode = ''): Promise<void> {
+    this.#isInTransaction = true;
+    await this.#client.query(`BEGIN ${mode};${this.#local === undefined ? '' : scriptOf(this.#local, 'LOCAL')}`);
+  }
+
+  /** Ends the transaction, if there is one. */
+  async end(how: 'COMMIT' | 'ROLLBACK'): Promise<void> {
+    if (!this.#isInTransaction) return;
+    this.#isInTransaction = false;
+    await this.#client.query(how);
   }
 
   /** Waits for work on this connection, which is cut when that takes too long.
@@ -132,6 +186,23 @@ export class Connection {
 
   close(): Promise<void> {
     return this.withTimeout(this.#client.end());
+  }
+
+  /** The three parts of a transaction of its own travel together. A commit after a failure is a rollback. */
+  async #withSettings<T>(send: () => Promise<T>): Promise<T> {
+    if (this.#local === undefined || this.#isInTransaction) return send();
+    return (await Promise.all([this.begin(), send(), this.end('COMMIT')]))[1];
+  }
+
+  /** At the login, the server announces its process id, and a pooler one of its own making. */
+  async #setUp(name: string): Promise<void> {
+    const { pid } = await this.row<{ pid: number }>('SELECT pg_backend_pid() AS pid');
+    if (pid !== (this.#client as pg.Client & { readonly processID: number }).processID) this.#local = {};
+    await this.configure({
+      ...(this.isPooled ? pooledSettings : directSettings),
+      ...storeSettings,
+      application_name: name,
+    });
   }
 
   /** Waits for a step without which the connection is of no use. */

@@ -22,12 +22,8 @@ export async function risksOf(options: DatabaseOptions): Promise<readonly string
   }
   const connection = await Connection.openPlain(options, 'waystate');
   try {
-    if (await connection.withTimeout(isPooledByTransaction(connection))) {
-      risks.push(
-        `The ${name} is behind a pooler in transaction mode, so a second server can take its lock, and Waystate's `
-          + 'settings leak to other clients of the pool: connect directly, or use pool_mode = session.',
-      );
-    }
+    // A pooler lets its clients in while the database is away.
+    await connection.withTimeout(connection.run('SELECT'));
     return risks;
   } catch (error) {
     throw failureOf(options.url, error);
@@ -63,22 +59,4 @@ async function originIn(connection: Connection): Promise<StoreOrigin> {
 export async function warnOfRisks(options: DatabaseOptions): Promise<void> {
   if (options.log === undefined) return;
   for (const risk of await risksOf(options)) options.log.warn({}, risk);
-}
-
-/** In session mode each client keeps a server process of its own. In transaction mode two clients that take turns get
- *  the same process, or one client gets several, whichever order the pooler hands them out in. */
-async function isPooledByTransaction(connection: Connection): Promise<boolean> {
-  const pidOf = async (client: Connection): Promise<number> =>
-    (await client.row<{ pid: number }>('SELECT pg_backend_pid() AS pid')).pid;
-  const first = await pidOf(connection);
-  if (first === connection.announcedPid) return false;
-  return (
-    connection
-      .withSibling(async (sibling) => {
-        const other = await pidOf(sibling);
-        return other === first || (await pidOf(sibling)) !== other || (await pidOf(connection)) !== first;
-      })
-      // A pool of one in session mode has no process for the second client.
-      .catch(() => false)
-  );
 }

@@ -68,7 +68,7 @@ export abstract class Fence {
 
   /** Begins a transaction that writes, with these requests; one round trip. */
   async begin(requests: readonly string[] = []): Promise<readonly unknown[]> {
-    const [, answers] = await Promise.all([this.#connection.run('BEGIN'), this.#pass(requests, true)]);
+    const [, answers] = await Promise.all([this.#connection.begin(), this.#pass(requests, true)]);
     return answers;
   }
 
@@ -80,7 +80,7 @@ export abstract class Fence {
     try {
       answers = await connection.withTimeout(writes ? this.begin(requests) : this.#pass(requests, false));
       if (writes) {
-        await connection.withTimeout(connection.run('COMMIT'));
+        await connection.withTimeout(connection.end('COMMIT'));
         this.#commits += 1;
       }
       return { type: 'done', answers };
@@ -90,7 +90,7 @@ export abstract class Fence {
       if (!(isRefusal(error) || isContention(error)) || stateOf(error) === fencedOut) return { type: 'lost', failure };
       const isUndone =
         !writes
-        || (await connection.withTimeout(connection.run('ROLLBACK')).then(
+        || (await connection.withTimeout(connection.end('ROLLBACK')).then(
           () => true,
           () => false,
         ));
@@ -118,6 +118,11 @@ export abstract class Fence {
       [this.#connection, this.#commits] = [connection, commits];
       return wasCommitted;
     });
+  }
+
+  /** Ends the connection, and a transaction that is open. */
+  close(): Promise<void> {
+    return this.#connection.close();
   }
 
   /** How many commits the row has, once the transaction of the old connection has ended. It asks by a write, since that

@@ -17,7 +17,8 @@ export interface PostgresStoreOptions {
   readonly getPassword?: () => Promise<string>;
   /** How long a request waits for a database that is away before it is refused: 30 seconds by default. */
   readonly patienceMs?: number;
-  /** How long to wait for another process to let go of the database: 5 seconds by default. */
+  /** How long to wait for another process to let go of the database: 5 seconds by default. If that process is behind a
+   *  pooler, it takes up to 5 seconds to see that it lives, and up to 15 that it has died. */
   readonly busyTimeoutMs?: number;
   /** Is told of risks in the setup, and when the connection is lost and back. A `Log` is one. */
   readonly log?: Readonly<Record<'info' | 'warn', (facts: Record<string, unknown>, sentence: string) => void>>;

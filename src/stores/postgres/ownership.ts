@@ -1,10 +1,15 @@
 /** How a single process and the nodes of a cluster keep each other out of a database. The process holds a lock, which a
- *  node needs in order to join; nodes hold leases, which the process looks for once it has the lock. Not here: who does
- *  so (claim.ts, cluster/join.ts). @module */
+ *  node needs in order to join; nodes hold leases, which the process looks for once it has the lock. Behind a pooler
+ *  the process has the lock only while it takes the database, and then a lease, which all others look for. Not here:
+ *  who does so (claim.ts, cluster/join.ts). @module */
 import { hostname } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure, isContention } from './failure.ts';
 import type { PostgresStoreOptions } from './options.ts';
+
+const defaultBusyTimeoutMs = 5_000;
+const leasePollMs = 100;
 
 /** "Waystate" in ASCII, and the numbers behind it. Such a lock holds within one database.
  *  @internal */
@@ -23,6 +28,10 @@ export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
  *  @internal */
 export const hasLapsed = `renewed + lease < ${now}`;
 
+/** The lease of a single process, in milliseconds: three heartbeats of an idle store (store.ts).
+ *  @internal */
+export const leaseMs = 15_000;
+
 /** Deno tells the host's name only with a permission that a hub needs for nothing else. */
 const place = (): string => ('Deno' in globalThis ? 'of Deno' : `on ${hostname()}`);
 
@@ -36,13 +45,13 @@ const holderAwaitsStandby = `
   SELECT FROM pg_locks JOIN pg_stat_activity USING (pid)
   WHERE locktype = 'advisory' AND granted AND datname = current_database() AND wait_event = 'SyncRep'`;
 
-/** Takes the lock of the database, by default for as long as the connection lasts.
+/** Takes the lock of the database, by default for as long as the connection lasts, which must not be pooled.
  *  @throws (rejects) DatabaseFailure when another process keeps it
  *  @internal */
 export async function lock(
   connection: Connection,
-  { url, busyTimeoutMs = 5_000 }: PostgresStoreOptions,
-  how: 'lock' | 'xact_lock_shared' = 'lock',
+  { url, busyTimeoutMs = defaultBusyTimeoutMs }: PostgresStoreOptions,
+  how: 'lock' | 'xact_lock' | 'xact_lock_shared' = 'lock',
 ): Promise<void> {
   try {
     // To PostgreSQL 0 means for ever.
@@ -54,7 +63,7 @@ export async function lock(
     );
   } catch (error) {
     if (!isContention(error)) throw error;
-    if (how !== 'lock') await connection.withTimeout(connection.run('ROLLBACK'));
+    await connection.withTimeout(connection.end('ROLLBACK'));
     // The other one may still be making the tables.
     const [shard] = await connection
       .withTimeout(connection.rows<{ holder: string }>('SELECT holder FROM shard'))
@@ -65,12 +74,40 @@ export async function lock(
   }
 }
 
+/** Waits until no single process has a lease. One that is not renewed is waited out, whatever `busyTimeoutMs` is: its
+ *  process has died, and this may be its restart. Only with the lock, and before a migration.
+ *  @throws (rejects) DatabaseFailure when the lease is renewed, and `busyTimeoutMs` is over
+ *  @internal */
+export async function awaitLeaseEnd(
+  connection: Connection,
+  { url, busyTimeoutMs = defaultBusyTimeoutMs }: PostgresStoreOptions,
+): Promise<void> {
+  const read = <Row extends object>(query: string): Promise<Row[]> => connection.withTimeout(connection.rows(query));
+  const columns = "SELECT FROM pg_attribute WHERE attrelid = to_regclass('waystate.shard') AND attname = 'lease_end'";
+  if ((await read(columns)).length === 0) return;
+  const running = `SELECT holder, lease_end AS end FROM shard WHERE lease_end >= ${now}`;
+  const begun = performance.now();
+  let firstEnd: number | undefined;
+  for (;;) {
+    const [lease] = await read<{ holder: string; end: number }>(running);
+    if (lease === undefined) return;
+    firstEnd ??= lease.end;
+    const waitedMs = performance.now() - begun;
+    // The database's clock may have been set back.
+    if (lease.end === firstEnd && waitedMs > leaseMs) return;
+    if (lease.end !== firstEnd && waitedMs >= busyTimeoutMs)
+      throw new DatabaseFailure(url, `is in use by ${lease.holder}`, 'owner');
+    await sleep(leasePollMs);
+  }
+}
+
 /** Fences out the single process that had the database last. With the time in it, an epoch does not come again when the
  *  database is put back to an earlier state.
  *  @internal */
 export async function raiseEpoch(connection: Connection, holder: string): Promise<number> {
   const raise =
-    `UPDATE shard SET epoch = greatest(epoch + 1, ${now}), ` + 'commits = 0, holder = $1 WHERE id = 0 RETURNING epoch';
+    `UPDATE shard SET epoch = greatest(epoch + 1, ${now}), `
+    + 'commits = 0, lease_end = 0, holder = $1 WHERE id = 0 RETURNING epoch';
   return (await connection.row<{ epoch: number }>(raise, holder)).epoch;
 }
 

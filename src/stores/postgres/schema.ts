@@ -183,6 +183,10 @@ export const migrations: readonly string[] = [
   );
   CREATE INDEX idempotency_at ON idempotency (at);
   `,
+  `
+  -- Until when a single process behind a pooler has the database (ownership.ts); 0 for any other owner.
+  ALTER TABLE shard ADD COLUMN IF NOT EXISTS lease_end bigint NOT NULL DEFAULT 0;
+  `,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

@@ -14,7 +14,7 @@ export async function postgresBytes(options: PostgresStoreOptions): Promise<numb
   try {
     const [row] = await connection.withTimeout(
       connection.rows<{ bytes: number }>(
-        'SELECT coalesce(sum(pg_total_relation_size(to_regclass(name))), 0)::int8 AS bytes'
+        "SELECT coalesce(sum(pg_total_relation_size(to_regclass('waystate.' || name))), 0)::int8 AS bytes"
           + ' FROM unnest($1::text[]) name',
         tables,
       ),

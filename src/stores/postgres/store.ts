@@ -20,7 +20,8 @@ import type { AdminQuery } from './procedures.ts';
 import { Queue } from './queue.ts';
 import type { Pending } from './queue.ts';
 
-/** How often an idle store checks its fence, so that an idle server also learns that it has lost the database. */
+/** How often an idle store checks its fence, so that an idle server also learns that it has lost the database. A
+ *  lease (claim.ts) is renewed at that time too. */
 const heartbeatMs = 5_000;
 const longestPauseMs = 500;
 
@@ -139,7 +140,7 @@ export class GroupedStore implements FullStore {
     }
     clearInterval(heartbeat);
     clearTimeout(this.#clearing);
-    await this.#fence.connection.close();
+    await this.#fence.close();
   }
 
   /** The lock has gone with the connection, so the store comes back at once, also when it has nothing to do. */

@@ -33,7 +33,7 @@ export async function postgresTables(
   const run = (script: string): Promise<void> => connection.run(script).catch(explain);
   const rowsOf = (text: string, ...values: unknown[]): Promise<Row[]> =>
     connection.rows<Row>(text, ...values).catch(explain);
-  await claim.begin().catch(explain);
+  await claim.beginLong().catch(explain);
   return {
     isEmpty: async () => (await rowsOf(anyRow)).length === 0,
     read: (table) => pagesOf(table, rowsOf),
@@ -46,8 +46,8 @@ export async function postgresTables(
         JSON.stringify(rows),
       );
     },
-    commit: () => run(`${countOn} ANALYZE ${tables.join()}; COMMIT`),
-    close: () => connection.close(),
+    commit: () => run(`${countOn} ANALYZE ${tables.join()}`).then(() => connection.end('COMMIT').catch(explain)),
+    close: () => claim.close(),
   };
 }
 
@@ -78,8 +78,9 @@ async function beginSnapshot(connection: Connection, url: string): Promise<reado
   );
   const present = found.map(({ name }) => name);
   // The locks come before the snapshot, since a table that is truncated after it would look empty.
+  await connection.begin('ISOLATION LEVEL REPEATABLE READ READ ONLY');
   await connection.run(`
-    BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path = waystate;
+    SET LOCAL search_path = waystate;
     SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0;
     LOCK ${present.join()} IN ACCESS SHARE MODE`);
   return present;

@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { shardOf } from '../../../src/core/shards.ts';
+import { postgresStore } from '../../../src/stores/postgres.ts';
 import { joined } from '../../../src/stores/postgres/appends.ts';
 import { fencedFunction } from '../../../src/stores/postgres/cluster/functions.ts';
 import { Connection } from '../../../src/stores/postgres/connection.ts';
@@ -10,6 +11,7 @@ import { migrations } from '../../../src/stores/postgres/schema.ts';
 import { archiveContract, retentionContract, waitingContract } from '../../stores/contract-archive.ts';
 import { create, jid, juliet, record, romeo } from '../../stores/fixtures.ts';
 import { Line } from '../../stores/postgres/line.ts';
+import { runsPgBouncer, transactionPooler } from '../../stores/postgres/pgbouncer.ts';
 import type { FakeMember } from './member.ts';
 import { eventually, sharesOf, withNodes } from './suite.ts';
 
@@ -130,6 +132,24 @@ withNodes('store', (nodes) => {
       line.lose(lost, 'COMMIT').then((socket) => socket.destroy()),
     ]);
     expect(await archiveOf(a, juliet)).toMatchObject([{ id }]);
+  });
+
+  test.runIf(runsPgBouncer)('nodes work behind a pooler in transaction mode, and exclude a single server', async () => {
+    const options = { database: { url: await transactionPooler(database), busyTimeoutMs: 50_000 } };
+    const single = await postgresStore(options.database);
+    const starting = nodes.start('a', options);
+    await create((request) => single.perform(request));
+    await eventually(() => database.sql("SELECT FROM pg_locks WHERE locktype = 'advisory'")).toHaveLength(1);
+    expect(await database.sql('SELECT FROM life')).toEqual([]);
+    await single.close();
+    const [a, b] = [await starting, await nodes.start('b', options)];
+    await sharesOf(a, b).toEqual([3, 3]);
+    await Promise.all([append(a, juliet, romeo), append(b, juliet, romeo)]);
+    expect(await archiveOf(b, juliet)).toHaveLength(2);
+    await expect(postgresStore(options.database)).rejects.toThrow('is in use by a cluster');
+    await b.cluster.end();
+    await sharesOf(a).toEqual([6]);
+    await a.cluster.end();
   });
 
   test('no change under the lock of an account is lost', async () => {

@@ -36,3 +36,14 @@ export async function pgBouncer(cluster: Cluster, ...settings: readonly string[]
   });
   return `postgres://waystate:${encodeURIComponent(password)}@${cluster.host}:${port}/waystate`;
 }
+
+/** A pooler in transaction mode that resets a session after each transaction, so that nothing can rely on one. */
+export const transactionPooler = (cluster: Cluster, ...settings: readonly string[]): Promise<string> =>
+  pgBouncer(
+    cluster,
+    'pool_mode = transaction',
+    'server_round_robin = 1',
+    'server_reset_query_always = 1',
+    'server_login_retry = 0.1',
+    ...settings,
+  );

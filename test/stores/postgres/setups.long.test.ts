@@ -76,18 +76,14 @@ withPostgres('postgres, as it is set up', (cluster, open) => {
     expect(await cluster.sql(without)).toEqual([]);
   });
 
-  test.runIf(runsPgBouncer).each([
-    ['transaction', 'server_round_robin = 0', 1],
-    ['transaction', 'server_round_robin = 1', 1],
-    ['session', '', 0],
-  ])('PgBouncer in %s mode (%s) gives %i warning', async (mode, setting, count) => {
+  test.runIf(runsPgBouncer).each(['transaction', 'session'])('a pool of one in %s mode is enough', async (mode) => {
     const warnings: string[] = [];
-    const url = await pgBouncer(cluster, `pool_mode = ${mode}`, setting);
-    // The first look leaves idle processes in the pool, from which the second is served.
-    expect(await risksOf({ url })).toHaveLength(count);
+    const url = await pgBouncer(cluster, `pool_mode = ${mode}`, 'default_pool_size = 1');
     const store = await open({ url, log: { info: () => {}, warn: (_, sentence) => warnings.push(sentence) } });
-    expect(await create((request) => store.perform(request)).finally(() => store.close())).toBe(true);
-    expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/second server can take its lock.*= session/)));
+    expect([await create((request) => store.perform(request)).finally(() => store.close()), warnings]).toEqual([
+      true,
+      [],
+    ]);
   });
 
   test.runIf(runsPgBouncer)('a user with a + logs in through PgBouncer', async () => {

@@ -1,6 +1,6 @@
 /** The fence of one incarnation of a node. Not here: how an incarnation begins (join.ts) and is kept
  *  (membership-table.ts). @module */
-import type { Connection } from '../connection.ts';
+import type { Connection, Settings } from '../connection.ts';
 import { DatabaseFailure } from '../failure.ts';
 import { Fence } from '../fence.ts';
 import type { PostgresStoreOptions } from '../options.ts';
@@ -14,9 +14,10 @@ export const silenceWithin = (leaseMs: number): number => Math.min(15_000, Math.
 /** The timeouts of a connection. A node that is paused in a transaction loses it, since others may need its locks. To
  *  give up on a lock ends a deadlock sooner than PostgreSQL looks for one.
  *  @internal */
-export const timeouts = (leaseMs: number): string =>
-  `SET idle_in_transaction_session_timeout = ${silenceWithin(leaseMs)}; `
-  + `SET lock_timeout = ${Math.min(250, Math.ceil(leaseMs / 5))}`;
+export const timeouts = (leaseMs: number): Settings => ({
+  idle_in_transaction_session_timeout: silenceWithin(leaseMs),
+  lock_timeout: Math.min(250, Math.ceil(leaseMs / 5)),
+});
 
 /** @internal */
 export class IncarnationFence extends Fence {
@@ -41,7 +42,7 @@ export class IncarnationFence extends Fence {
     if (fence === undefined) throw new DatabaseFailure(this.#url, 'has no lease of this node any more', 'content');
     if (fence.commits < this.commits)
       throw new DatabaseFailure(this.#url, 'has lost writes that it had confirmed', 'content');
-    await connection.withTimeout(connection.run(timeouts(this.#leaseMs)));
+    await connection.withTimeout(connection.configure(timeouts(this.#leaseMs)));
     return fence.commits;
   }
 }

@@ -8,6 +8,7 @@ import { isContention } from '../failure.ts';
 import { migrate } from '../migrate.ts';
 import type { PostgresStoreOptions } from '../options.ts';
 import {
+  awaitLeaseEnd,
   connectionName,
   endIncarnations,
   hasLapsed,
@@ -60,12 +61,11 @@ export function join<Settings>(
   const { incarnation, leaseMs } = request;
   return connected(options, connectionName(incarnation, 'store'), async (connection) => {
     try {
-      await connection.withTimeout(
-        connection.run(
-          `${timeouts(leaseMs)}; BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`,
-        ),
-      );
+      await connection.withTimeout(connection.configure(timeouts(leaseMs)));
+      const patience = `SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`;
+      await connection.withTimeout(Promise.all([connection.begin(), connection.run(patience)]));
       await lock(connection, options, 'xact_lock_shared');
+      await awaitLeaseEnd(connection, options);
       await connection.withTimeout(
         connection.run(`SET LOCAL lock_timeout = 2000; SELECT pg_advisory_xact_lock(${lockKeys.joining})`),
       );
@@ -103,7 +103,7 @@ async function register<Settings>(connection: Connection, request: JoinRequest<S
     digest,
     leaseMs,
   );
-  await connection.run('COMMIT');
+  await connection.end('COMMIT');
   return true;
 }
 

@@ -75,7 +75,7 @@ export class LeaseKeeper {
   async end(): Promise<void> {
     await this.#with(async (connection) => {
       // There is no lease any more that waiting could cost.
-      await connection.run('SET lock_timeout = 0');
+      await connection.configure({ lock_timeout: 0 });
       await endIncarnations(connection, 'id = $1', this.#incarnation);
     }).finally(() => this.#connection?.close());
   }
@@ -88,7 +88,7 @@ export class LeaseKeeper {
           connectionName(this.#incarnation, 'lease'),
           silenceWithin(this.#leaseMs),
         );
-        await this.#connection.withTimeout(this.#connection.run(timeouts(this.#leaseMs)));
+        await this.#connection.withTimeout(this.#connection.configure(timeouts(this.#leaseMs)));
       }
       return await this.#connection.withTimeout(work(this.#connection));
     } catch (error) {
