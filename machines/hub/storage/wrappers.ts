@@ -11,17 +11,25 @@ type Store = HubStore & Partial<HubOwnership & HubRoomLogs>;
 const ORIGINAL = Symbol('original');
 const CONTRACT = ['add', 'remove', 'save', 'load', 'deleteState', 'setMember', 'members'] as const;
 
+/** The same methods by their `logHeads`, for a wrapper that has taken that method and not the key. */
+const originals = new WeakMap<object, Store>();
+
 /** Marks a store as built in, and hides its `appendToLog` from a spread. */
 export function builtIn<Made extends HubStore & HubRoomLogs>(store: Made): Made {
-  const marked = Object.assign(store, { [ORIGINAL]: { ...store } });
-  return Object.defineProperty(marked, 'appendToLog', { enumerable: false });
+  const original = { ...store };
+  originals.set(original.logHeads, original);
+  return Object.defineProperty(Object.assign(store, { [ORIGINAL]: original }), 'appendToLog', { enumerable: false });
 }
 
-/** The built-in store that a store is or wraps. A proxy may take each property for a method, so none is read. */
-export function originalOf(store: object | null): Store | undefined {
+/** The built-in store that a store is or wraps. */
+export const originalOf = (store: Store): Store | undefined =>
+  markOf(store) ?? originals.get((store as { readonly logHeads?: object }).logHeads ?? store);
+
+/** A proxy may take each property for a method, so the mark is not read as one. */
+function markOf(store: object | null): Store | undefined {
   if (store === null) return undefined;
   const own = Object.getOwnPropertyDescriptor(store, ORIGINAL)?.value as Store | undefined;
-  return own ?? originalOf(Reflect.getPrototypeOf(store));
+  return own ?? markOf(Reflect.getPrototypeOf(store));
 }
 
 function replaces(store: Store, ...names: readonly (keyof Store)[]): boolean {

@@ -32,6 +32,8 @@ const wraps: Record<string, Wrap> = {
   inheritance: (store, own) => Object.assign(Object.create(store), own),
   'a proxy that binds every method': (store, own) =>
     new Proxy(store, { get: (_, name) => Reflect.get(name in own ? own : store, name)?.bind(store) }),
+  'a proxy of another object': (store, own) =>
+    new Proxy(own, { get: (_, name) => Reflect.get(name in own ? own : store, name) }) as HubStore,
   'a copy of its entries': (store, own) => ({ ...Object.fromEntries(Object.entries(store)), ...own }) as HubStore,
 };
 
