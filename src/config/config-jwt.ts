@@ -1,7 +1,8 @@
 /** The key `jwt`, and what it means for other keys. Not here: what it switches on (src/runtime/jwt). @module */
 import { isIP } from 'node:net';
 import { isLoopback } from '../runtime/address.ts';
-import { longLoginLimits } from '../runtime/limits.ts';
+import { loginLimitsFor, type Limits } from '../runtime/limits.ts';
+import { longestToken } from '../runtime/sasl/password.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import type { Warn } from './config-typed.ts';
@@ -12,6 +13,8 @@ import type { Warn } from './config-typed.ts';
 export interface JwtSettings {
   readonly issuer: string;
   readonly audience: string;
+  /** The claim with the audience in a token without `aud`; false if such a token needs none. `aud` unless given. */
+  readonly audienceClaim?: string | false;
   readonly algorithms: readonly string[];
   readonly secret?: string;
   readonly secretFile?: string;
@@ -19,6 +22,8 @@ export interface JwtSettings {
   readonly jwksUrl?: string;
   readonly nameClaim: string;
   readonly ignoreCase: boolean;
+  /** The most bytes of a token; 8,192 unless given. */
+  readonly maxTokenBytes?: number;
   /** For how long after its token's expiry a login stays valid. */
   readonly graceSeconds: number;
   readonly refreshSeconds: number;
@@ -26,21 +31,25 @@ export interface JwtSettings {
 }
 
 /** The defaults that differ with `jwt`. Clients prefer SCRAM where it is offered, and SCRAM can't carry a token. */
-export const defaultsWithJwt: JsonObject = {
+export const defaultsWithJwt = ({ maxTokenBytes = longestToken }: Partial<JwtSettings>): JsonObject => ({
   auth: { mechanisms: ['PLAIN'] },
   invitations: { enabled: false },
-  limits: longLoginLimits,
-};
+  limits: loginLimitsFor(maxTokenBytes),
+});
 
 /** The keys that have a say in whether tokens can be used. */
 interface Beside {
   readonly registration: boolean;
   readonly openRegistration: boolean;
   readonly auth: { readonly mechanisms: readonly string[] };
+  readonly limits: Pick<Limits, 'maxStanzaBytesUnauthenticated'>;
   readonly invitations?: { readonly enabled: boolean };
 }
 
 type Refuse = (problem: string, hint: string, key?: string) => never;
+
+/** What a login by SASL2 needs beside its token, which travels in base64. */
+const leastRequestBytes = 1_000;
 
 const keySources = ['secret', 'secretFile', 'keyFile', 'jwksUrl'] as const;
 
@@ -49,7 +58,7 @@ const keySources = ['secret', 'secretFile', 'keyFile', 'jwksUrl'] as const;
  *  @throws ConfigError `config-conflict` */
 export function jwtOf(
   jwt: JwtSettings,
-  { registration, openRegistration, auth, invitations }: Beside,
+  { registration, openRegistration, auth, invitations, limits }: Beside,
   sources: readonly ConfigSource[],
   warn: Warn,
 ): { readonly jwt?: JwtSettings } {
@@ -62,7 +71,9 @@ export function jwtOf(
     return conflict(source, ['jwt', key], problem, hint);
   };
   const missing = ['issuer', 'audience', 'algorithms'].filter((key) => !(key in jwt));
-  if (missing.length > 0) refuse(`lacks ${missing.join(' and ')}`, 'Every token is checked against these keys.');
+  const ofAudience = missing.includes('audience') ? ' For tokens without aud, set jwt.audienceClaim too.' : '';
+  if (missing.length > 0)
+    refuse(`lacks ${missing.join(' and ')}`, `Every token is checked against these keys.${ofAudience}`);
   checkKeySource(jwt, refuse);
   if (sources.some(({ value }) => value['ldap'] !== undefined)) refuse('contradicts ldap', 'Keep one of them.');
   const takenNames = "Turn that off: people could take the names of the application's users.";
@@ -71,6 +82,12 @@ export function jwtOf(
   if (!auth.mechanisms.includes('PLAIN')) refuse('needs the mechanism PLAIN', 'Remove auth.mechanisms.');
   if (auth.mechanisms.length > 1)
     warn('auth.mechanisms offers SCRAM, which most clients prefer. A client with a JWT must be told to use PLAIN.');
+  const { maxTokenBytes = longestToken } = jwt;
+  if (limits.maxStanzaBytesUnauthenticated < (maxTokenBytes * 4) / 3 + leastRequestBytes)
+    warn(
+      `limits.maxStanzaBytesUnauthenticated is too low for a token of ${maxTokenBytes} bytes (jwt.maxTokenBytes). `
+        + `Remove it, or set it to ${loginLimitsFor(maxTokenBytes).maxStanzaBytesUnauthenticated}.`,
+    );
   return { jwt };
 }
 

@@ -207,7 +207,7 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);
   const { $schema, nodes, ldap, jwt, httpHost, console: writtenConsole, proxyProtocol, webhooks, ...settings } =
-    [defaults(), 'jwt' in given ? defaultsWithJwt : {}, given].reduce(merge);
+    [defaults(), 'jwt' in given ? defaultsWithJwt(given['jwt'] as JsonObject) : {}, given].reduce(merge);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
   const host = addressesOf(config.host, domain);

@@ -373,6 +373,10 @@ export interface ServerSettings {
         readonly issuer?: string | undefined;
         /** The value that the claim aud must have or include. Required. */
         readonly audience?: string | undefined;
+        /** The claim that must have the audience in a token without aud, such as client_id or azp. With false,
+         *  such a token needs none: set that only if the issuer signs tokens for nothing but this server.
+         *  Default: `"aud"`. */
+        readonly audienceClaim?: string | false | undefined;
         /** The algorithms with which a token may be signed. Required. */
         readonly algorithms?:
           | readonly (
@@ -400,7 +404,7 @@ export interface ServerSettings {
         /** A file with public keys or certificates in PEM, or with a JWK or a JWK Set. A change applies at the
          *  next login. */
         readonly keyFile?: string | undefined;
-        /** The address of the provider's JWK Set: https, or http on loopback. */
+        /** The address of the provider's JWK Set, or of its certificates by key id: https, or http on loopback. */
         readonly jwksUrl?: string | undefined;
         /** The claim with the user name, which is the part of the address before the \@. A claim named jid has
          *  the whole address. Default: `"sub"`. */
@@ -408,6 +412,9 @@ export interface ServerSettings {
         /** Accept capital letters in that claim. Set it only if no two users' names differ in case alone,
          *  because they would share an account. Default: `false`. */
         readonly ignoreCase?: boolean | undefined;
+        /** The most bytes of a token. The default of limits.maxStanzaBytesUnauthenticated grows with it.
+         *  Default: `8192`. */
+        readonly maxTokenBytes?: number | undefined;
         /** For how many seconds after the expiry of its JWT a connection stays open, and the server's own login
          *  tokens (XEP-0484) work. An expired JWT itself never logs in. Default: `0`. */
         readonly graceSeconds?: number | undefined;
@@ -549,7 +556,7 @@ export interface ServerSettings {
          *  10,000. Default: `262144`. */
         readonly maxStanzaBytes?: number | undefined;
         /** Maximum size of an element before authentication, in bytes. With jwt or a program's authenticator,
-         *  the default is 16384. Default: `10000`. */
+         *  the default is 16384, or what jwt.maxTokenBytes needs. Default: `10000`. */
         readonly maxStanzaBytesUnauthenticated?: number | undefined;
         /** Maximum depth of nested elements. The stanza itself counts as 1. Default: `64`. */
         readonly maxDepth?: number | undefined;

@@ -6,6 +6,7 @@ import { lingerDelays } from '../../machines/transport.ts';
 import type { PeerKind } from '../core/input.ts';
 import type { ReaderLimits } from '../core/xml/reader.ts';
 import type { Allowance } from './rate.ts';
+import { longestToken } from './sasl/password.ts';
 
 /** What a peer may take. Sizes are bytes, times are milliseconds; every number is positive.
  *  @public */
@@ -98,6 +99,12 @@ export const defaultLimits: Limits = {
 
 /** The default where a login may carry a token of 8 KiB, which has 11,000 bytes in base64. */
 export const longLoginLimits = { maxStanzaBytesUnauthenticated: 16_384 } as const;
+
+/** The default where a login may carry a token of so many bytes, with the same room for the rest of the request. */
+export const loginLimitsFor = (tokenBytes: number): Pick<Limits, 'maxStanzaBytesUnauthenticated'> => ({
+  maxStanzaBytesUnauthenticated:
+    longLoginLimits.maxStanzaBytesUnauthenticated + Math.max(0, Math.ceil(((tokenBytes - longestToken) * 4) / 3)),
+});
 
 /** The most milliseconds from the server's closing tag to the end of the connection. */
 export const lingerOf = ({ lingerMs = defaultLingerMs, closeTimeoutMs }: Limits): number =>

@@ -7,7 +7,7 @@ import { SECOND_HEADER, StreamReader } from '../../core/xml/reader.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import { elementNameOf, elementTypeOf } from '../../core/xml/start-tag.ts';
 import type { Security } from '../channel.ts';
-import { Connection } from '../connection/connection.ts';
+import { Connection, REQUEST_TOO_LARGE } from '../connection/connection.ts';
 import { boshFraming } from '../connection/framing.ts';
 import type { Surroundings } from '../connection/surroundings.ts';
 import type { Carrier } from '../driver/transport.ts';
@@ -22,7 +22,7 @@ import { greetingOf, inactivityMsOf, maxRequestBytesOf, waitMsOf } from './terms
 const answerLength = 131_072;
 
 const malformed: ReaderEvent = { type: 'error', condition: 'not-well-formed' };
-const tooLarge: ReaderEvent = { type: 'error', condition: 'policy-violation', text: 'too many bytes in one request' };
+const tooLarge: ReaderEvent = { type: 'error', condition: 'policy-violation', text: REQUEST_TOO_LARGE };
 
 /** One write of the connection. */
 interface Batch {

@@ -6,7 +6,7 @@ import type { ServerHeader } from '../../core/effect.ts';
 import type { Channel, PeerKind, StreamId } from '../../core/input.ts';
 import type { Transition } from '../../core/kernel/observer.ts';
 import { requestXml } from '../../core/stanzas/acknowledgements.ts';
-import type { ReaderEvent } from '../../core/xml/reader.ts';
+import { TOO_LARGE, type ReaderEvent } from '../../core/xml/reader.ts';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { networkOf } from '../address.ts';
 import type { SaslChannel } from '../authenticator.ts';
@@ -28,6 +28,9 @@ import { Writer } from './writer.ts';
 import type { Sink } from './writer.ts';
 import type { Transport } from '../driver/transport.ts';
 import type { Flushable } from '../driver/turn.ts';
+
+/** The text of the error for a request that carries several elements, and is beyond their limit. */
+export const REQUEST_TOO_LARGE = 'too many bytes in one request';
 
 export abstract class Connection implements Transport, Flushable, Taker, Governed, Source, Sink {
   readonly confirms = true;
@@ -284,8 +287,19 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
           return this.break('policy-violation', 'Too much before authentication');
         return driver.feed({ type: 'stream.element', stream: this.#stream, element: event.element });
       case 'error':
+        if (event.text === TOO_LARGE || event.text === REQUEST_TOO_LARGE) this.#noteTooLarge();
         return this.break(event.condition, event.text);
     }
+  }
+
+  /** A login that is too large never reaches SASL, so no other line of the log explains it. */
+  #noteTooLarge(): void {
+    if (this.regime !== this.surroundings.regimes.stranger) return;
+    this.surroundings.log.info(
+      { stream: this.#stream, limit: this.regime.reader.maxStanzaBytes },
+      'closed a connection that sent more than limits.maxStanzaBytesUnauthenticated before its login; '
+        + 'for a long JWT, raise jwt.maxTokenBytes',
+    );
   }
 
   /** Ends the stream for a fault of the peer, or of the line to it. */

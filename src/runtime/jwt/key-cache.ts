@@ -6,6 +6,8 @@ import type { VerificationKey } from './keys.ts';
 export interface KeySource {
   /** What messages call it. */
   readonly name: string;
+  /** Its key in the configuration. Clients may be told this, but not its name. */
+  readonly setting: string;
   /** For how long loaded keys are used without asking again. */
   readonly maxAgeMs: number;
   /** The least time between two loads, since anybody can send a token with an unknown key. */
@@ -38,6 +40,10 @@ export class KeyCache {
     this.#source = source;
     this.#algorithms = algorithms;
     this.#clock = clock;
+  }
+
+  get setting(): string {
+    return this.#source.setting;
   }
 
   /** Why the last load has failed, if it has. */

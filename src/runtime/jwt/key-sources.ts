@@ -22,24 +22,30 @@ const providerCooldownMs = 2_000;
 /** @param stopped ends requests to the provider, and prevents further ones */
 export function keySourceOf(options: KeySourceOptions, stopped?: AbortSignal): KeySource {
   const { secret = '', secretFile, keyFile, jwksUrl, refreshSeconds, timeoutMs } = options;
-  if (keyFile !== undefined) return localSource(`${keyFile} (jwt.keyFile)`, () => readFile(keyFile), keysOfFile);
-  if (secretFile !== undefined)
-    return localSource(`${secretFile} (jwt.secretFile)`, () => readFile(secretFile), keysOfSecret);
+  if (keyFile !== undefined) return fileSource('jwt.keyFile', keyFile, keysOfFile);
+  if (secretFile !== undefined) return fileSource('jwt.secretFile', secretFile, keysOfSecret);
   if (jwksUrl === undefined) return localSource('jwt.secret', () => Promise.resolve(Buffer.from(secret)), keysOfSecret);
   return {
     // The query may have an API key.
     name: `${jwksUrl.replace(/\?.*/, '')} (jwt.jwksUrl)`,
+    setting: 'jwt.jwksUrl',
     maxAgeMs: refreshSeconds * 1000,
     cooldownMs: providerCooldownMs,
     load: async () => keysOfSet(await download(jwksUrl, timeoutMs, stopped)),
   };
 }
 
+const fileSource = (setting: string, file: string, parse: Parse): KeySource => ({
+  ...localSource(setting, () => readFile(file), parse),
+  name: `${file} (${setting})`,
+});
+
 /** A source that is read for every login, so that a new key needs no reload. It is parsed only when it has changed. */
-function localSource(name: string, read: () => Promise<Buffer>, parse: Parse): KeySource {
+function localSource(setting: string, read: () => Promise<Buffer>, parse: Parse): KeySource {
   let last: { readonly bytes: Buffer; readonly keys: readonly VerificationKey[] } | undefined;
   return {
-    name,
+    name: setting,
+    setting,
     maxAgeMs: 0,
     cooldownMs: 0,
     async load() {

@@ -48,24 +48,41 @@ export function secretKeyOf(secret: string): VerificationKey {
   return describe(createSecretKey(Buffer.from(secret)));
 }
 
-/** The keys of a provider's JWK Set. Those that can't be used are ignored (RFC 7517 §5).
+/** The keys that a provider publishes: a JWK Set, or an object with a certificate or a public key in PEM for each key
+ *  id. Those that can't be used are ignored (RFC 7517 §5).
  *  @throws Error */
 export function keysOfSet(bytes: Buffer): readonly VerificationKey[] {
-  const { keys, jwks_uri: pointer } = objectIn(savedText(bytes));
+  const json = objectIn(savedText(bytes));
+  const { keys, jwks_uri: pointer } = json;
   if (pointer !== undefined) throw new Error('is an OpenID configuration; use the address in its jwks_uri');
-  if (!Array.isArray(keys)) throw new Error('is no JWK Set');
-  return keys.flatMap((jwk: JsonWebKey) => attempt(() => keysOfJwk(jwk)) ?? []);
+  if (Array.isArray(keys)) return keys.flatMap((jwk: JsonWebKey) => attempt(() => keysOfJwk(jwk)) ?? []);
+  const entries = Object.entries(json).filter((entry): entry is [string, string] => isPem(entry[1]));
+  if (entries.length === 0) throw new Error('is no JWK Set, and no object of certificates by key id');
+  // Further certificates of an entry are its issuers, whose keys must not sign tokens.
+  return entries.flatMap(([id, pem]) => {
+    const first = attempt(() => keysOfFile(Buffer.from(pem))[0]);
+    return first === undefined ? [] : [{ ...first, id }];
+  });
 }
 
-/** The keys of a file: a JWK, a JWK Set, or public keys and certificates in PEM, base64 or DER.
+const isPem = (value: unknown): boolean => typeof value === 'string' && value.trimStart().startsWith('-----BEGIN ');
+
+/** A key that was copied from JSON or from an environment variable has its line breaks escaped. Some writers of JSON
+ *  escape `+` and `=` too. */
+const unescaped = (text: string): string =>
+  text
+    .replaceAll(/\\u([\da-f]{4})/gi, (_escape, code: string) => String.fromCharCode(parseInt(code, 16)))
+    .replaceAll(/\\[rn]/g, '');
+
+/** The keys of a file: a JWK, a JWK Set, or public keys and certificates in PEM, base64 or DER. PEM may stand
+ *  inside JSON.
  *  @throws Error */
 export function keysOfFile(bytes: Buffer): readonly VerificationKey[] {
   const text = savedText(bytes).trim();
   if (text === '') throw new Error('is empty');
   if (text.includes('PRIVATE KEY-----'))
     throw new Error('has a private key; "openssl pkey -in FILE -pubout" prints the public one');
-  // A key that was copied from JSON or from an environment variable has its line breaks escaped.
-  const blocks = [...text.replaceAll(/\\[rn]/g, '').matchAll(/-----BEGIN [A-Z\d ]+-----([^-]*)/g)];
+  const blocks = [...unescaped(text).matchAll(/-----BEGIN [A-Z\d ]+-----([^-]*)/g)];
   if (blocks.length === 0 && text.includes('"kty"')) {
     const json = objectIn(text);
     return (Array.isArray(json['keys']) ? (json['keys'] as JsonWebKey[]) : [json]).flatMap(keysOfJwk);

@@ -18,13 +18,14 @@ export function nameFault(
   const claim = claims[nameClaim];
   const name = Number.isSafeInteger(claim) ? String(claim) : claim;
   const subject = `The token's claim "${nameClaim}"`;
-  if (typeof name !== 'string') return `${subject} is missing, or is neither a text nor a whole number.`;
+  const hint = 'The key jwt.nameClaim chooses the claim.';
+  if (typeof name !== 'string') return `${subject} is missing, or is neither a text nor a whole number. ${hint}`;
   const isAddress = nameClaim === 'jid';
   const expected = isAddress ? account : account.slice(0, account.indexOf('@'));
   if (name === expected) return undefined;
   // The Kelvin sign has "k" as its lower case too.
   if (name.toLowerCase() === expected && name === name.normalize('NFKC'))
     return ignoreCase ? undefined : `${subject} has capital letters. Use lower case, or set jwt.ignoreCase.`;
-  if (!isAddress && prepareLocalpart(name) === undefined) return `${subject} is no valid XMPP user name.`;
-  return `${subject} is not the ${isAddress ? 'address' : 'user name'} of this login.`;
+  if (!isAddress && prepareLocalpart(name) === undefined) return `${subject} is no valid XMPP user name. ${hint}`;
+  return `${subject} is not the ${isAddress ? 'address' : 'user name'} of this login. ${hint}`;
 }

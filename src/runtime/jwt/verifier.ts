@@ -5,13 +5,15 @@ import { decodeProtectedHeader, errors, jwtVerify, type JWTPayload, type Protect
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { BearerProof, BearerVerifier } from '../sasl/bearer.ts';
 import { failure, type Failure } from '../sasl/exchange.ts';
+import { longestToken } from '../sasl/password.ts';
+import { audienceFault, type AudienceRules } from './audience.ts';
 import type { KeyCache } from './key-cache.ts';
 import type { VerificationKey } from './keys.ts';
 import { nameFault, type NameRules } from './names.ts';
 
-export interface JwtRules extends NameRules {
+export interface JwtRules extends NameRules, AudienceRules {
   readonly issuer: string;
-  readonly audience: string;
+  readonly maxTokenBytes?: number;
   readonly algorithms: readonly string[];
   readonly graceSeconds: number;
 }
@@ -59,13 +61,17 @@ export class JwtVerifier implements BearerVerifier {
   }
 
   async verify(account: BareJid, token: string): Promise<BearerProof | Failure> {
+    const { maxTokenBytes = longestToken } = this.#rules;
+    const bytes = Buffer.byteLength(token);
+    if (bytes > maxTokenBytes)
+      return failure('not-authorized', `The token has ${bytes} bytes, and jwt.maxTokenBytes is ${maxTokenBytes}.`);
     const verified = await this.#verifyWithAnyKey(token.trim());
     if ('condition' in verified) return verified;
     const { exp = 0 } = verified.claims;
     const expiry = Math.floor(exp * 1000);
     if (exp >= latestExpiry) return refusal('The token\'s claim "exp" must be in seconds.');
     if (expiry <= Date.now()) return expired;
-    const fault = nameFault(verified.claims, account, this.#rules);
+    const fault = audienceFault(verified.claims, this.#rules) ?? nameFault(verified.claims, account, this.#rules);
     if (fault !== undefined) return refusal(fault);
     // An administrator can make passwords and API tokens, and any user of the application might choose her name.
     if (await this.#accounts.isAdmin(account))
@@ -93,15 +99,14 @@ export class JwtVerifier implements BearerVerifier {
       ?? (await this.#verifyWith((await this.#keys.refresh()).filter(fits), token));
     if (verified !== undefined) return verified;
     if (this.#keys.problem !== undefined) return unavailable;
-    return failure('not-authorized', "The token's signature matches no key.");
+    return failure('not-authorized', `The token's signature matches no key of ${this.#keys.setting}.`);
   }
 
   /** @returns undefined if none of these keys has signed the token */
   async #verifyWith(keys: readonly VerificationKey[], token: string): Promise<Verified | Failure | undefined> {
-    const { issuer, audience, algorithms } = this.#rules;
+    const { issuer, algorithms } = this.#rules;
     const options = {
       issuer,
-      audience,
       algorithms: [...algorithms],
       requiredClaims: ['exp'],
       clockTolerance: clockToleranceSeconds,
@@ -118,8 +123,10 @@ export class JwtVerifier implements BearerVerifier {
   }
 
   #signerOf({ fingerprint }: VerificationKey): string {
-    const { issuer, audience, nameClaim, ignoreCase } = this.#rules;
-    const terms = JSON.stringify([fingerprint, issuer, audience, nameClaim, ignoreCase]);
+    const { issuer, audience, audienceClaim = 'aud', nameClaim, ignoreCase } = this.#rules;
+    // The default is left out, so that stored login tokens keep their signer.
+    const ofAudience = audienceClaim === 'aud' ? [] : [audienceClaim];
+    const terms = JSON.stringify([fingerprint, issuer, audience, nameClaim, ignoreCase, ...ofAudience]);
     return hash('sha256', terms, 'base64url').slice(0, 16);
   }
 }
@@ -129,7 +136,8 @@ function failureOf(error: errors.JOSEError): Failure {
   if (error instanceof errors.JWTExpired) return expired;
   if (!(error instanceof errors.JWTClaimValidationFailed)) return failure('not-authorized', 'The token is malformed.');
   if (error.claim === 'nbf') return refusal('The token is not valid yet.');
-  return refusal(`The token's claim "${error.claim}" is ${error.reason === 'missing' ? 'missing' : 'wrong'}.`);
+  const hint = error.claim === 'iss' ? ' It must equal jwt.issuer.' : '';
+  return refusal(`The token's claim "${error.claim}" is ${error.reason === 'missing' ? 'missing' : 'wrong'}.${hint}`);
 }
 
 function headerOf(text: string): ProtectedHeaderParameters {

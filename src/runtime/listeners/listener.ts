@@ -306,7 +306,8 @@ class Ports implements Listeners {
   }
 
   #door(means: Pick<HttpDoorOptions, 'isLoopback' | 'surroundingsOf' | 'enter' | 'pages'>): HttpDoor {
-    const { webSocket = {}, limits: { maxStanzaBytes }, domain, fileDoor } = this.#config;
+    const { webSocket = {}, limits, domain, fileDoor } = this.#config;
+    const maxStanzaBytes = Math.max(limits.maxStanzaBytes, limits.maxStanzaBytesUnauthenticated);
     const lingerMs = lingerOf(this.#config.limits);
     const bosh = this.#bosh && { bosh: { endpoint: this.#bosh, url: this.#config.bosh?.url } };
     return new HttpDoor({ webSocket, maxStanzaBytes, lingerMs, domain, ...(fileDoor && { files: fileDoor }), ...bosh, ...means });

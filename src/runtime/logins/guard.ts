@@ -95,8 +95,10 @@ export class LoginGuard {
   async #conclude(verdict: Verdict, { address, mechanism, account: claimed, standing }: Claim): Promise<Verdict> {
     if (verdict.type === 'failure') {
       const facts = { address, account: claimed, mechanism, condition: verdict.condition };
-      if (verdict.isAuthentic === true) this.#log.info({ ...facts, reason: verdict.text }, 'login refused');
-      else this.#log.info(facts, 'login failed');
+      // Installed filters of fail2ban match the whole line of a failure, so its reason has a line of its own.
+      if (verdict.isAuthentic === true || verdict.text !== undefined)
+        this.#log.info({ ...facts, reason: verdict.text }, 'login refused');
+      if (verdict.isAuthentic !== true) this.#log.info(facts, 'login failed');
       return verdict;
     }
     const { account } = verdict;

@@ -3,7 +3,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SaslChannel, SaslExchange } from '../authenticator.ts';
 import { runExchange, type Failure } from './exchange.ts';
-import { longestPassword, longestToken } from './password.ts';
+import { longestPassword } from './password.ts';
 import { plain, type Prove } from './plain.ts';
 
 /** What is remembered of a verified bearer token. It is no secret. */
@@ -20,7 +20,7 @@ export interface BearerVerifier {
   readonly graceMs: number;
   /** Whether a text has the form of a token. Any other is a password. */
   recognizes(text: string): boolean;
-  /** Checks a token, and creates the account if it is valid. */
+  /** Checks a token of any length, and creates the account if it is valid. */
   verify(account: BareJid, token: string): Promise<BearerProof | Failure>;
   /** Whether the signer of an earlier token is still trusted for this account; a failure if that can't be told now. */
   trusts(account: BareJid, proof: BearerProof): Promise<boolean | Failure>;
@@ -40,7 +40,8 @@ export function plainOrBearer(
     proof = verdict;
     return true;
   };
-  const exchange = runExchange(plain(channel, prove, longestToken));
+  // The limit on elements bounds the message, and the verifier names its own limit when it refuses a token.
+  const exchange = runExchange(plain(channel, prove, Infinity), Infinity);
   return {
     proof: () => proof,
     async respond(data) {

@@ -37,15 +37,16 @@ export function clientFirst(step: (message: string) => Turn | Promise<Turn>): St
 
 /** Runs a mechanism from its first step on. A message that comes before its turn, or after the end,
  *  fails the same way as one that the mechanism can't read.
+ *  @param maxLength the most characters of base64 in one message
  *  @spec RFC 6120 §6.4.3 */
-export function runExchange(first: Step): SaslExchange {
+export function runExchange(first: Step, maxLength = longestData): SaslExchange {
   let step: Step | undefined = first;
   return {
     async respond(data) {
       const current = step;
       step = undefined;
       if (current === undefined) return failure('malformed-request');
-      const turn = await take(current, data);
+      const turn = await take(current, data, maxLength);
       if (turn.type === 'challenge') {
         step = turn.next;
         return { type: 'challenge', data: encodeBase64(turn.message) };
@@ -56,15 +57,15 @@ export function runExchange(first: Step): SaslExchange {
   };
 }
 
-async function take(step: Step, data: string | undefined): Promise<Turn> {
-  const message = data === undefined ? undefined : decode(data);
+async function take(step: Step, data: string | undefined, maxLength: number): Promise<Turn> {
+  const message = data === undefined ? undefined : decode(data, maxLength);
   if (typeof message === 'object') return message;
   // Nothing that the client says makes a step throw: the store failed, or gave keys that are none.
   return step(message);
 }
 
-function decode(data: string): string | Failure {
-  if (data.length > longestData) return failure('malformed-request');
+function decode(data: string, maxLength: number): string | Failure {
+  if (data.length > maxLength) return failure('malformed-request');
   // A single equals sign stands for a message that is there and empty (RFC 6120 §6.4.2).
   const bytes = data === '=' ? Buffer.alloc(0) : decodeBase64(data);
   if (bytes === undefined) return failure('incorrect-encoding');

@@ -40,11 +40,11 @@ export function jwt(claims: object = {}, { alg, kid, key }: Signer = { alg: 'HS2
   return `${input}.${signature.toString('base64url')}`;
 }
 
-/** A token of exactly 8,192 bytes. */
-export function longestJwt(sub: string): string {
-  for (let length = 5_900; ; length += 1) {
+/** A token of exactly so many bytes. */
+export function longestJwt(sub: string, bytes = 8_192): string {
+  for (let length = Math.floor(bytes * 0.75) - 244; ; length += 1) {
     const token = jwt({ sub, exp: Math.floor(inSeconds(3600)), roles: 'x'.repeat(length) });
-    if (token.length >= 8_192) return token;
+    if (token.length >= bytes) return token;
   }
 }
 

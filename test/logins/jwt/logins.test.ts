@@ -48,8 +48,10 @@ test('a token of 8 KiB logs in, also by the function of a program, and a longer 
   expect(token).toHaveLength(8_192);
   const isValid = (_name: string, password: string): boolean => password.trim() === token;
   const own = await served({ jwt: undefined, authenticator: (store) => passwordAuthenticator(isValid, { store }) });
-  for (const { attempt } of [await served(), own])
-    expect([await attempt(token), await attempt(`${token} `)]).toEqual(['success', 'not-authorized']);
+  for (const { attempt } of [await served(), own]) {
+    expect(await attempt(token)).toBe('success');
+    expect(await attempt(`${token} `)).toMatch(/^not-authorized/);
+  }
 });
 
 test('startServer takes a token of 8 KiB for passwordAuthenticator too', async () => {

@@ -26,11 +26,13 @@ test.each([
 
 const { pem, jwk, key } = keyPair('one');
 const der = createPublicKey(pem).export({ type: 'spki', format: 'der' });
+const escaped = (sign: string): string => `\\u00${sign.charCodeAt(0).toString(16).toUpperCase()}`;
 
 test.each([
   ['PEM from PowerShell', Buffer.from(`\ufeff${pem.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['indented PEM below a comment', `# the shop\n${pem.replaceAll(/^/gm, '  ')}`],
   ['PEM copied from JSON', JSON.stringify(pem)],
+  ['PEM by key id, escaped as .NET does', JSON.stringify({ one: pem }).replaceAll(/[+=]/g, escaped)],
   ['base64', der.toString('base64')],
   ['DER', der],
   ['a JWK', `\ufeff${JSON.stringify(jwk)}`],
@@ -57,7 +59,7 @@ function cached() {
   onTestFinished(() => void vi.useRealTimers());
   const keys = [secretKeyOf(secret)];
   const load = vi.fn(() => new Promise<typeof keys>((resolve) => setTimeout(resolve, 100, keys)));
-  const source = { name: 'source', maxAgeMs: 300_000, cooldownMs: 2_000, load };
+  const source = { name: 'source', setting: 'jwt.jwksUrl', maxAgeMs: 300_000, cooldownMs: 2_000, load };
   return { keys, load, cache: new KeyCache(source, ['HS256'], systemClock) };
 }
 

@@ -23,7 +23,7 @@ async function expectExpiry(address: string | undefined, name: string, seconds =
 
 test('with workers, libraries log in over each transport, and a login token outlasts a crash', async () => {
   const { folder, config, data } = site({
-    jwt: { ...rules, algorithms: ['HS256'], secretFile: 'jwt.secret' },
+    jwt: { ...rules, algorithms: ['HS256'], secretFile: 'jwt.secret', maxTokenBytes: 65_536 },
     workers: 2,
     openRegistration: false,
     ports: { c2s: false, c2sTls: 0, http: false, https: 0 },
@@ -40,7 +40,8 @@ test('with workers, libraries log in over each transport, and a login token outl
   ] as const) {
     const client = startClient(program, { NODE_EXTRA_CA_CERTS: join(data, 'tls', 'self-signed.crt') });
     onTestFinished(() => client.end());
-    const session = await client.connect({ service, username, password: longestJwt(username), resource: 'page' });
+    const password = longestJwt(username, 65_536);
+    const session = await client.connect({ service, username, password, resource: 'page' });
     await client.message(session.jid, 'Hello');
     await client.see({ body: 'Hello' });
     expect([session.mechanism, (await client.relapse()).mechanism]).toEqual(['PLAIN', again]);
