@@ -40,6 +40,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
 import { withStoreDefaults } from '../config/store-defaults.ts';
 import { readOrigin } from '../core/store/origin.ts';
+import { proxyUsesOf } from './network/http-proxy.ts';
 
 /** What a server is started with, beside its configuration. */
 export interface Surroundings {
@@ -117,6 +118,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));
   const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop };
   const watched = watchingStore(await startEngine(config, cluster, parts), store);
+  for (const { isIgnored, text } of proxyUsesOf(config)) log[isIgnored ? 'warn' : 'info']({}, text);
   const engine = await withWebhooks(config, watched, store, parts);
   const health = servesOperators ? await startHealth(config, engine, log) : undefined;
   atStop(() => health?.close());
@@ -221,7 +223,7 @@ async function startEngine(config: Config, cluster: Cluster | undefined, parts: 
   return (await import('./engine/start-member.ts')).startMember(config, cluster, parts);
 }
 
-async function withWebhooks({ webhooks }: Config, engine: Engine, store: object, parts: EngineParts): Promise<Engine> {
+async function withWebhooks({ webhooks }: Config, engine: Engine, store: OpenedStore, parts: EngineParts): Promise<Engine> {
   // Loaded only here: a server without webhooks needs no HTTP client.
   return webhooks ? (await import('./webhooks/start.ts')).startWebhooks(webhooks, engine, store, parts) : engine;
 }

@@ -96,5 +96,9 @@ async function collect(stream: AsyncIterable<Uint8Array>): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-const reasonOf = ({ cause, code, message }: NodeJS.ErrnoException): string =>
-  cause instanceof Error ? reasonOf(cause) : (code ?? message);
+function reasonOf({ cause, code, message }: NodeJS.ErrnoException): string {
+  if (cause instanceof Error) return reasonOf(cause);
+  // `fetch` has the status of a refused tunnel nowhere but in its message.
+  const status = /^Proxy response \((\d+)\)/.exec(message)?.[1];
+  return status === undefined ? (code ?? message) : `HTTP status ${status} from the proxy`;
+}

@@ -4,6 +4,7 @@ import type { OpenedStore } from '../data/store.ts';
 import { checkCertificate } from './certificate.ts';
 import { checkDns, PublicDns } from './dns.ts';
 import type { Finding } from './finding.ts';
+import { checkHttpProxy } from './http-proxy.ts';
 import { checkJwt } from './jwt.ts';
 import { checkLdap } from './ldap.ts';
 import { checkNamedFiles } from './named-files.ts';
@@ -32,7 +33,7 @@ export async function checkAll(config: Config, options: CheckOptions): Promise<r
     Store: checkStore(config, store),
     LDAP: checkLdap(config),
     JWT: checkJwt(config),
-    Proxy: checkProxy(config, dns, isRunning),
+    Proxy: checkProxy(config, dns, isRunning).then((found) => [...found, ...checkHttpProxy(config)]),
   };
   const found = Object.entries(checks).map(async ([subject, check]) =>
     (await check).map((each) => ({ subject, ...each })),

@@ -1,12 +1,12 @@
 /** Checks the keys for a reverse proxy and, while the server runs, that its public addresses for WebSocket and files
  *  lead to it. @module */
 import { randomBytes } from 'node:crypto';
-import { request as plainRequest, type OutgoingHttpHeaders } from 'node:http';
-import { request as secureRequest } from 'node:https';
+import type { OutgoingHttpHeaders } from 'node:http';
 import { isLoopback } from '../../runtime/address.ts';
 import { readsProxyHeader } from '../../runtime/listeners/proxies.ts';
 import { httpHostOf } from '../../config/addresses.ts';
 import type { Config } from '../../config/config.ts';
+import { hasProxy, httpClientFor } from '../network/http-proxy.ts';
 import { isDnsName, type PublicDns } from './dns.ts';
 import { causeOf, error, ok, orOk, warning, type Finding } from './finding.ts';
 
@@ -100,13 +100,14 @@ const unreachable = (url: string, failure: unknown): Finding =>
 /** The status of the first response to a request whose body is never sent. */
 async function statusOf(text: string, method: string, fields: OutgoingHttpHeaders, dns: PublicDns): Promise<number> {
   const url = new URL(text);
-  const [address] = isDnsName(url.hostname) ? await dns.addresses(url.hostname) : [];
-  if (address === undefined && isDnsName(url.hostname)) throw new Error('it has no address');
-  const request = (url.protocol === 'https:' ? secureRequest : plainRequest)(url, {
+  // A forward proxy looks up the name itself, and NO_PROXY is compared with the name.
+  const needsAddress = isDnsName(url.hostname) && !hasProxy(url);
+  const [address] = needsAddress ? await dns.addresses(url.hostname) : [];
+  if (address === undefined && needsAddress) throw new Error('it has no address');
+  const request = httpClientFor(url).request({
     method,
     // The certificate is checked against the name in this header.
     headers: { ...fields, Host: url.host },
-    agent: false,
     signal: AbortSignal.timeout(timeoutMs),
     ...(address !== undefined && { hostname: address }),
   });

@@ -3,6 +3,7 @@
 import { createHmac } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { version } from '../../version.ts';
+import { httpClientFor } from '../network/http-proxy.ts';
 
 /** Why an attempt has failed. */
 export interface Failure {
@@ -29,23 +30,26 @@ const idleMs = 1_000;
 export function httpEndpoint(address: string, keys: readonly Uint8Array[], timeoutMs: number): Endpoint {
   const url = new URL(address);
   const isSecure = url.protocol === 'https:';
-  const { Agent, request } = isSecure ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
-  const agent = new Agent({ keepAlive: true, timeout: idleMs });
+  const client = httpClientFor(url, { keepAlive: true, timeout: idleMs });
   const attempt = (id: string, body: string, settle: (failure: Failure | undefined) => void): void => {
     let kind: Failure['kind'] = 'unreachable';
     let answer: IncomingMessage | undefined;
     let reason: string | undefined;
-    const sent = request(url, { method: 'POST', agent, headers: headersOf(keys, id, body) });
+    const sent = client.request({ method: 'POST', headers: headersOf(keys, id, body) });
     const deadline = setTimeout(() => {
       reason = `no answer in ${timeoutMs} ms`;
       sent.destroy();
     }, timeoutMs);
     sent.on('socket', (socket) => {
       if (socket.connecting) socket.once(isSecure ? 'secureConnect' : 'connect', () => (kind = 'refused'));
-      else kind = 'refused';
+      else if (!socket.destroyed) kind = 'refused';
     });
     sent.on('response', (response) => (answer = response.resume()));
-    sent.on('error', ({ code }: NodeJS.ErrnoException) => (reason ??= code));
+    // Only a refused tunnel has a status. The error's message may have the proxy's password.
+    sent.on('error', ({ code, statusCode }: NodeJS.ErrnoException & { statusCode?: number }) => {
+      if (statusCode !== undefined) kind = 'unreachable';
+      reason ??= statusCode === undefined ? code : `HTTP ${statusCode} from the proxy`;
+    });
     // An attempt lasts until its connection is free, so answers that never end can't use up the process's sockets.
     sent.on('close', () => {
       clearTimeout(deadline);
@@ -59,7 +63,7 @@ export function httpEndpoint(address: string, keys: readonly Uint8Array[], timeo
         kind: 'unreachable',
         reason: 'webhooks.url is malformed',
       })),
-    close: () => agent.destroy(),
+    close: () => client.close(),
   };
 }
 
@@ -79,6 +83,7 @@ function headersOf(keys: readonly Uint8Array[], id: string, body: string): Recor
 
 function failureOf({ statusCode = 0, headers }: IncomingMessage): Failure | undefined {
   if (statusCode >= 200 && statusCode < 300) return undefined;
+  if (statusCode === 407) return { kind: 'unreachable', reason: 'HTTP 407 from the proxy' };
   const after = headers['retry-after'] ?? '';
   const retryAfterMs = /^\d+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - Date.now();
   return {

@@ -42,8 +42,9 @@ export function jwt(claims: object = {}, { alg, kid, key }: Signer = { alg: 'HS2
 
 /** A token of exactly so many bytes. */
 export function longestJwt(sub: string, bytes = 8_192): string {
-  for (let length = Math.floor(bytes * 0.75) - 244; ; length += 1) {
-    const token = jwt({ sub, exp: Math.floor(inSeconds(3600)), roles: 'x'.repeat(length) });
+  const withRoles = (length: number) => jwt({ sub, exp: Math.floor(inSeconds(3600)), roles: 'x'.repeat(length) });
+  for (let length = Math.floor((bytes - withRoles(0).length) * 0.75) - 3; ; length += 1) {
+    const token = withRoles(length);
     if (token.length >= bytes) return token;
   }
 }
