@@ -1065,6 +1065,8 @@ export interface ServerAdmin {
             readonly failedRequests: number;
             /** Why the last request failed, while any waits to be repeated. */
             readonly lastFailure?: string | undefined;
+            /** When the endpoint answered 410, if it has got no requests since. */
+            readonly disabledSince?: string | undefined;
           }
         | undefined;
       readonly lastBackup?:
@@ -1118,6 +1120,11 @@ export interface ServerAdmin {
       readonly next?: string | undefined;
       /** The workers or nodes that have not answered, and whose part is missing. */
       readonly silent: readonly string[];
+    }>;
+    /** Sends webhooks again to an endpoint that has answered 410, with the events that have waited. */
+    readonly enableWebhooks: () => Promise<{
+      /** Whether the endpoint was disabled. If not, nothing has changed. */
+      readonly wasDisabled: boolean;
     }>;
     /** Forgets the failed logins from an IP address, and the delays that they have caused for accounts. An
      *  IPv6 address stands for its /64. */
@@ -1269,6 +1276,6 @@ export const verbsBySubject = {
   messages: ['explain', 'send', 'history'],
   conversations: ['list'],
   contacts: ['set', 'remove', 'list'],
-  server: ['health', 'check', 'warnings', 'clearLoginDelay', 'announce', 'reports', 'audit'],
+  server: ['health', 'check', 'warnings', 'enableWebhooks', 'clearLoginDelay', 'announce', 'reports', 'audit'],
   tokens: ['create', 'list', 'revoke'],
 };

@@ -174,6 +174,7 @@ export const rows: readonly Row[] = [
     shows: ['groups.members', { group }, 'lacks', account],
   },
   { change: ['server.clearLoginDelay', { ip: '192.0.2.1' }], record: 'clear-login-delay 192.0.2.1' },
+  { change: ['server.enableWebhooks', {}], record: 'enable-webhooks' },
   { change: ['server.announce', { text: 'Peace' }], record: 'announce' },
   {
     change: ['tokens.create', { name: 'NAME' }],

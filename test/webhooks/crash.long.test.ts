@@ -1,5 +1,8 @@
 /** Webhooks across SIGKILL: of one process, of a worker, and of a node that never returns. @module */
 import { expect, onTestFinished, test } from 'vitest';
+import { statusAt } from '../../src/server/control/control.ts';
+import { ownerOf } from '../../src/stores/sqlite/owner.ts';
+import { waystate } from '../cli/command-line.ts';
 import { serve, site } from '../cli/site.ts';
 import { secret, withNodes } from '../cluster/network/suite.ts';
 import { nameAt, Served, until } from '../cluster/workers/serving.ts';
@@ -73,6 +76,33 @@ test('workers: the replacement of the sender goes on', patience, async () => {
   const server = new Served({ webhooks: receiver.settings });
   onTestFinished(() => server.remove());
   await survives(receiver, server, () => server.replace(0, 'SIGKILL').then(() => server));
+});
+
+test('workers: 410 outlasts a kill, shows in the status, and one command sends what has waited', patience, async () => {
+  const receiver = await Receiver.open();
+  receiver.misbehave = (response) => response.writeHead(410).end();
+  const { config, data } = site({ webhooks: receiver.settings, workers: 2, health: { port: 0 } });
+  const logIn = async (server: Server, name: string) => {
+    await (await connect(server)).register(name, 'secret');
+    await (await connect(server)).logIn(name, 'secret');
+  };
+  const problems = async () => (await statusAt(ownerOf(data)!.control!)).problems.join();
+  const first = serve(config);
+  await logIn(first, romeo);
+  await eventually(problems).toContain('Webhooks are disabled');
+  await first.stop('SIGKILL');
+  receiver.misbehave = undefined;
+
+  const second = serve(config);
+  await logIn(second, nurse);
+  await eventually(problems).toMatch(/disabled, with [2-9] events/);
+  const metrics = await fetch(`http://${(await second.addresses)['health']}/metrics`);
+  expect(await metrics.text()).toContain('waystate_webhook_endpoint_disabled 1');
+  expect(receiver.requests).toHaveLength(1);
+  const { stdout } = await waystate(['admin', 'server', 'enable-webhooks', '--config', config, '--json']);
+  expect(JSON.parse(stdout)).toEqual({ wasDisabled: true });
+  await eventually(() => receiver.dataOf('session.started')).toHaveLength(2);
+  expect(await problems()).toBe('');
 });
 
 withNodes('webhooks', ({ database, nats }) => {

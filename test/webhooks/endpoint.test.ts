@@ -27,6 +27,7 @@ test('a request is signed with each secret, and with no other', async () => {
 
 test.each<[string, (response: ServerResponse) => unknown, object | undefined]>([
   ['a redirect', (to) => to.writeHead(307, { location: '/' }).end(), { kind: 'refused', reason: 'HTTP 307' }],
+  ['410', (to) => to.writeHead(410).end(), { kind: 'gone', reason: 'HTTP 410' }],
   ['a closed connection', (to) => to.destroy(), { kind: 'refused', reason: 'ECONNRESET' }],
   ['200 with half a body', (to) => to.write('{', () => to.destroy()), undefined],
   [

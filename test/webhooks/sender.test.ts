@@ -3,6 +3,8 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { WebhookSettings } from '../../src/config/config-webhooks.ts';
 import { parseConfig } from '../../src/config/config.ts';
 import type { EventStore } from '../../src/core/store/event-operations.ts';
+import type { Store } from '../../src/core/store/store.ts';
+import { disabledMarkOf } from '../../src/server/webhooks/disabled.ts';
 import type { Failure } from '../../src/server/webhooks/endpoint.ts';
 import { Poller } from '../../src/server/webhooks/start.ts';
 import { webhookProblem } from '../../src/server/webhooks/status.ts';
@@ -15,6 +17,7 @@ const given = { webhooks: { url: 'http://127.0.0.1/', secret: secretOf('a') } };
 const defaults = parseConfig(JSON.stringify(given), 'config.json').webhooks as WebhookSettings;
 const down: Failure = { kind: 'unreachable', reason: 'ECONNREFUSED' };
 const refused: Failure = { kind: 'refused', reason: 'HTTP 500' };
+const gone: Failure = { kind: 'gone', reason: 'HTTP 410' };
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -28,6 +31,7 @@ const range = (from: number, to: number): number[] => Array.from({ length: to - 
 /** A sender, its store and its endpoint. Events are named by their numbers, from 0. */
 class Scene {
   readonly store = memoryStore() as unknown as EventStore;
+  readonly mark = disabledMarkOf(this.store as unknown as Store, 'localhost', defaults.url);
   readonly log = new KeptLog();
   readonly requests: { id: string; at: number; events: number[] }[] = [];
   readonly accepted: number[] = [];
@@ -41,6 +45,7 @@ class Scene {
       settings: { ...defaults, ...settings },
       store: this.store,
       endpoint: { post: (id, body) => this.#post(id, body), close() {} },
+      disabledMark: this.mark,
       secret: 'secret',
       log: this.log,
       isLeader: () => this.isLeader,
@@ -198,4 +203,41 @@ test('only the leader sends, and a new one repeats an unanswered request under i
   scene.isLeader = true;
   await pass(1);
   expect([scene.accepted, scene.requests[1]?.id]).toEqual([[0, 1, 2], scene.requests[0]?.id]);
+});
+
+test('after 410 no sender asks again, and the events wait beyond retryDays until the endpoint is enabled', async () => {
+  const scene = new Scene();
+  scene.answer = () => gone;
+  vi.spyOn(scene.mark, 'write').mockRejectedValueOnce(new Error('the disk is full'));
+  scene.add(2);
+  await pass(1);
+  scene.answer = () => undefined;
+  scene.add(300);
+  vi.setSystemTime(Date.now() + 4 * 86_400_000);
+  for (const isLeader of [true, false, true]) {
+    scene.isLeader = isLeader;
+    await pass(30);
+  }
+  expect(scene.requests).toHaveLength(1);
+  expect(webhookProblem(scene.poller.status)).toMatch(/disabled, with 302 events waiting.*enable-webhooks/);
+  expect(scene.log.lines.filter(({ sentence }) => sentence.includes('410'))).toHaveLength(2);
+  expect(await disabledMarkOf(scene.store as unknown as Store, 'localhost', `${defaults.url}other`).read()).toBeNull();
+  expect([await scene.poller.enable(), await scene.poller.enable()]).toEqual([true, false]);
+  await pass(1);
+  expect([scene.accepted, await scene.mark.read()]).toEqual([range(0, 302), null]);
+});
+
+test('what the limits take from a disabled endpoint is counted and logged', async () => {
+  const scene = new Scene({ batchSize: 2, backlogLimit: 4 });
+  scene.answer = () => gone;
+  scene.add(2);
+  await pass(1);
+  scene.add(4);
+  await pass(1);
+  expect(scene.poller.status).toMatchObject({ backlog: 4, dropped: 2 });
+  const batches = (await scene.store.perform({ op: 'batch.list' })).map(({ id }) => id);
+  await scene.store.perform({ op: 'batch.replace', events: [], batches, by: [] });
+  await pass(61);
+  expect(scene.poller.status).toMatchObject({ backlog: 2, dropped: 4 });
+  expect(JSON.stringify(scene.log.lines)).toMatch(/backlog of webhooks is full.*archive.days/);
 });

@@ -170,6 +170,9 @@ export const steps: Readonly<Record<string, Step>> = {
       state.run.expect(`the announcements for ${session.name}`, copies.length, 1);
     }
   },
+  async 'server.enableWebhooks'(state, name) {
+    state.run.expect<unknown>('an endpoint was disabled', (await state.operate(name, {}))?.['wasDisabled'], false);
+  },
   async 'server.clearLoginDelay'(state, name) {
     const answer = await state.operate(name, { ip: '192.0.2.1' });
     state.run.expect<unknown>('there were failed logins', answer?.['hadFailures'], state.hasFailedLogins);

@@ -18,6 +18,7 @@ import { pagesOriginOf } from '../pages/origin.ts';
 import { registerServer } from '../control/local-servers.ts';
 import { domainsOf, type OpenedStore } from '../data/store.ts';
 import { operator, type OperatedServer } from '../operations/operation.ts';
+import { disabledProblem } from '../webhooks/status.ts';
 
 /** The server that the services are for. */
 interface ServedParts {
@@ -61,12 +62,17 @@ export async function startOperatorServices(
       // Loaded only here: most servers never perform an operation.
       perform: async (name, input) => (await import('../operations/perform.ts')).perform(operated, caller, name, input),
       async status() {
-        const [status, keys, ofLogins] = await Promise.all([
+        const [status, keys, ofLogins, webhooks] = await Promise.all([
           engine.status(),
           keyStatus(store, config),
           (operated.ldap ?? operated.jwt)?.problem(),
+          engine.webhooks?.(),
         ]);
-        return { ...status, ...keys, problems: status.problems.concat(ofLogins ?? []) };
+        return {
+          ...status,
+          ...keys,
+          problems: status.problems.concat(ofLogins ?? [], disabledProblem(webhooks) ?? []),
+        };
       },
     },
     data,

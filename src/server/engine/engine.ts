@@ -53,6 +53,9 @@ export interface Engine {
   metrics(): Promise<readonly Metric[]>;
   /** With webhooks, their status in the whole server; null while no process sends them. */
   webhooks?(): Promise<WebhookStatus | null>;
+  /** With webhooks, has them sent again to an endpoint that has answered 410.
+   *  @returns whether it was disabled; null if no process that sends them has confirmed it */
+  enableWebhooks?(): Promise<boolean | null>;
   /** The homes of all processes, where there are several. */
   readonly homes?: {
     /** Has them fill their groups again. */

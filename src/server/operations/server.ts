@@ -190,6 +190,20 @@ export const serverOperations = {
     },
   }),
 
+  enableWebhooks: operation({
+    title: 'Enable webhooks again',
+    description: 'Sends webhooks again to an endpoint that has answered 410, with the events that have waited.',
+    input: object({}),
+    output: object({ wasDisabled: boolean('Whether the endpoint was disabled. If not, nothing has changed.') }),
+    audit: { action: 'enable-webhooks', targets: () => [] },
+    async run({ engine }) {
+      const wasDisabled = engine.enableWebhooks === undefined ? false : await engine.enableWebhooks();
+      if (wasDisabled !== null) return { wasDisabled };
+      const unconfirmed = 'No process that sends webhooks has answered. See waystate status, then try again.';
+      throw new BackendError('service-unavailable', unconfirmed);
+    },
+  }),
+
   clearLoginDelay: operation({
     title: "Clear an address's login delay",
     description:

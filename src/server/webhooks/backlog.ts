@@ -118,6 +118,18 @@ export class Backlog {
     batch.queue.waiting.add(batch);
   }
 
+  /** Makes every batch due at once. */
+  clearDelays(): void {
+    for (const queue of this.#queues) queue.failures = queue.pausedUntil = 0;
+    for (const batch of this.#all.values()) batch.dueAt = 0;
+  }
+
+  /** The batches that are not under way, and not among these. */
+  missingFrom(stored: readonly BatchSummary[]): readonly Waiting[] {
+    const ids = new Set(stored.map(({ id }) => id));
+    return this.#queues.flatMap(({ waiting }) => [...waiting]).filter(({ id }) => !ids.has(id));
+  }
+
   /** The oldest batches that are beyond the limits and not under way.
    *  @param more what waits beside the batches */
   excess(more: Pick<BatchSummary, 'events' | 'bytes'>): readonly Waiting[] {

@@ -8,8 +8,8 @@ import { httpClientFor } from '../network/http-proxy.ts';
 /** Why an attempt has failed. */
 export interface Failure {
   /** `unreachable`: the endpoint has not seen the request. `unavailable`: it or its proxy says that it is overloaded or
-   *  down. `refused`: any other answer, or none. */
-  readonly kind: 'unreachable' | 'unavailable' | 'refused';
+   *  down. `gone`: it wants no more requests. `refused`: any other answer, or none. */
+  readonly kind: 'unreachable' | 'unavailable' | 'gone' | 'refused';
   /** For the operator. It has nothing of the URL or of the answer's body, where secrets may be. */
   readonly reason: string;
   readonly retryAfterMs?: number;
@@ -84,6 +84,7 @@ function headersOf(keys: readonly Uint8Array[], id: string, body: string): Recor
 function failureOf({ statusCode = 0, headers }: IncomingMessage): Failure | undefined {
   if (statusCode >= 200 && statusCode < 300) return undefined;
   if (statusCode === 407) return { kind: 'unreachable', reason: 'HTTP 407 from the proxy' };
+  if (statusCode === 410) return { kind: 'gone', reason: 'HTTP 410' };
   const after = headers['retry-after'] ?? '';
   const retryAfterMs = /^\d+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - Date.now();
   return {

@@ -7,13 +7,15 @@ import type { EventBatch, EventPage, EventStore, StoredEvent } from '../../core/
 import type { Log } from '../../runtime/log.ts';
 import { Backlog, type Waiting } from './backlog.ts';
 import { batchMaker, firstRowToLeave, groupsOf, halvesOf } from './batches.ts';
+import type { DisabledMark } from './disabled.ts';
 import type { Endpoint, Failure } from './endpoint.ts';
-import type { WebhookStatus } from './status.ts';
+import { howToEnable, type WebhookStatus } from './status.ts';
 
 export interface SenderParts {
   readonly settings: WebhookSettings;
   readonly store: EventStore;
   readonly endpoint: Endpoint;
+  readonly disabledMark: DisabledMark;
   /** The core's secret. */
   readonly secret: string;
   readonly log: Log;
@@ -24,13 +26,19 @@ export interface SenderParts {
 /** The characters that one step reads, which takes the store a few milliseconds. */
 const pageLength = 1_000_000;
 /** After so many failures one of a batch's events may be the cause, and the batch is halved. */
-const splitAfter: Readonly<Record<Failure['kind'], number>> = { refused: 3, unavailable: 6, unreachable: Infinity };
+const splitAfter: Readonly<Record<Failure['kind'], number>> = {
+  refused: 3,
+  unavailable: 6,
+  unreachable: Infinity,
+  gone: Infinity,
+};
 /** A batch that has grown old while the server was stopped still gets so many attempts. */
 const leastAttempts = 10;
 /** How often the store's batches are listed: during a handover the former sender may have added one. */
 const listMs = 60_000;
 /** The least time between two equal warnings. */
 const warningMs = 60_000;
+const disabledWarning = `the endpoint has answered 410 and gets no webhooks; their events wait. ${howToEnable}`;
 const dayMs = 86_400_000;
 
 export class Sender {
@@ -45,6 +53,9 @@ export class Sender {
   /** The events that the last step has left for a fuller batch. */
   #unbatched: readonly StoredEvent[] = [];
   #lastFailure: string | undefined;
+  /** When the endpoint was disabled; null while it is enabled, and undefined until the store has told. */
+  #disabledAt: number | null | undefined;
+  #isMarkUnsaved = false;
   #listedAt = -Infinity;
   #isClosed = false;
 
@@ -63,6 +74,7 @@ export class Sender {
       limit: this.#parts.settings.backlogLimit,
       oldestSeconds: Math.max(0, Math.floor((Date.now() - oldest) / 1000)),
       ...(hasFailed && this.#lastFailure !== undefined && { lastFailure: this.#lastFailure }),
+      ...(typeof this.#disabledAt === 'number' && { disabledSince: new Date(this.#disabledAt).toISOString() }),
     };
   }
 
@@ -75,6 +87,18 @@ export class Sender {
       this.#drop(batch, 'the backlog of webhooks is full; its oldest events are dropped');
     this.#beginAttempts();
     return hasMore === true;
+  }
+
+  /** Lets the next step send to an endpoint that has answered 410.
+   *  @returns whether it was disabled
+   *  @throws (rejects) when the store fails */
+  async enable(): Promise<boolean> {
+    await this.#syncMark();
+    if (this.#disabledAt === null) return false;
+    await this.#parts.disabledMark.remove();
+    this.#disabledAt = null;
+    this.#backlog.clearDelays();
+    return true;
   }
 
   /** Settles when no attempt is under way. */
@@ -93,11 +117,30 @@ export class Sender {
     return !this.#isClosed && this.#parts.isLeader();
   }
 
+  /** Reads the mark before the first attempt, and repeats a write of it that has failed. */
+  async #syncMark(): Promise<void> {
+    const { disabledMark, log } = this.#parts;
+    if (this.#disabledAt === undefined) {
+      const stored = await disabledMark.read();
+      if (this.#disabledAt !== undefined) return;
+      this.#disabledAt = stored;
+      if (stored !== null) log.warn({}, disabledWarning);
+    } else if (this.#isMarkUnsaved && this.#disabledAt !== null) {
+      await disabledMark.write(this.#disabledAt);
+      this.#isMarkUnsaved = false;
+    }
+  }
+
   async #collect(): Promise<boolean> {
     const { store } = this.#parts;
+    await this.#syncMark();
     if (performance.now() - this.#listedAt >= listMs) {
+      // Otherwise a batch may be missing from the list because a former sender has delivered it, or it is a new half.
+      const isAtRest = this.#disabledAt !== null && this.#attempts.size === 0;
       const stored = await store.perform({ op: 'batch.list' });
       for (const batch of stored) if (!this.#finished.has(batch.id)) this.#backlog.add(batch);
+      for (const batch of isAtRest ? this.#backlog.missingFrom(stored) : [])
+        this.#drop(batch, 'events for the disabled endpoint have reached archive.days, and are dropped');
       this.#listedAt = performance.now();
     }
     const read = await store.perform({ op: 'event.read', maxLength: pageLength });
@@ -114,7 +157,7 @@ export class Sender {
     const { batchSize, backlogLimit } = this.#parts.settings;
     const size = Math.min(batchSize, backlogLimit);
     const events = eventsOf(read.rows);
-    const isBusy = !read.more && !this.#backlog.isReady(performance.now());
+    const isBusy = !read.more && (this.#disabledAt !== null || !this.#backlog.isReady(performance.now()));
     const firstLeft = isBusy ? firstRowToLeave(events, size) : Infinity;
     const isTaken = ({ number }: { readonly number: number }): boolean => number < firstLeft;
     return {
@@ -133,7 +176,7 @@ export class Sender {
   }
 
   #beginAttempts(): void {
-    while (this.#isActive) {
+    while (this.#isActive && this.#disabledAt === null) {
       const batch = this.#backlog.take(performance.now());
       if (batch === undefined) return;
       const attempt = this.#attempt(batch)
@@ -155,6 +198,7 @@ export class Sender {
     const body = batch.body ?? (await store.perform({ op: 'batch.read', id: batch.id }));
     if (body === null) return this.#backlog.remove(batch);
     if (this.#isClosed) return;
+    if (this.#disabledAt !== null) return this.#backlog.noteFailed(batch, {}, performance.now());
     const failure = await endpoint.post(batch.id, body);
     if (failure !== undefined) return this.#isClosed ? undefined : this.#fail(batch, body, failure);
     this.#counts.delivered += batch.events;
@@ -167,6 +211,7 @@ export class Sender {
     const { id, at, events, failures } = batch;
     this.#counts.failedRequests += 1;
     this.#lastFailure = failure.reason;
+    if (failure.kind === 'gone') return this.#disable(batch);
     this.#warn({ reason: failure.reason, webhookId: id, events }, 'the endpoint has not accepted a webhook');
     const halves = events > 1 && failures + 1 >= splitAfter[failure.kind] ? halvesOf(body) : undefined;
     if (halves !== undefined) await store.perform({ op: 'batch.replace', events: [], batches: [id], by: halves });
@@ -176,6 +221,16 @@ export class Sender {
       for (const half of halves) this.#backlog.add(half, failures);
     } else if (batch.failures >= leastAttempts && Date.now() - at > settings.retryDays * dayMs)
       this.#drop(batch, 'a webhook was not accepted within webhooks.retryDays; its events are dropped');
+  }
+
+  async #disable(batch: Waiting): Promise<void> {
+    if (this.#disabledAt === null) {
+      this.#disabledAt = Date.now();
+      this.#isMarkUnsaved = true;
+      this.#parts.log.error({ webhookId: batch.id }, disabledWarning);
+      await this.#syncMark();
+    }
+    this.#backlog.noteFailed(batch, {}, performance.now());
   }
 
   #drop(batch: Waiting, warning: string): void {

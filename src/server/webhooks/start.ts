@@ -3,8 +3,10 @@
 import { signingKeysOf, type WebhookSettings } from '../../config/config-webhooks.ts';
 import { invariant } from '../../core/invariant.ts';
 import { keepsEvents } from '../../core/store/event-operations.ts';
+import type { Store } from '../../core/store/store.ts';
 import { within } from '../calls/deadline.ts';
 import type { Engine, EngineParts } from '../engine/engine.ts';
+import { disabledMarkOf } from './disabled.ts';
 import { httpEndpoint } from './endpoint.ts';
 import { Sender, type SenderParts } from './sender.ts';
 import { webhookMetrics, type WebhookStatus } from './status.ts';
@@ -18,6 +20,7 @@ const queryMs = 3_000;
 
 interface Queries {
   'webhooks.status'(given: null): WebhookStatus | null;
+  'webhooks.enable'(given: null): Promise<boolean | null>;
 }
 
 /** @returns the engine, with the status and the metrics of webhooks
@@ -25,19 +28,29 @@ interface Queries {
 export async function startWebhooks(
   settings: WebhookSettings,
   engine: Engine,
-  store: object,
-  { coreConfig: { secret }, log, atStop }: EngineParts,
+  store: Store,
+  { coreConfig: { secret, domain }, log, atStop }: EngineParts,
 ): Promise<Engine> {
   invariant(keepsEvents(store) && secret !== undefined, 'a server with webhooks keeps events, and has a secret');
   const endpoint = httpEndpoint(settings.url, await signingKeysOf(settings), settings.timeoutMs);
-  const poller = new Poller({ settings, store, endpoint, secret, log, isLeader: () => engine.isFirst?.() !== false });
+  const disabledMark = disabledMarkOf(store, domain, settings.url);
+  const isLeader = (): boolean => engine.isFirst?.() !== false;
+  const poller = new Poller({ settings, store, endpoint, disabledMark, secret, log, isLeader });
   atStop(() => poller.stop());
-  const ask = engine.openQueries?.<Queries>({ 'webhooks.status': () => poller.status }, queryMs);
+  const ask = engine.openQueries?.<Queries>(
+    { 'webhooks.status': () => poller.status, 'webhooks.enable': () => poller.enable() },
+    queryMs,
+  );
   const webhooks = async (): Promise<WebhookStatus | null> =>
     poller.status ?? [...((await ask?.('webhooks.status', null))?.answers.values() ?? [])].find(Boolean) ?? null;
   return {
     ...engine,
     webhooks,
+    async enableWebhooks() {
+      const own = await poller.enable();
+      if (own !== null || ask === undefined) return own;
+      return [...(await ask('webhooks.enable', null)).answers.values()].find((answer) => answer !== null) ?? null;
+    },
     async metrics() {
       const [others, status] = await Promise.all([engine.metrics(), webhooks()]);
       return status === null ? others : [...others, ...webhookMetrics(status)];
@@ -61,6 +74,12 @@ export class Poller {
   /** Null while another process sends. */
   get status(): WebhookStatus | null {
     return this.#currentSender()?.status ?? null;
+  }
+
+  /** @returns whether the endpoint was disabled; null while another process sends
+   *  @throws (rejects) when the store fails */
+  async enable(): Promise<boolean | null> {
+    return (await this.#currentSender()?.enable()) ?? null;
   }
 
   /** Sends the last events, such as the logouts of the stop, if the endpoint is quick. The rest stays in the store. */

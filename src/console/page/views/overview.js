@@ -112,7 +112,7 @@ function healthOf([health, { findings }]) {
 }
 
 /** @param {NonNullable<Health['webhooks']>} webhooks */
-function webhooksOf({ backlog, limit, oldestSeconds, delivered, dropped, failedRequests, lastFailure }) {
+function webhooksOf({ backlog, limit, oldestSeconds, delivered, dropped, failedRequests, lastFailure, disabledSince }) {
   const oldest = backlog > 0 && `The oldest: ${fromNow(new Date(Date.now() - oldestSeconds * 1000).toISOString())}`;
   return section(
     'Webhooks',
@@ -121,9 +121,13 @@ function webhooksOf({ backlog, limit, oldestSeconds, delivered, dropped, failedR
       fact('Delivered events', count(delivered)),
       fact('Failed requests', count(failedRequests), lastFailure, lastFailure ? 'warn' : undefined),
       fact('Dropped events', count(dropped), undefined, dropped > 0 ? 'bad' : undefined),
+      disabledSince !== undefined && fact('Disabled by the answer 410', fromNow(disabledSince), enableButton(), 'bad'),
     ),
   );
 }
+
+const enableButton = () =>
+  actionButton('server.enableWebhooks', { label: 'Enable webhooks again', done: () => 'Webhooks are sent again.' });
 
 /** @param {string | undefined} expires */
 function certificateOf(expires) {
