@@ -2,8 +2,8 @@
  *  @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { lockOut } from '../core/accounts/changes.ts';
-import { accountsOf, type Made } from '../server/control/accounts.ts';
+import { addAccount, lockOut } from '../core/accounts/changes.ts';
+import { accountsOf, made, type Made } from '../server/control/accounts.ts';
 import { makeChange } from '../server/control/change-host.ts';
 import { BackendError } from '../server/calls/backend-error.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
@@ -17,7 +17,8 @@ import { localOf } from '../server/control/addresses.ts';
  *  @public */
 export interface ServerAccounts {
   /** Creates an account. Without a password, only your own authenticator can let it in. With the key `nodeprep`, a
-   *  name that clients could not reach rejects with a {@link BackendError}.
+   *  name that clients could not reach rejects with a {@link BackendError}. With the key `ldap`, an account without an
+   *  entry in the directory is created with a warning in the log; `admin.accounts.add` returns that warning.
    *  @returns false, with nothing changed, when it exists */
   create(account: string, password?: string): Promise<boolean>;
   /** Sets a new password, and ends the sessions unless `keepSessions` is set. With the key `ldap`, the directory has
@@ -60,9 +61,9 @@ export function serverAccounts(server: OperatedServer): ServerAccounts {
   };
   const exists = async (account: BareJid): Promise<boolean> =>
     (await store.perform({ op: 'account.read', account })).exists;
-  const isMade = (account: BareJid, made: Made): boolean => {
-    if (typeof made === 'object') log.warn({ account }, made.warning);
-    return made !== false;
+  const isMade = (account: BareJid, outcome: Made): boolean => {
+    if (typeof outcome === 'object') log.warn({ account }, outcome.warning);
+    return outcome !== false;
   };
   /** Where passwords are refused, programs call `setPassword` to end sessions, so it must not reject. */
   async function withoutPassword(error: unknown, account: BareJid, keepSessions: boolean): Promise<Made> {
@@ -77,8 +78,9 @@ export function serverAccounts(server: OperatedServer): ServerAccounts {
   return {
     async create(name, password) {
       const account = jidOf(name);
-      if (password !== undefined) return isMade(account, await accounts.add(account, await credentialsOf(password)));
-      return (await accounts.add(account, await credentialsOf(randomBytes(32).toString('base64url')))) !== false;
+      const hasPassword = password !== undefined;
+      const credentials = await credentialsOf(hasPassword ? password : randomBytes(32).toString('base64url'));
+      return isMade(account, await made(makeChange(server, caller, addAccount, account, credentials, { hasPassword })));
     },
     async setPassword(name, password, { keepSessions = false } = {}) {
       const account = jidOf(name);

@@ -81,7 +81,7 @@ export interface ServerAdmin {
     }) => Promise<{
       /** The address of the account. */
       readonly account: string;
-      /** Why no password opens the account. */
+      /** Why the account can't log in, or no password opens it. */
       readonly warning?: string | undefined;
     }>;
     /** Removes an account with all its data, ends its sessions, and tells its contacts and rooms. */

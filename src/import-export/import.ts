@@ -38,6 +38,7 @@ export interface ImportOptions {
 export interface Imported {
   readonly formats: readonly Format[];
   readonly tally: Tally;
+  readonly accounts: readonly BareJid[];
   /** The imported accounts that no password opens, by the reason. */
   readonly locked: ReadonlyMap<string, readonly BareJid[]>;
   /** The imported accounts that the old server had banned or disabled, and that are disabled here. */
@@ -90,7 +91,7 @@ export async function importFrom(path: string, { config, now, open, onProgress }
       further: collector.settings,
     };
     const settings = settingsFor(findings, config);
-    return { formats, tally, locked, disabled, coverage, settings };
+    return { formats, tally, accounts, locked, disabled, coverage, settings };
   } finally {
     staging.close();
   }

@@ -223,7 +223,8 @@ async function startEngine(config: Config, cluster: Cluster | undefined, parts: 
   return (await import('./engine/start-member.ts')).startMember(config, cluster, parts);
 }
 
-async function withWebhooks({ webhooks }: Config, engine: Engine, store: OpenedStore, parts: EngineParts): Promise<Engine> {
+async function withWebhooks(config: Config, engine: Engine, store: OpenedStore, parts: EngineParts): Promise<Engine> {
+  const { webhooks } = config;
   // Loaded only here: a server without webhooks needs no HTTP client.
   return webhooks ? (await import('./webhooks/start.ts')).startWebhooks(webhooks, engine, store, parts) : engine;
 }

@@ -20,6 +20,7 @@ export interface Page {
 
 export interface Asked {
   readonly base: string;
+  readonly filter: string;
   readonly attributes: readonly string[];
   /** Empty for the first page; undefined for a search without pages, such as that of a login. */
   readonly cookie: string | undefined;
@@ -79,7 +80,12 @@ function answer(socket: Socket, reader: BerReader, behaviour: Behaviour): void {
   const request = new SearchRequest({ messageId, filter: new PresenceFilter() });
   request.parse(reader, []);
   const cookie = request.controls?.find((each) => each instanceof PagedResultsControl)?.value?.cookie?.toString();
-  const page = behaviour.search({ base: request.baseDN, attributes: request.attributes, cookie });
+  const page = behaviour.search({
+    base: request.baseDN,
+    filter: String(request.filter),
+    attributes: request.attributes,
+    cookie,
+  });
   for (const [dn, attributes] of page.entries ?? [])
     send(tags.entry, (writer) => {
       writer.writeString(dn);

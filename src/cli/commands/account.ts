@@ -48,7 +48,8 @@ export const addAccount = (context: AccountContext, text: string, options: Passw
       const advice = `To change its password: waystate account passwd ${account}`;
       if (added === false) return failed(`The account ${account} already exists. ${advice}`);
       const warning = added === true ? undefined : `Note: ${added.warning}`;
-      return done(`Created the account ${account}.`, strangerTo(config, account) ?? note ?? warning);
+      const notes = [strangerTo(config, account) ?? note, warning].filter((each) => each !== undefined);
+      return done(`Created the account ${account}.`, notes.length === 0 ? undefined : notes.join('\n'));
     });
   });
 

@@ -11,6 +11,7 @@ import { memoryStore } from '../../stores/memory/memory.ts';
 import type { Config } from '../../config/config.ts';
 import { explainStopped, hasStore, openStopped, secretOfServer } from '../../server/data/stopped.ts';
 import { placeOf } from '../../server/data/store.ts';
+import { ldapNoteWarning } from '../../server/ldap/ldap-note.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { printable } from '../../printable.ts';
 import { Progress, type ProgressOutput } from '../terminal/progress.ts';
@@ -46,7 +47,8 @@ export async function runImport(
       open,
       onProgress: (text) => progress.show(text),
     });
-    return done(reportOf(imported, config, isDryRun));
+    const ofDirectory = await directorySections(imported, config, progress);
+    return done(reportOf(imported, ofDirectory, config, isDryRun));
   } catch (error) {
     return failed(printable(explanations[stage](error as Error, config)));
   } finally {
@@ -74,7 +76,30 @@ const list = (lines: readonly string[]): string => lines.map((line) => `\n  ${pr
 const belongsToRoot = (directory: string): boolean =>
   process.getuid?.() === 0 && statSync(directory, { throwIfNoEntry: false })?.uid === 0;
 
-function reportOf(imported: Imported, config: Config, isDryRun: boolean): string {
+/** The sections of the report about accounts that a directory may keep out. */
+async function directorySections(
+  { accounts }: Imported,
+  config: Config,
+  progress: Progress,
+): Promise<readonly string[]> {
+  if (accounts.length === 0) return [];
+  if (config.ldap === undefined) return [ldapNoteWarning(config) ?? []].flat();
+  progress.show('Looking up the accounts in the directory');
+  // Loaded only here: no other import needs the LDAP library.
+  const entries = await (await import('../../server/ldap/start-ldap.ts')).entriesOf(config.ldap, accounts);
+  const absent = accounts.filter((account) => entries.get(account) === false);
+  const unchecked = accounts.length - entries.size;
+  return [
+    absent.length > 0
+      && `These can't log in: the directory of the key ldap has no enabled entry for them:${list(absent)}`,
+    unchecked > 0
+      && `The directory of the key ldap has not answered for ${counted(unchecked, 'account')}; `
+        + '`waystate check` says why.\n'
+        + "An account can't log in unless the directory has an enabled entry for it.",
+  ].filter((section) => section !== false);
+}
+
+function reportOf(imported: Imported, ofDirectory: readonly string[], config: Config, isDryRun: boolean): string {
   const { tally, disabled, coverage, settings } = imported;
   // A directory checks each login, whatever keys the store has.
   const [locked, lacking] = config.ldap === undefined ? [[...imported.locked], coverage.lacking] : [[], []];
@@ -97,6 +122,7 @@ function reportOf(imported: Imported, config: Config, isDryRun: boolean): string
     locked.length > 0
       && 'No password opens a locked account. Set one with `waystate account passwd`, or let the server check logins\n'
         + 'against your LDAP directory.',
+    ...ofDirectory,
     lacking.length > 0
       && 'The accounts have no SCRAM hash in common, so the server offers only PLAIN. It offers '
         + `${coverage.family}\nonce each of these has logged in with PLAIN, or has a new password:`

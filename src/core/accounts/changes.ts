@@ -23,6 +23,8 @@ export interface ChangeHost {
   now(): number;
   /** The address under which clients reach an account. A core is given only such addresses. */
   spellingOf?(account: BareJid): string;
+  /** Whether the directory has an enabled entry for an account; undefined if it doesn't say. A core can't ask. */
+  hasEntry?(account: BareJid): Task<boolean | undefined>;
   /** Fills the shared groups again. */
   regroup(): Task | undefined;
   /** Ends the sessions and push notifications of an account, but those of the session that asks. */
@@ -59,7 +61,13 @@ export const noSuchAccount = (account: string): StanzaError =>
 export const passwordRefusal = ({ hasExternalPasswords }: PasswordPolicy): StanzaError | undefined =>
   hasExternalPasswords === true ? externalPasswords : undefined;
 
-export function* addAccount(host: ChangeHost, account: BareJid, credentials: Credentials): Change {
+/** @param hasPassword whether the credentials are of a password that somebody has chosen */
+export function* addAccount(
+  host: ChangeHost,
+  account: BareJid,
+  credentials: Credentials,
+  { hasPassword = true } = {},
+): Change {
   const spelling = host.spellingOf?.(account) ?? account;
   if (spelling !== account && !(yield* ask({ op: 'account.read', account })).exists)
     return new StanzaError('not-acceptable', `With the key nodeprep, ${account} means ${spelling}. Add that instead.`);
@@ -67,8 +75,19 @@ export function* addAccount(host: ChangeHost, account: BareJid, credentials: Cre
     return new StanzaError('conflict', `The account ${account} already exists.`);
   host.audit({ action: 'add-user', targets: [account] });
   yield* host.regroup() ?? [];
-  const warning = passwordRefusal(host.policy)?.text;
-  return warning === undefined ? {} : { warning };
+  const refusal = passwordRefusal(host.policy);
+  if (refusal === undefined) return {};
+  const hasEntry = host.hasEntry && (yield* host.hasEntry(account));
+  const warning = [entryWarning(account, hasEntry), hasPassword && refusal.text].filter(Boolean).join(' ');
+  return warning === '' ? {} : { warning };
+}
+
+/** An account without an entry is added all the same: the entry may follow, and messages can wait for it. */
+function entryWarning(account: BareJid, hasEntry: boolean | undefined): string | undefined {
+  if (hasEntry === true) return undefined;
+  return hasEntry === false
+    ? `${account} can't log in: the directory of the key ldap has no enabled entry for it.`
+    : `${account} can't log in unless the directory of the key ldap has an enabled entry for it.`;
 }
 
 interface PasswordOptions {

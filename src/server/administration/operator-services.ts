@@ -14,6 +14,7 @@ import type { Config } from '../../config/config.ts';
 import { openControl } from '../control/control.ts';
 import { keyStatus } from '../control/keys.ts';
 import type { Engine } from '../engine/engine.ts';
+import { updateLdapNote } from '../ldap/ldap-note.ts';
 import { pagesOriginOf } from '../pages/origin.ts';
 import { registerServer } from '../control/local-servers.ts';
 import { domainsOf, type OpenedStore } from '../data/store.ts';
@@ -51,6 +52,9 @@ export async function startOperatorServices(
         + 'to bring it over: waystate store copy',
     );
   }
+  await updateLdapNote(config).catch((error: unknown) =>
+    log.warn({ err: error }, 'the file uses-ldap in the data directory could not be updated'),
+  );
   await sendUnsent(data, domain, (stanza) => server.send(stanza));
   const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
   const removeAccount = (account: BareJid): Promise<boolean> =>

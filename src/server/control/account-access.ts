@@ -11,6 +11,7 @@ import { AuditTrail } from './audit.ts';
 import type { ChangedServer } from './change-host.ts';
 import { accountsAt } from './control.ts';
 import { openStore } from '../data/store.ts';
+import { ldapNoteWarning } from '../ldap/ldap-note.ts';
 
 const defaultPatienceMs = 5_000;
 const stepMs = 200;
@@ -73,7 +74,22 @@ function alone(store: Store, config: Config, log: Log): Accounts {
     const [, domain = config.domain] = change.targets[0]?.split('@') ?? [];
     new AuditTrail(store, domain, log).record(caller, change);
   };
-  return accountsOf({ store, runtime, engine: {}, audit: { record }, config: () => config }, { by: 'command line' });
+  const settings = config.ldap;
+  const ldap: ChangedServer['ldap'] = settings && {
+    // Loaded only here: no other change needs the LDAP library.
+    hasEntry: async (account) =>
+      (await (await import('../ldap/start-ldap.ts')).entriesOf(settings, [account])).get(account),
+  };
+  const accounts = accountsOf(
+    { store, runtime, engine: {}, audit: { record }, ldap, config: () => config },
+    { by: 'command line' },
+  );
+  const warning = ldapNoteWarning(config);
+  if (warning === undefined) return accounts;
+  return {
+    ...accounts,
+    add: async (account, credentials) => (await accounts.add(account, credentials)) && { warning },
+  };
 }
 
 /** Whether an error means that no server listens on the control socket. */

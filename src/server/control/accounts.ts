@@ -52,7 +52,8 @@ export function accountsOf(server: ChangedServer, caller: Caller): Accounts {
   };
 }
 
-async function made(change: Promise<Changed>): Promise<Made> {
+/** The outcome of a change as {@link Accounts} gives it. */
+export async function made(change: Promise<Changed>): Promise<Made> {
   if (!(await succeeds(change, 'conflict', 'item-not-found'))) return false;
   const { warning } = await change;
   return warning === undefined || { warning };

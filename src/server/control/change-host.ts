@@ -22,6 +22,7 @@ export interface ChangedServer {
   readonly runtime: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>;
   readonly engine: Pick<Engine, 'homes'>;
   readonly audit: Pick<AuditTrail, 'record'>;
+  readonly ldap?: { hasEntry(account: BareJid): Promise<boolean | undefined> } | undefined;
   config(): Config;
 }
 
@@ -37,13 +38,15 @@ export const backendErrorOf = ({ condition, text = condition }: StanzaError): Ba
 
 /** @param caller undefined for what the server does by itself, which is not audited */
 export function changeHostOf(server: ChangedServer, caller: Caller | undefined): ChangeHost {
-  const { runtime, engine, audit } = server;
+  const { runtime, engine, audit, ldap } = server;
   const { homes } = engine;
   return {
     policy: passwordPolicyOf(server.config()),
     actor: caller?.account && { account: caller.account, isInBand: false },
     now: Date.now,
     spellingOf: (account) => storedSpellingOf(server.config(), account),
+    // What the server adds by itself, the directory has just let in.
+    ...(ldap && caller && { hasEntry: (account: BareJid) => awaiting(ldap.hasEntry(account)) }),
     regroup: () => (homes === undefined ? void runtime.setGroups() : awaiting(homes.regroup())),
     *revokeSessions(account, lockout) {
       runtime.endSessions(account, lockout === 'disabled' ? lockout : undefined);

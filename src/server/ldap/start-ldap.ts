@@ -24,10 +24,16 @@ export interface RunningLdap {
   problem(): Promise<string | undefined>;
   /** Whether the directory lets each of these accounts in; undefined where it doesn't say. */
   admits(accounts: readonly string[]): Promise<readonly (boolean | undefined)[]>;
+  /** The same for one account, from the directory itself and not from the last synchronization. */
+  hasEntry(account: string): Promise<boolean | undefined>;
 }
 
 /** Less than `waystate status` waits for a server. */
 const longestProbeMs = 15_000;
+/** So many searches share a connection and a timeout. */
+const lookUpSize = 25;
+
+const localpartOf = (account: string): string => account.slice(0, account.indexOf('@'));
 
 /** Reads the files that the settings name.
  *  @throws (rejects) when a file can't be read or is wrong, or the filter is malformed */
@@ -71,14 +77,38 @@ export async function startLdap(settings: LdapSettings, host: LdapHost): Promise
         () => undefined,
         (error: Error) => `Nobody can log in: ${error.message}`,
       ),
+    hasEntry: async (account) => (await entriesIn(directory, [account], timeoutMs)).get(account),
     async admits(accounts) {
-      const names = accounts.map((account) => account.slice(0, account.indexOf('@')));
+      const names = accounts.map(localpartOf);
       const unknown = names.filter((name) => sync?.has(name) === undefined);
       const asking = unknown.length === 0 ? undefined : directory.lookUp(unknown, AbortSignal.timeout(timeoutMs));
       const found = await asking?.catch(() => undefined);
       return names.map((name) => sync?.has(name) ?? found?.get(name));
     },
   };
+}
+
+/** For a command without a running server: whether the directory has an enabled entry for each account. An account is
+ *  left out where it doesn't say. Never rejects. */
+export const entriesOf = (settings: LdapSettings, accounts: readonly string[]): Promise<ReadonlyMap<string, boolean>> =>
+  directoryOf(settings).then(
+    (directory) => entriesIn(directory, accounts, settings.timeoutMs),
+    () => new Map(),
+  );
+
+async function entriesIn(
+  directory: Directory,
+  accounts: readonly string[],
+  timeoutMs: number,
+): Promise<ReadonlyMap<string, boolean>> {
+  const entries = new Map<string, boolean>();
+  for (let from = 0; from < accounts.length; from += lookUpSize) {
+    const some = accounts.slice(from, from + lookUpSize);
+    const found = await directory.lookUp(some.map(localpartOf), AbortSignal.timeout(timeoutMs)).catch(() => undefined);
+    if (found === undefined) break;
+    for (const account of some) entries.set(account, found.get(localpartOf(account)) === true);
+  }
+  return entries;
 }
 
 async function authoritiesIn(file: string): Promise<string> {

@@ -81,16 +81,15 @@ export const accountOperations = {
         }),
       },
     ),
-    output: object({ account: address }, { warning: text('Why no password opens the account.') }),
+    output: object({ account: address }, { warning: text("Why the account can't log in, or no password opens it.") }),
     ...sameAs('add-user'),
     async run(context, { account: name, password }) {
       const account = accountIn(context, name);
       const credentials = await credentialsOf(context, password ?? randomBytes(32).toString('base64url'));
-      const added = await makeChange(context, context, addAccount, account, credentials);
-      if (password !== undefined) return { account, ...added };
-      // The change warns that a password has no effect. Then the account needs none.
-      const needsPassword = added.warning === undefined && context.jwt === undefined;
-      return { account, ...(needsPassword && { warning: 'The account has no password yet.' }) };
+      const hasPassword = password !== undefined;
+      const added = await makeChange(context, context, addAccount, account, credentials, { hasPassword });
+      const needsPassword = !hasPassword && context.ldap === undefined && context.jwt === undefined;
+      return { account, ...added, ...(needsPassword && { warning: 'The account has no password yet.' }) };
     },
   }),
   remove: operation({
