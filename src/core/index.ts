@@ -31,6 +31,7 @@ export { InvariantViolation } from './invariant.ts';
 export { standardFeatures } from './features/all.ts';
 export { passwordChange, register } from './features/register.ts';
 export type { RegistrationLimit } from './features/register.ts';
+export type { Source } from './kernel/authority.ts';
 export type { Command, CommandCall, CommandForm, CommandResult, Discovery, EnteringStanza, Feature, Host, InfoForm, IqAnswer, IqHandler, IqRequest, Meeting, PassedPresence, PrivateDocument, Question, ReachedMessage, StanzaVerdict } from './kernel/feature.ts';
 export type { AsyncFeature } from './kernel/feature.ts';
 export type { AccountView, AcknowledgementsView, ResourceView, StreamView } from './state/resource-view.ts';

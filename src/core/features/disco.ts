@@ -45,9 +45,10 @@ export function serverInfo({ config, features }: Pick<Host, 'config' | 'features
 const infoOf = (identities: readonly Identity[], names: readonly string[]): Element => infoElement(identities, [...new Set(names)].sort());
 
 /** What the first extension says that knows the node. */
-function discovered(host: Host, { payload: { attrs: { node } }, account, from, resource }: IqRequest, about: 'info' | 'items'): IqAnswer | Task<IqAnswer> | undefined {
+function discovered(host: Host, request: IqRequest, about: 'info' | 'items'): IqAnswer | Task<IqAnswer> | undefined {
+  const { payload: { attrs: { node } }, account, from, resource, source } = request;
   for (const feature of host.features) {
-    const answer = feature.discover?.(host, { about, node, account, from, resource });
+    const answer = feature.discover?.(host, { about, node, account, from, resource, source });
     if (answer !== undefined) return answer;
   }
   return undefined;

@@ -7,6 +7,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { pageLengthOf } from '../config.ts';
 import type { EnteringStanza, Feature, StanzaVerdict } from '../kernel/feature.ts';
+import { isAdmin, sourceOf, type Source } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isText } from '../messages/content.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -57,7 +58,7 @@ function judge(kernel: Kernel, { stanza, from, to, resource }: EnteringStanza): 
   const isCounted = childElements(stanza).some(isText) || isWorthwhile(stanza);
   if (resource !== undefined && (isCounted || acceptsCall(stanza)))
     stateOf(kernel).addressed.set(`${from.bare} ${to.bare}`, true);
-  if (!isCounted || isExempt(kernel, to, from)) return undefined;
+  if (!isCounted || isExempt(kernel, to, from, sourceOf(stanza))) return undefined;
   // Only a room can say who has invited, and it is believed only about contacts.
   const inviter = from.resource === undefined ? inviterOf(stanza) : undefined;
   return (function* (): Task<StanzaVerdict> {
@@ -73,21 +74,22 @@ const acceptsCall = (message: Element): boolean =>
  *  @returns undefined where it may without a question */
 export function admitRequest(kernel: Kernel, iq: Element, from: Jid, to: Jid): Task<boolean> | undefined {
   const isCounted = kernel.config.strangerMessagesPerHour !== undefined && noticeOfRequest(iq).isCall;
-  return isCounted && !isExempt(kernel, to, from) ? admitMessage(kernel, to.bare, from) : undefined;
+  return isCounted && !isExempt(kernel, to, from, sourceOf(iq)) ? admitMessage(kernel, to.bare, from) : undefined;
 }
 
 /** Whether an invitation that a room of this server has made may be delivered.
  *  @returns undefined where it may without a question */
 export function admitInvitation(kernel: Kernel, invitation: Element, to: Jid): Task<boolean> | undefined {
   const inviter = kernel.config.strangerMessagesPerHour === undefined ? undefined : inviterOf(invitation);
-  return inviter === undefined || isExempt(kernel, to, inviter) ? undefined : admitMessage(kernel, to.bare, inviter);
+  if (inviter === undefined || isExempt(kernel, to, inviter, 'program')) return undefined;
+  return admitMessage(kernel, to.bare, inviter);
 }
 
 /** Whether a message may wake a member who has never entered its room. It counts as one from its author. */
 export function* admitWaking(kernel: Kernel, to: Jid, author: Jid): Task<boolean> {
   const { strangerMessagesPerHour, domain } = kernel.config;
-  if (strangerMessagesPerHour === undefined || author.bare === domain || isExempt(kernel, to, author)) return true;
-  return yield* admitMessage(kernel, to.bare, author);
+  if (strangerMessagesPerHour === undefined || author.bare === domain) return true;
+  return isExempt(kernel, to, author, 'program') || (yield* admitMessage(kernel, to.bare, author));
 }
 
 /** Who has invited through a room (XEP-0045 §7.8.2). */
@@ -96,11 +98,12 @@ function inviterOf(message: Element): Jid | undefined {
   return from === undefined ? undefined : parseJid(from);
 }
 
-/** Whether the limit is known not to apply, without the recipient's account. */
-function isExempt(kernel: Kernel, to: Jid, from: Jid): boolean {
-  const { domain, admins = [], components = [] } = kernel.config;
+/** Whether the limit is known not to apply, without the recipient's account.
+ *  @param source a room of this server, which names the sender, counts as the program */
+function isExempt(kernel: Kernel, to: Jid, from: Jid, source: Source | undefined): boolean {
+  const { domain, components = [] } = kernel.config;
   if (to.local === undefined || to.domain !== domain || to.bare === from.bare) return true;
-  if (admins.includes(from.bare) || components.some((component) => component.domain === from.domain)) return true;
+  if (isAdmin(kernel.config, from, source) || components.some((each) => each.domain === from.domain)) return true;
   // A recipient who has approved the sender's subscription has it as a contact, so most chat needs no task.
   const own = kernel.accounts.get(from.bare)?.roster?.records.get(to.bare);
   return own !== undefined && ['to', 'both'].includes(subscriptionOf(own));

@@ -11,6 +11,7 @@ import type { Input, StreamHeader, StreamId } from '../input.ts';
 import { addressesOf, admit } from '../routing/intercept.ts';
 import { domainOf, parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { maySpeakFor } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { PeerStream } from '../kernel/wiring.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -202,14 +203,19 @@ export class ComponentStream implements PeerStream {
       this.#advance({ type: 'handshake.received', permitted: isKnown });
       return undefined;
     }
-    if ((this.#state.value !== 'established' && !this.#isParting) || domainOf(attrs.from ?? '')?.domain !== service?.domain) this.#advance({ type: 'stanza.refused' });
+    if (!this.#maySpeakFor(domainOf(attrs.from ?? ''))) this.#advance({ type: 'stanza.refused' });
     else if (attrs.xmlns !== undefined || (name !== 'message' && name !== 'presence' && name !== 'iq')) this.#advance({ type: 'stream.failed', condition: 'unsupported-stanza-type' });
     else if (attrs.to === undefined) this.#advance({ type: 'stream.failed', condition: 'improper-addressing' });
     else {
       const addresses = addressesOf(this.#kernel, element);
-      return addresses && admit(this.#kernel, element, addresses.from, addresses.to);
+      return addresses && admit(this.#kernel, element, addresses.from, addresses.to, 'component');
     }
     return undefined;
+  }
+
+  #maySpeakFor(from: Jid | undefined): boolean {
+    const domain = this.#state.value === 'established' || this.#isParting ? this.#service?.domain : undefined;
+    return !!domain && !!from && maySpeakFor(this.#kernel, { source: 'component', domain }, from);
   }
 
   #advance(event: ComponentEvent | TimerEvent): void {

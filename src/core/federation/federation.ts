@@ -5,6 +5,7 @@ import type { FederationConfig } from '../config.ts';
 import type { Channel, PeerKind, StreamId } from '../input.ts';
 import { invariant } from '../invariant.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { isServed, maySpeakFor } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
@@ -188,7 +189,7 @@ export class Federation {
       goodbyes: this.#goodbyes,
       failures: this.#failures,
       nextStream: () => this.#nextStream(),
-      isHosted: (domain) => this.#isHosted(domain),
+      isHosted: (domain) => isServed(this.#kernel, domain),
       rested: (rested) => void this.#links.delete(rested.name),
       stopped: (stopped) => void (this.#awaitingPing.delete(stopped) && this.#stopStreams()),
     }, pair);
@@ -207,10 +208,6 @@ export class Federation {
     return `s2s-${home === undefined ? '' : `${home.epoch.toString(36)}-`}${this.#lastStream.toString(36)}`;
   }
 
-  #isHosted(domain: string): boolean {
-    return domain === this.#kernel.config.domain || this.#kernel.services.has(domain);
-  }
-
   #hostOf(federation: FederationConfig, secret: string): ConstructorParameters<typeof Inbound>[1] {
     const linkOf = ({ from, to }: Pair): Link | undefined => this.#linkOf({ from: to, to: from }, federation, secret);
     return {
@@ -220,7 +217,8 @@ export class Federation {
       outages: this.#outages,
       keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
-      isHosted: (domain) => this.#isHosted(domain),
+      isHosted: (domain) => isServed(this.#kernel, domain),
+      mayClaim: (domain) => maySpeakFor(this.#kernel, { source: 'server', domain }, { domain }),
       mayFederate: (domain) => mayFederate(this.#kernel, domain),
       verify: (verification) => {
         const link = linkOf(verification.pair);

@@ -5,6 +5,7 @@ import type { Element } from 'ltx';
 import type { PeerEvent } from '../../../machines/peer.ts';
 import type { SaslFailureCondition, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Channel } from '../input.ts';
+import type { Principal } from '../kernel/authority.ts';
 import { REDACTED } from '../watching/sealed.ts';
 import { detached } from '../xml/detached.ts';
 import { vouchesFor } from './certificate.ts';
@@ -36,9 +37,11 @@ export class Proofs {
     this.#rules = rules;
   }
 
-  /** Whether stanzas may come from one domain to another (RFC 6120 §8.1.2.2). */
-  maySpeak({ from, to }: Pair): boolean {
-    return from === this.certified || this.#pairs.has(nameOf({ from, to }));
+  /** Who the peer is for a stanza between two domains; undefined if it has proved nothing that could apply. A key
+   *  proves its domain only towards one domain here (XEP-0220 §2.6). */
+  principalFor(pair: Pair): Principal | undefined {
+    const domain = this.#pairs.has(nameOf(pair)) ? pair.from : this.certified;
+    return domain === undefined ? undefined : { source: 'server', domain };
   }
 
   /** The domains that the peer has proved. */
@@ -126,7 +129,7 @@ export class Proofs {
     const { from, to } = pair;
     const isCertified = channel.secure && vouchesFor(channel.certified, from);
     if (!this.#rules.isHosted(to)) return 'item-not-found';
-    if (from === '' || this.#rules.isHosted(from) || !this.#rules.mayFederate(from)) return 'not-allowed';
+    if (from === '' || !this.#rules.mayClaim(from) || !this.#rules.mayFederate(from)) return 'not-allowed';
     if (this.#rules.federation.tlsRequired && !channel.secure) return 'policy-violation';
     if (!this.#rules.federation.dialback && !isCertified) return 'not-authorized';
     if (isCertified || this.#pairs.has(nameOf(pair))) return 'valid';

@@ -3,6 +3,7 @@
 import { exists } from '../accounts/account.ts';
 import { setPassword } from '../accounts/changes.ts';
 import { runCall } from '../backend/calls.ts';
+import { withSource } from '../kernel/authority.ts';
 import { route } from '../kernel/destination.ts';
 import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
 import { invariant } from '../invariant.ts';
@@ -73,12 +74,11 @@ export const handlers: {
     notes: Notes,
   ) => Result<ShardRequests[K]['reply']>;
 } = {
-  'stanza.route'(kernel, { stanza, to: address, doubtedSince }) {
+  'stanza.route'(kernel, { stanza: packed, to: address, source, doubtedSince }) {
     const to = parseJid(address);
     invariant(to !== undefined && kernel.home?.has(to) === true, 'homes agree on who has an address');
-    return doubtedSince === undefined
-      ? route(kernel, unpack(stanza), to)
-      : routeAgain(kernel, unpack(stanza), to, doubtedSince);
+    const stanza = withSource(unpack(packed), source);
+    return doubtedSince === undefined ? route(kernel, stanza, to) : routeAgain(kernel, stanza, to, doubtedSince);
   },
   'stanza.submit': (kernel, { stanza }) => submit(kernel, unpack(stanza)),
   'call.run': (kernel, { call, doubtedSince }) => runCall(kernel, call, doubtedSince !== undefined),

@@ -4,6 +4,7 @@
 import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { FederationConfig } from '../config.ts';
+import { isServed, sourceOf } from './authority.ts';
 import type { Home } from './home.ts';
 import { domainOf, parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -23,7 +24,7 @@ export const isLocal = (kernel: Kernel, jid: Jid): boolean => isOfDomain(kernel,
 
 /** Whether there is anybody to ask for an address: this server, or another that it may speak with (DESIGN D3). */
 export function canReach(kernel: Kernel, to: Jid): boolean {
-  return isOfDomain(kernel, to) || kernel.services.has(to.domain) || mayFederate(kernel, to.domain);
+  return isServed(kernel, to.domain) || mayFederate(kernel, to.domain);
 }
 
 /** Whether this server speaks with the server of a domain. */
@@ -66,8 +67,7 @@ export function route(kernel: Kernel, stanza: Element, to: Jid): Task | undefine
 }
 
 /** Whether an address is of another server. */
-export const isRemote = (kernel: Pick<Kernel, 'config' | 'services'>, to: Jid): boolean =>
-  !isOfDomain(kernel, to) && !kernel.services.has(to.domain);
+export const isRemote = (kernel: Pick<Kernel, 'config' | 'services'>, to: Jid): boolean => !isServed(kernel, to.domain);
 
 /** Whether an address is served by another process than this server's: by another server, or by a component. */
 export function isForeign(kernel: Kernel, to: Jid): boolean {
@@ -86,7 +86,9 @@ export function keepsOrderFor(kernel: Kernel, to: Jid): boolean {
 /** Has the home of an address take a stanza, and waits until it answers for it.
  *  @param doubtedSince when it may have got it before, in milliseconds since the epoch */
 export function* handOver(home: Home, stanza: Element, to: Jid, doubtedSince?: number): Task {
-  const request = { type: 'stanza.route', stanza: pack(stanza), to: to.full ?? to.bare } as const;
+  const source = sourceOf(stanza);
+  const address = to.full ?? to.bare;
+  const request = { type: 'stanza.route', stanza: pack(stanza), to: address, ...(source && { source }) } as const;
   yield* home.ask(home.shardOf(to), doubtedSince === undefined ? request : { ...request, doubtedSince });
 }
 

@@ -10,6 +10,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { StanzaError } from '../stanzas/error.ts';
 import type { Task } from '../store/task.ts';
 import type { ResourceView } from '../state/resource-view.ts';
+import type { Source } from './authority.ts';
 import type { Service } from './service.ts';
 
 /** A request that the server answers itself, or on behalf of an account (RFC 6121 §8.5.2.1.3). */
@@ -20,6 +21,8 @@ export interface IqRequest {
   readonly from: Jid;
   /** The resource that asks; undefined for somebody of another server, a room or a component. */
   readonly resource: ResourceView | undefined;
+  /** How the request has entered the server; undefined for one that a room relays. */
+  readonly source?: Source | undefined;
   /** The account that is asked; undefined for the server itself. */
   readonly account: BareJid | undefined;
 }
@@ -83,6 +86,8 @@ export interface EnteringStanza {
   readonly to: Jid | undefined;
   /** The client that has sent it; undefined for somebody elsewhere. */
   readonly resource: ResourceView | undefined;
+  /** How it has entered the server. The core always gives it. */
+  readonly source?: Source | undefined;
 }
 
 /** What is to become of a stanza: `undefined`, it goes on; an element, that goes on in its place, under the same addresses; an
@@ -133,7 +138,7 @@ export interface InfoForm {
 }
 
 /** A question of service discovery about a node, or for the items of an account (XEP-0030 §3, §4). */
-export interface Discovery extends Pick<IqRequest, 'from' | 'resource' | 'account'> {
+export interface Discovery extends Pick<IqRequest, 'from' | 'resource' | 'source' | 'account'> {
   readonly about: 'info' | 'items';
   readonly node: string | undefined;
 }
@@ -159,6 +164,8 @@ export interface CommandCall {
   readonly from: Jid;
   /** The client; undefined for somebody of another server. */
   readonly resource: ResourceView | undefined;
+  /** How the request has entered the server. */
+  readonly source?: Source | undefined;
   /** What was filled in, by the names of the fields. Required fields have a value; fields that the form does not have may be there too. */
   readonly values: Submitted;
 }
@@ -184,8 +191,9 @@ export interface Command {
   readonly name: string;
   /** What its forms say that they are (XEP-0068); `node` unless given. */
   readonly formType?: string;
-  /** Who sees it and may run it; the administrators (`CoreConfig.admins`) unless given. */
-  mayRun?(host: Host, from: Jid): boolean;
+  /** Who sees it and may run it; the administrators (`CoreConfig.admins`) unless given.
+   *  @param source how the request has entered the server */
+  mayRun?(host: Host, from: Jid, source?: Source): boolean;
   /** What is to be filled in first; a command without it runs at once. */
   form?(host: Host): CommandForm | Task<CommandForm>;
   /** Runs it. After an error the user may correct the form and send it again. */

@@ -9,6 +9,7 @@ import type { Channel, Input, StreamId } from '../input.ts';
 import type { NoteOperations } from '../shards.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { Credentials, RoomListing } from '../store/store.ts';
+import type { Source } from './authority.ts';
 import type { AuditEntry, Removal } from './observer.ts';
 
 /** A stream at the moment when SASL has identified its account. */
@@ -165,8 +166,9 @@ interface FeatureRequests {
 
 /** Every kind of shard request, with its reply. */
 export interface ShardRequests extends AccountRequests, FeatureRequests {
-  /** Takes a stanza for an address of the shard; answered once that is durable or on a route. */
-  'stanza.route': { request: { readonly stanza: Packed; readonly to: string }; reply: null };
+  /** Takes a stanza for an address of the shard; answered once that is durable or on a route. A node of an earlier
+   *  release names no `source`, so its stanzas have no administrative rights. */
+  'stanza.route': { request: { readonly stanza: Packed; readonly to: string; readonly source?: Source }; reply: null };
   /** Sends a stanza of the program's own, in the name of an address of the shard. */
   'stanza.submit': { request: { readonly stanza: Packed }; reply: null };
   /** A call of backend code about an address of the shard. */

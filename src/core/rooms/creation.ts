@@ -2,8 +2,10 @@
  *  of other homes (survey.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig, RoomLimits } from '../config.ts';
+import { isAdmin, type Source } from '../kernel/authority.ts';
 import type { Survey } from '../kernel/shard-request.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
+import type { Jid } from '../stanzas/jid.ts';
 
 /** Whether a creator is a user of another server. A room whose creator is gone names itself instead. */
 export function isRemote({ domain, rooms, components = [] }: CoreConfig, creator: BareJid): boolean {
@@ -12,11 +14,11 @@ export function isRemote({ domain, rooms, components = [] }: CoreConfig, creator
 }
 
 /** The error for a user who may not create rooms at all; undefined for one who may. */
-export function creatorRefusal(config: CoreConfig, creator: BareJid): StanzaError | undefined {
-  const { rooms, admins = [] } = config;
-  if (rooms?.creators === 'admins' && !admins.includes(creator))
+export function creatorRefusal(config: CoreConfig, creator: Jid, source: Source | undefined): StanzaError | undefined {
+  const { rooms } = config;
+  if (rooms?.creators === 'admins' && !isAdmin(config, creator, source))
     return new StanzaError('not-allowed', 'Only administrators may create rooms here.');
-  if (rooms?.creators === 'local' && isRemote(config, creator))
+  if (rooms?.creators === 'local' && isRemote(config, creator.bare))
     return new StanzaError('not-allowed', 'Only users of this server may create rooms here.');
   return undefined;
 }

@@ -16,6 +16,7 @@ import { beyond } from '../stanzas/error.ts';
 import { childIn } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
+import { isAdmin, isServer, sourceOf } from '../kernel/authority.ts';
 import { audit } from '../kernel/audit.ts';
 import { retentionOf } from '../archive/tidy.ts';
 import { refuse } from './state/answer.ts';
@@ -98,7 +99,10 @@ class Rooms implements Service, RoomsAtHome {
       transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event),
       serverDomain: kernel.config.domain,
       events: kernel.events,
-      isServerAdmin: (user) => user === kernel.config.domain || kernel.config.admins?.includes(user) === true,
+      privilegeOf({ stanza, from }) {
+        if (isServer(kernel.config, from, sourceOf(stanza))) return 'server';
+        return isAdmin(kernel.config, from, sourceOf(stanza)) ? 'admin' : undefined;
+      },
       // What the server does in its own name is reported as the command that has asked for it.
       audit: (actor, change) => void (actor.local !== undefined && audit(kernel, actor, change)),
     };
@@ -234,7 +238,7 @@ class Rooms implements Service, RoomsAtHome {
     const isJoin = childIn(stanza, 'x', NS.muc) !== undefined;
     if (isJoin) {
       const { config } = this.#kernel;
-      const forbidden = creatorRefusal(config, from.bare);
+      const forbidden = creatorRefusal(config, from, sourceOf(stanza));
       if (forbidden !== undefined) return this.#inbox.send(refuse(received, forbidden));
       const others = this.#elsewhere(to.bare, received, from.bare);
       if (others === undefined) return;

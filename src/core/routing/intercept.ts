@@ -8,6 +8,7 @@ import type { EnteringStanza, StanzaVerdict } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { withSource, type Source } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { deliver, route } from '../kernel/destination.ts';
 import { reportingAccepted } from '../kernel/accepted.ts';
@@ -29,9 +30,9 @@ export function addressesOf(kernel: Kernel, stanza: Element): { readonly from: J
 
 /** Takes a stanza in that a peer has sent who is no client.
  *  @param stanza stamped with `from`, which the peer may use */
-export function admit(kernel: Kernel, stanza: Element, from: Jid, to: Jid): Task | undefined {
-  dropAuthorClaim(stanza, kernel.config.domain);
-  return intercept(kernel, { stanza, from, to, resource: undefined }, (passed) => route(kernel, passed, to));
+export function admit(kernel: Kernel, stanza: Element, from: Jid, to: Jid, source: Source): Task | undefined {
+  dropAuthorClaim(withSource(stanza, source), kernel.config.domain);
+  return intercept(kernel, { stanza, from, to, resource: undefined, source }, (passed) => route(kernel, passed, to));
 }
 
 /** Asks the extensions one after the other; each sees what the one before has left.
@@ -53,7 +54,7 @@ function askFrom(kernel: Kernel, index: number, entering: EnteringStanza, onward
     if (verdict instanceof StanzaError) return refuse(kernel, entering, verdict, feature.name);
     if (verdict === undefined) return askFrom(kernel, index + 1, entering, onward);
     restore(verdict, feature.name);
-    return askFrom(kernel, index + 1, { ...entering, stanza: verdict }, onward);
+    return askFrom(kernel, index + 1, { ...entering, stanza: withSource(verdict, entering.source) }, onward);
   };
   const verdict = unpromised(feature, entering.stanza, feature.stanza(kernel, entering));
   if (!isTask(verdict)) return proceed(verdict);

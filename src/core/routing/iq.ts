@@ -8,6 +8,7 @@ import type { IqAnswer, IqHandler, IqRequest } from '../kernel/feature.ts';
 import { faultOf } from '../stanzas/iq-fault.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { sourceOf } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { reportRefusal } from '../messages/fate.ts';
@@ -158,7 +159,7 @@ function serve(kernel: Kernel, asker: Asker, iq: Element, to: Jid | undefined): 
   const whose = account === undefined ? 'server' : account === from.bare ? 'own' : 'contact';
   const handler = handlerOf(kernel, payload, type, whose);
   if (handler === undefined) return refuse(kernel, asker, iq, new StanzaError('service-unavailable'));
-  const request: IqRequest = { type, payload, from, resource, account };
+  const request: IqRequest = { type, payload, from, resource, account, source: sourceOf(iq) };
   const finish = (answer: IqAnswer): undefined => {
     reply(kernel, asker, iq, answer);
     handler.afterwards?.(kernel, request, answer);

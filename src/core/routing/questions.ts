@@ -1,6 +1,7 @@
 /** IQ requests that the server sends, and their answers. Spec: RFC 6120 §8.2.3. Not here: roster pushes, whose answers
  *  say nothing (accounts/contacts.ts). @module */
 import { Element } from 'ltx';
+import { withSource } from '../kernel/authority.ts';
 import { deliver, isLocal } from '../kernel/destination.ts';
 import type { Question } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
@@ -45,7 +46,7 @@ export function request(
   const key = keyOf(address, id);
   kernel.questions.set(key, answered);
   kernel.startTimer(timerOf(key), 'requestTimeout', () => settle(kernel, key, undefined));
-  const iq = new Element('iq', { type, id, from, to: address });
+  const iq = withSource(new Element('iq', { type, id, from, to: address }), 'program');
   iq.cnode(payload);
   if (resource !== undefined) return write(kernel, resource, parcelOf(iq));
   if (home?.isNeighbour(to) !== true) return deliver(kernel, iq, to);

@@ -6,7 +6,8 @@ import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
-import { deliver, isLocal, isOfDomain } from '../kernel/destination.ts';
+import { maySpeakFor, withSource } from '../kernel/authority.ts';
+import { deliver, isLocal } from '../kernel/destination.ts';
 import { pack } from '../xml/packed.ts';
 
 /** Sends one on its way, as if somebody at `from` had.
@@ -20,7 +21,9 @@ export function submit(kernel: Kernel, stanza: Element): void {
   invariant(name === 'message' || name === 'presence' || name === 'iq', `<${name}/> is not a stanza`);
   invariant(attrs.xmlns === undefined, `<${name}/> is of ${attrs.xmlns}, not of ${NS.client}`);
   invariant(to !== undefined, `'${attrs.to ?? ''}' is no address to send to`);
-  invariant(from !== undefined && (isOfDomain(kernel, from) || kernel.services.has(from.domain)), `'${attrs.from}' is not an address of this server`);
+  const isOurs = from !== undefined && maySpeakFor(kernel, { source: 'program' }, from);
+  invariant(isOurs, `'${attrs.from}' is not an address of this server`);
+  withSource(stanza, 'program');
   attrs.from = from.full ?? from.bare;
   attrs.to = to.full ?? to.bare;
   if (name !== 'message' || (isLocal(kernel, to) && to.local === undefined)) return deliver(kernel, stanza, to);

@@ -15,6 +15,7 @@ import { intercept } from '../routing/intercept.ts';
 import { isWrite, receiveIq } from '../routing/iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { maySpeakFor, withSource } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { markLanguage } from '../stanzas/language.ts';
@@ -120,11 +121,11 @@ function receiveBound(kernel: Kernel, stream: Stream, element: Element): void {
 
 function receiveStanza(kernel: Kernel, stream: Stream, resource: Resource, stanza: Element): Task | undefined {
   const { from } = stanza.attrs;
-  if (from !== undefined && from !== resource.jid && !isSender(resource, from)) {
+  if (from !== undefined && from !== resource.jid && !isSender(kernel, resource, from)) {
     advanceStream(kernel, stream, { type: 'stream.failed', condition: 'invalid-from' }); // RFC 6120 §8.1.2.1
     return undefined;
   }
-  stanza.attrs.from = resource.jid;
+  withSource(stanza, 'session').attrs.from = resource.jid;
   dropAuthorClaim(stanza, kernel.config.domain);
   markLanguage(stanza, stream.lang);
   const to = stanza.attrs.to === undefined ? undefined : parseJid(stanza.attrs.to);
@@ -161,13 +162,13 @@ function enter(kernel: Kernel, resource: Resource, stanza: Element, to: Jid | un
   // Addresses are not worked out for nobody.
   if (kernel.interceptors.length === 0 && kernel.onMessage === undefined) return onward(stanza);
   const from = parseJid(resource.jid);
-  return from === undefined ? undefined : intercept(kernel, { stanza, from, to, resource }, onward);
+  return from && intercept(kernel, { stanza, from, to, resource, source: 'session' }, onward);
 }
 
 /** Whether an address is the sender's own, bare or full, however it is written (RFC 6120 §8.1.2.1). */
-function isSender(resource: Resource, from: string): boolean {
-  const jid = parseJid(from);
-  return jid !== undefined && (jid.full ?? jid.bare) === (jid.full === undefined ? resource.account.jid : resource.jid);
+function isSender(kernel: Kernel, { account, jid }: Resource, from: string): boolean {
+  const claimed = parseJid(from);
+  return claimed !== undefined && maySpeakFor(kernel, { source: 'session', account: account.jid, jid }, claimed);
 }
 
 /** @param reason for observers, where the stanza may be a message or a request */

@@ -5,7 +5,7 @@ import { addAccount, deleteAccount, setDisabled, setPassword, type Changed } fro
 import { credentialsOf } from '../../accounts/passwords.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
 import { CoreChangeHost } from '../../sessions/change-host.ts';
-import { isAdmin } from '../commands/commands.ts';
+import { onlyAdmins } from '../commands/commands.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { endSessions } from '../../sessions/expel.ts';
@@ -28,7 +28,7 @@ type Run = (host: CoreChangeHost, accounts: readonly [BareJid, ...BareJid[]], va
 /** A command with a rule of its own is not audited as a whole, so only the changes that are made get a record. */
 const changeCommand = (node: string, name: string, fields: readonly FormField[], run: Run): Command =>
   adminCommand(node, name, {
-    mayRun: isAdmin,
+    mayRun: onlyAdmins,
     form: formOf(...fields),
     *run(core, call) {
       const accounts = accountsIn(core, call);

@@ -13,6 +13,7 @@ import type {
   IqRequest,
 } from '../../kernel/feature.ts';
 import { audit } from '../../kernel/audit.ts';
+import { isAdmin, type Source } from '../../kernel/authority.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { formElement, formIn, readFields } from '../../stanzas/forms.ts';
 import type { Submitted } from '../../stanzas/forms.ts';
@@ -24,11 +25,13 @@ import { NS } from '../../xml/namespaces.ts';
 import { kernelOf } from '../kernel-of.ts';
 import { CommandSessions } from './sessions.ts';
 
-/** Whether somebody administers this server. */
-export const isAdmin = ({ config: { admins = [] } }: Host, { bare }: Jid): boolean => admins.includes(bare);
+type Requester = Pick<IqRequest, 'from' | 'source'>;
 
-const mayRun = (host: Host, command: Command, from: Jid): boolean =>
-  command.mayRun?.(host, from) ?? isAdmin(host, from);
+/** The `mayRun` of a command for administrators. */
+export const onlyAdmins = ({ config }: Host, from: Jid, source?: Source): boolean => isAdmin(config, from, source);
+
+const mayRun = (host: Host, command: Command, { from, source }: Requester): boolean =>
+  command.mayRun?.(host, from, source) ?? onlyAdmins(host, from, source);
 
 /** A `bad-request` with one of the specific conditions of §4.4. */
 const refusal = (
@@ -46,22 +49,22 @@ export function commands(all: readonly Command[]): Feature {
   const later = new WeakMap<Element, () => void>();
 
   /** The command of a node, if it is somebody's to run (§2.2, XEP-0133 §5). */
-  function commandFor(host: Host, node: string | undefined, from: Jid): Command | StanzaError {
+  function commandFor(host: Host, node: string | undefined, requester: Requester): Command | StanzaError {
     const command = byNode.get(node ?? '');
     if (command === undefined) return new StanzaError('item-not-found');
-    return mayRun(host, command, from) ? command : new StanzaError('forbidden');
+    return mayRun(host, command, requester) ? command : new StanzaError('forbidden');
   }
 
-  function discover(host: Host, { about, node, account, from }: Discovery): IqAnswer | undefined {
+  function discover(host: Host, { about, node, account, ...requester }: Discovery): IqAnswer | undefined {
     if (account !== undefined || node === undefined) return undefined;
     if (node === NS.commands)
       return about === 'info'
         ? listInfo()
         : list(
             host,
-            all.filter((command) => mayRun(host, command, from)),
+            all.filter((command) => mayRun(host, command, requester)),
           );
-    const command = byNode.has(node) ? commandFor(host, node, from) : undefined;
+    const command = byNode.has(node) ? commandFor(host, node, requester) : undefined;
     if (command === undefined || command instanceof StanzaError) return command;
     return about === 'info' ? infoOf(command) : new Element('query', { xmlns: NS.discoItems, node });
   }
@@ -79,10 +82,10 @@ export function commands(all: readonly Command[]): Feature {
     return new StanzaError(given.condition, given.text, given.specific, given.type, about);
   }
 
-  function* perform(host: Host, { payload, from, resource }: IqRequest): Task<Element | StanzaError> {
+  function* perform(host: Host, { payload, from, resource, source }: IqRequest): Task<Element | StanzaError> {
     const { node, action = 'execute' } = payload.attrs;
     const sessionid = payload.attrs.sessionid === '' ? undefined : payload.attrs.sessionid;
-    const command = commandFor(host, node, from);
+    const command = commandFor(host, node, { from, source });
     if (command instanceof StanzaError) return command;
     if (!['execute', 'cancel', 'prev', 'next', 'complete'].includes(action))
       return refusal('malformed-action', `There is no action ${action}.`);
@@ -109,7 +112,7 @@ export function commands(all: readonly Command[]): Feature {
       return formResponse(command, sessions.begin(command.node, from, host.at), form);
     const values = form === undefined ? new Map<string, readonly string[]>() : valuesOf(payload, form);
     if (values instanceof StanzaError) return values;
-    const ran = command.run(host, { from, resource, values });
+    const ran = command.run(host, { from, resource, source, values });
     const result = isTask(ran) ? yield* ran : ran;
     if (result instanceof StanzaError) return result;
     if (command.mayRun === undefined) auditCommand(host, from, command, form, values);

@@ -12,7 +12,7 @@ import type { StoreRequest } from '../../store/store.ts';
 import type { Task } from '../../store/task.ts';
 import { serialize } from '../../xml/writer.ts';
 import { resourceOf } from '../kernel-of.ts';
-import { isAdmin } from './commands.ts';
+import { onlyAdmins } from './commands.ts';
 
 export const operationCommands = ({ operations = [], admins = [] }: CoreConfig): readonly Command[] =>
   (admins.length === 0 ? [] : operations).map((operation) => {
@@ -21,7 +21,7 @@ export const operationCommands = ({ operations = [], admins = [] }: CoreConfig):
       node: operationNodePrefix + name,
       name: title,
       // A command with a rule of its own is not audited by the core.
-      mayRun: isAdmin,
+      mayRun: onlyAdmins,
       ...(fields.length > 0 && { form: () => ({ instructions: description, fields }) }),
       run: (_host, call) => perform(operation, call),
     };

@@ -7,14 +7,14 @@ import { grantFor } from '../../accounts/grant.ts';
 import { registerAdmin, type Issuer } from '../../accounts/issuer.ts';
 import type { CoreConfig } from '../../config.ts';
 import { audit } from '../../kernel/audit.ts';
-import type { Command, CommandResult, Host } from '../../kernel/feature.ts';
+import { isAdmin, isLocalUser } from '../../kernel/authority.ts';
+import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { booleanOf } from '../../stanzas/forms.ts';
 import { prepareLocalpart } from '../../stanzas/jid.ts';
-import type { Jid } from '../../stanzas/jid.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
-import { isAdmin } from '../commands/commands.ts';
+import { onlyAdmins } from '../commands/commands.ts';
 import { kernelOf } from '../kernel-of.ts';
 import { landingUrlOf, uriOf } from './link.ts';
 import { creationOf, idOf, invitationLimits, issue } from './records.ts';
@@ -31,13 +31,13 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
 
   function* invite(
     host: Host,
-    from: Jid,
+    { from, source }: CommandCall,
     terms: Pick<Invitation, 'mayRegister' | 'name' | 'contact'>,
   ): Task<CommandResult | StanzaError> {
     const { config, at } = host;
     const unique = `invitation ${from.bare} ${at} ${(made += 1)}`;
     const token = bytesToHex(hmac(sha256, utf8ToBytes(secret), utf8ToBytes(unique))).slice(0, 32);
-    const asAdmin = isAdmin(host, from);
+    const asAdmin = isAdmin(config, from, source);
     const grant = yield* grantFor(from.bare, at);
     const issuer: Issuer = asAdmin ? yield* registerAdmin(config.domain, grant, at) : { type: 'user', grant };
     const invitation = { ...terms, issuer, id: idOf(token), at, expires: at + time };
@@ -59,28 +59,30 @@ export function invitationCommands({ invitations, secret = '', admins = [] }: Co
       node: `${NS.invite}#invite`,
       name: 'Invite a contact',
       formType,
-      mayRun: (host, from) =>
-        isAdmin(host, from) || (users !== 'none' && from.domain === host.config.domain && from.local !== undefined),
-      run: (host, { from }) =>
-        invite(host, from, { contact: from.local, mayRegister: users === 'accounts' || isAdmin(host, from) }),
+      mayRun: ({ config }, from, source) => (users === 'none' ? isAdmin : isLocalUser)(config, from, source),
+      run(host, call) {
+        const mayRegister = users === 'accounts' || isAdmin(host.config, call.from, call.source);
+        return invite(host, call, { contact: call.from.local, mayRegister });
+      },
     },
     {
       node: `${NS.invite}#create-account`,
       name: 'Invite a new user',
       formType,
-      mayRun: isAdmin,
+      mayRun: onlyAdmins,
       form: () => ({
         fields: [
           { var: 'username', type: 'text-single', label: 'User name (leave it empty to let the user choose)' },
           { var: 'roster-subscription', type: 'boolean', label: 'Add the user to my contacts' },
         ],
       }),
-      run(host, { from, values }) {
+      run(host, call) {
+        const { from, values } = call;
         const written = values.get('username')?.[0]?.trim() ?? '';
         const name = written === '' ? undefined : prepareLocalpart(written);
         if (written !== '' && name === undefined) return new StanzaError('not-acceptable', "The name can't be used.");
         const contact = booleanOf(values.get('roster-subscription')?.[0]) === true ? from.local : undefined;
-        return invite(host, from, { name, contact, mayRegister: true });
+        return invite(host, call, { name, contact, mayRegister: true });
       },
     },
   ];

@@ -15,6 +15,8 @@ export interface HeaderRules {
   readonly federation: FederationConfig;
   /** Whether a domain is served here. */
   isHosted(domain: string): boolean;
+  /** Whether another server could speak for a domain, once it has proved it. */
+  mayClaim(domain: string): boolean;
   /** Whether this server speaks with the server of a domain at this moment. */
   mayFederate(domain: string): boolean;
 }
@@ -64,7 +66,7 @@ export class InboundHeader {
     if (local === undefined || local.local !== undefined || !this.#rules.isHosted(local.domain)) return { type: 'stream.failed', condition: 'host-unknown' }; // §4.9.3.6
     if (!isServed(version)) return { type: 'stream.failed', condition: 'unsupported-version' }; // §4.7.5
     if ((from !== undefined && this.peer === undefined) || (certified !== undefined && this.peer !== certified)) return { type: 'stream.failed', condition: 'invalid-from' }; // §4.9.3.9
-    if (this.peer !== undefined && this.#rules.isHosted(this.peer))
+    if (this.peer !== undefined && !this.#rules.mayClaim(this.peer))
       return { type: 'stream.failed', condition: 'invalid-from', text: 'That domain is served here.' };
     if (this.peer !== undefined && !this.#rules.mayFederate(this.peer)) return { type: 'stream.failed', condition: 'policy-violation', text: 'This server does not speak with yours.' };
     return { type: 'header.received' };

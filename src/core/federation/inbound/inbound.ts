@@ -9,6 +9,7 @@ import type { StreamErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { Input, StreamId } from '../../input.ts';
 import { addressesOf, admit } from '../../routing/intercept.ts';
 import { domainOf } from '../../stanzas/jid.ts';
+import { maySpeakFor } from '../../kernel/authority.ts';
 import { isBlocked } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { PeerStream } from '../../kernel/wiring.ts';
@@ -209,7 +210,7 @@ export class Inbound implements PeerStream, Resumable {
     if (element.attrs.xmlns !== undefined) return this.#later(() => this.#negotiate(element));
     const from = domainOf(element.attrs.from ?? '')?.domain ?? '';
     const to = domainOf(element.attrs.to ?? '')?.domain ?? '';
-    const maySpeak = this.#stream.proofs.maySpeak({ from, to });
+    const maySpeak = this.#maySpeak({ from, to });
     const name = this.#name;
     this.#inbox.take({
       domain: maySpeak ? from : undefined,
@@ -247,7 +248,7 @@ export class Inbound implements PeerStream, Resumable {
    *  (XEP-0220 §2.1.2). */
   #receiveVerdict(verdict: Element): void {
     const pair = pairOf(verdict);
-    if (this.#stream.proofs.maySpeak(pair)) this.#host.receiveVerdict(pair, verdict);
+    if (this.#maySpeak(pair)) this.#host.receiveVerdict(pair, verdict);
   }
 
   /** RFC 6120 §8.1.1.2, §8.1.2.2: a stanza from another server has both addresses, and a `from` of a domain that the
@@ -259,7 +260,7 @@ export class Inbound implements PeerStream, Resumable {
     if (!this.#takesStanzas) this.#advance({ type: 'stanza.refused' });
     else if (stanza.name !== 'message' && stanza.name !== 'presence' && stanza.name !== 'iq') this.#fail('unsupported-stanza-type');
     else if (from === undefined || to === undefined) this.#fail('improper-addressing'); // §4.9.3.7
-    else if (!this.#stream.proofs.maySpeak({ from: from.domain, to: to.domain })) this.#advance({ type: 'stanza.refused' });
+    else if (!this.#maySpeak({ from: from.domain, to: to.domain })) this.#advance({ type: 'stanza.refused' });
     else if (!this.#host.isHosted(to.domain)) this.#fail('host-unknown'); // §4.9.3.6
     else if (isBlocked(this.#kernel, from.domain)) this.#dropBlocked();
     else {
@@ -270,9 +271,14 @@ export class Inbound implements PeerStream, Resumable {
       if (addresses === undefined || this.#host.duplicates.drop(stanza, addresses.to, stream)) return;
       stanza.attrs.from = addresses.from.full ?? addresses.from.bare;
       markLanguage(stanza, this.#stream.header.lang);
-      return admit(this.#kernel, stanza, addresses.from, addresses.to);
+      return admit(this.#kernel, stanza, addresses.from, addresses.to, 'server');
     }
     return undefined;
+  }
+
+  #maySpeak(pair: Pair): boolean {
+    const principal = this.#stream.proofs.principalFor(pair);
+    return principal !== undefined && maySpeakFor(this.#kernel, principal, { domain: pair.from });
   }
 
   /** A stanza whose domain was blocked while it waited must not be acknowledged: the stream ends before it, so that

@@ -5,6 +5,7 @@ import type { StreamErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { WaitingMessage } from '../../kernel/wait.ts';
 import { rejectUnprocessed } from '../../messages/fate.ts';
 import type { StreamId } from '../../input.ts';
+import { maySpeakFor } from '../../kernel/authority.ts';
 import { isBlocked } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { addressesOf, admit } from '../../routing/intercept.ts';
@@ -74,7 +75,7 @@ export class LinkInbox {
     if (stanza.name !== 'message' && stanza.name !== 'presence' && stanza.name !== 'iq')
       return 'unsupported-stanza-type';
     if (from === undefined || to === undefined) return 'improper-addressing';
-    if (from.domain !== this.#peer) return 'invalid-from';
+    if (!maySpeakFor(this.#kernel, { source: 'server', domain: this.#peer }, from)) return 'invalid-from';
     if (!this.#host.isHosted(to.domain)) return 'host-unknown';
     markLanguage(stanza, lang);
     this.#inbox.take({
@@ -86,7 +87,7 @@ export class LinkInbox {
         const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
         const stream = counts?.name ?? this.#stream;
         if (addresses === undefined || this.#host.duplicates.drop(stanza, addresses.to, stream)) return;
-        return admit(this.#kernel, stanza, addresses.from, addresses.to);
+        return admit(this.#kernel, stanza, addresses.from, addresses.to, 'server');
       },
       failed: () => rejectUnprocessed(this.#kernel, stanza),
       handled,

@@ -3,13 +3,12 @@
  *  (affiliations.ts). @module */
 import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import type { AuditedChange } from '../../kernel/audit.ts';
-import type { Jid } from '../../stanzas/jid.ts';
 import { isAdministrator } from './affiliations.ts';
 import type { Standing } from './affiliations.ts';
 import { presentRoles } from './configuration.ts';
 import type { Configuration } from './configuration.ts';
 import { affiliationOf, roleOf, sessionsOf } from './room.ts';
-import type { Room } from './room.ts';
+import type { Received, Room } from './room.ts';
 
 /** A list of a room's affiliations. */
 export type List = Exclude<Affiliation, 'none'>;
@@ -64,16 +63,16 @@ export function standingOf(room: Room, user: BareJid): Standing {
   return { affiliation: affiliationOf(room, user), role: presentRoles.find((role) => roles.includes(role)) ?? 'none' };
 }
 
-/** The affiliation by which a user may configure a room and change its affiliations. Administrators of the server may
+/** The affiliation by which a sender may configure a room and change its affiliations. Administrators of the server may
  *  do what owners may, but are not shown as owners and can't enter where others can't. */
-export function authorityOf(room: Room, user: BareJid): Affiliation {
-  return room.surroundings.isServerAdmin?.(user) === true ? 'owner' : affiliationOf(room, user);
+export function authorityOf(room: Room, received: Received): Affiliation {
+  return room.surroundings.privilegeOf?.(received) === undefined ? affiliationOf(room, received.from.bare) : 'owner';
 }
 
 /** Reports a change that an administrator of the server makes in somebody else's room. */
-export function auditOverride(room: Room, actor: Jid, action: string, details?: AuditedChange['details']): void {
-  if (authorityOf(room, actor.bare) !== affiliationOf(room, actor.bare)) {
-    room.surroundings.audit?.(actor, { action, targets: [room.jid.bare], ...(details && { details }) });
+export function auditOverride(room: Room, request: Received, action: string, details?: AuditedChange['details']): void {
+  if (authorityOf(room, request) !== affiliationOf(room, request.from.bare)) {
+    room.surroundings.audit?.(request.from, { action, targets: [room.jid.bare], ...(details && { details }) });
   }
 }
 

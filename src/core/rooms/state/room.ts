@@ -107,8 +107,8 @@ export interface Surroundings {
   readonly sizes: Sizes;
   /** The domain of the server's accounts, from which the server itself sends. */
   readonly serverDomain?: string;
-  /** Whether a user administers the server. The server itself does, too. */
-  isServerAdmin?(user: BareJid): boolean;
+  /** Whether the sender of a stanza is the server itself, or one of its administrators. */
+  privilegeOf?(received: Received): 'server' | 'admin' | undefined;
   /** Reports what a user has done to a room as an administrator of the server. */
   audit?(actor: Jid, change: AuditedChange): void;
   /** Reports joins and leaves to the application. */

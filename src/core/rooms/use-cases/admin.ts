@@ -27,7 +27,7 @@ const isRole = (text: string | undefined): text is Role => text !== undefined &&
 
 /** A request of muc#admin. */
 export function receiveAdmin(room: Room, received: Received, query: Element): readonly Sent[] {
-  const isOwner = authorityOf(room, received.from.bare) === 'owner';
+  const isOwner = authorityOf(room, received) === 'owner';
   if (!isOwner && !may(room, received.from.bare, 'content')) return refuse(received, 'forbidden');
   const items = ownChildren(query, 'item');
   if (items.length === 0) return refuse(received, 'bad-request');
@@ -42,7 +42,7 @@ export function receiveAdmin(room: Room, received: Received, query: Element): re
   const fault = faultOf(room, changes);
   if (fault !== undefined) return refuse(received, fault);
   const users = changes.flatMap((change) => ('user' in change ? [[change.user, change.to.affiliation] as const] : []));
-  if (users.length > 0) auditOverride(room, received.from, 'change-affiliations', Object.fromEntries(users));
+  if (users.length > 0) auditOverride(room, received, 'change-affiliations', Object.fromEntries(users));
   const actor = actorOf(room, received)?.nick;
   const sent = changes.flatMap((change) => apply(room, received, change, actor));
   if (changes.some((change) => 'user' in change)) noteChange(room);
@@ -67,7 +67,7 @@ function changeOf(room: Room, received: Received, item: Element): Change | Stanz
   if (isRole(role)) return roleChange(room, received, occupantOf(room, nick), role, reason);
   if (!isAffiliation(affiliation)) return new StanzaError('bad-request');
   // Checked before the nick is looked up, or the error would tell anybody whether that nick is in the room.
-  if (!isAdministrator(authorityOf(room, received.from.bare))) return new StanzaError('forbidden');
+  if (!isAdministrator(authorityOf(room, received))) return new StanzaError('forbidden');
   const user = jid === undefined ? occupantOf(room, nick)?.user : parseJid(jid)?.bare;
   if (user === undefined) return new StanzaError(jid === undefined ? 'item-not-found' : 'jid-malformed');
   return affiliationChange(room, received, user, affiliation, jid === undefined ? undefined : nick, reason);
@@ -82,9 +82,12 @@ function roleChange(room: Room, received: Received, occupant: Occupant | undefin
   return { occupant, role, reason };
 }
 
-function affiliationChange(room: Room, { from }: Received, user: BareJid, affiliation: Affiliation, nick: string | undefined, reason: string | undefined): Change | StanzaError {
+function affiliationChange(
+  room: Room, received: Received, user: BareJid, affiliation: Affiliation, nick?: string, reason?: string,
+): Change | StanzaError {
+  const { from } = received;
   const before = room.affiliations.get(user);
-  const own = authorityOf(room, from.bare);
+  const own = authorityOf(room, received);
   const isHimself = user === from.bare || from.bare.endsWith(`@${user}`);
   if (affiliation === 'outcast' && isHimself && isAdministrator(own)) return new StanzaError('conflict'); // §9.1
   const permission = mayChangeAffiliation(own, before?.affiliation ?? 'none', affiliation);

@@ -1,6 +1,6 @@
 /** What backend code does with a room and XEP-0045 has no request for: create it without joining, post to it without
- *  being an occupant, and read its settings and affiliations at once. The requests come from the server's own domain,
- *  which nobody else can use. For all else the server has an owner's authority (state/access.ts). @module */
+ *  being an occupant, and read its settings and affiliations at once. Only the server itself can make these
+ *  requests (kernel/authority.ts). For all else the server has an owner's authority (state/access.ts). @module */
 import { Element } from 'ltx';
 import { StanzaError } from '../../stanzas/error.ts';
 import { formElement } from '../../stanzas/forms.ts';
@@ -16,7 +16,8 @@ import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
 import { broadcast } from './messages.ts';
 import { receiveOwner } from './owner.ts';
 
-const isFromServer = ({ serverDomain }: Surroundings, { from }: Received): boolean => from.bare === serverDomain;
+const isFromServer = (surroundings: Surroundings, received: Received): boolean =>
+  surroundings.privilegeOf?.(received) === 'server';
 
 /** Whether a stanza is the server's request for a new room. */
 export const isCreation = (surroundings: Surroundings, received: Received): boolean =>

@@ -27,7 +27,7 @@ const fields = { admin: 'muc#roomconfig_roomadmins', owner: 'muc#roomconfig_room
 
 /** A request of muc#owner. */
 export function receiveOwner(room: Room, received: Received, query: Element): readonly Sent[] {
-  if (authorityOf(room, received.from.bare) !== 'owner') return refuse(received, 'forbidden');
+  if (authorityOf(room, received) !== 'owner') return refuse(received, 'forbidden');
   const [destroy] = ownChildren(query, 'destroy');
   const form = formIn(query);
   if (received.stanza.attrs.type === 'get') {
@@ -57,7 +57,7 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   if (configuration instanceof StanzaError) return refuse(received, configuration);
   const changes = listed(room, submitted);
   if (changes instanceof StanzaError) return refuse(received, changes);
-  auditOverride(room, received.from, 'configure-room', {
+  auditOverride(room, received, 'configure-room', {
     ...changedOptions(room.configuration, configuration),
     ...Object.fromEntries([...changes].map(([user, to]) => [user, to.affiliation])),
   });
@@ -141,7 +141,7 @@ function destroyRoom(room: Room, received: Received, request: Element): readonly
   // Anybody can ask a destroyed room, so only a room that anybody could read keeps the reason and the new address.
   const isOpen = rights.content(room.configuration, { affiliation: 'none', role: 'none' });
   const reason = textIn(destroy, 'reason');
-  auditOverride(room, received.from, 'destroy-room');
+  auditOverride(room, received, 'destroy-room');
   room.destruction = {
     by: received.from.bare,
     at: received.at,

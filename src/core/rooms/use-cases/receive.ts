@@ -87,7 +87,7 @@ function receiveRequest(room: Room, received: Received): readonly Sent[] {
   const { type = '' } = received.stanza.attrs;
   if (type !== 'get' && type !== 'set') return [];
   // A room that is not configured yet does not exist, but for its creator (§10.1.1).
-  if (room.isLocked && authorityOf(room, received.from.bare) !== 'owner') return refuse(received, 'item-not-found');
+  if (room.isLocked && authorityOf(room, received) !== 'owner') return refuse(received, 'item-not-found');
   const [payload] = childElements(received.stanza);
   const handler = payload === undefined ? undefined : handlers[payload.attrs.xmlns ?? ''];
   return payload === undefined || handler?.types.split(' ').includes(type) !== true ? refuse(received, 'service-unavailable') : handler.handle(room, received, payload);
