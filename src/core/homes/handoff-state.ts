@@ -24,6 +24,7 @@ import { abandonAccount, packAccount, unpackAccount } from './moved-account.ts';
 import type { MovedAccount } from './moved-account.ts';
 import { packShard, unpackShard } from './moved-shard.ts';
 import type { MovedShard } from './moved-shard.ts';
+import { forgetRestored, isRemovalNote } from './removed-while-stopped.ts';
 
 const version = 1;
 
@@ -75,8 +76,11 @@ export function writeHandoffState(kernel: Kernel, notes: Notes): void {
 
 /** Restores the handoff state. The notes are removed first: the home after this one must not go back to counts that are
  *  out of date.
+ *  @param all the notes of the handoff state, and those of the accounts that have been removed since
  *  @returns the accounts that have been locked out since, whose sessions are still to be ended */
-export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: readonly Note[]): Task<Lockouts> {
+export function* restoreHandoffState(kernel: Kernel, { config }: Notes, all: readonly Note[]): Task<Lockouts> {
+  const [notes, removals] = [all.filter((note) => !isRemovalNote(note)), all.filter(isRemovalNote)];
+  const remove = ({ owner, key }: Note): Task<null> => askNode({ op: 'note.remove', shard: config.shard, owner, key });
   const states = notes.flatMap((note) => attempt(kernel, note.owner, () => read(config, note)) ?? []);
   const accounts: Account[] = [];
   const lockouts = new Map<BareJid, Lockout>();
@@ -92,9 +96,11 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: r
     const rooms = roomsOf(kernel);
     // The list of rooms is read first: few stanzas may wait for it, and all those sent during the move come at once.
     if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
-    yield* kernel.all(notes.map(({ owner, key }) => askNode({ op: 'note.remove', shard: config.shard, owner, key })));
+    yield* kernel.all(notes.map(remove));
+    // A crash between the two must not leave a saved room without the note that corrects it.
+    if (removals.length > 0) yield* kernel.all(removals.map(remove));
     const groups = states.find(({ shard }) => shard !== undefined)?.shard?.groups;
-    underFormerGroups(kernel, groups, () => restore(kernel, states));
+    underFormerGroups(kernel, groups, () => restore(kernel, states, removals));
     return lockouts;
   } finally {
     for (const account of accounts) release(kernel, account);
@@ -124,7 +130,7 @@ function read({ shards }: HomeConfig, { owner, text }: Note): OwnedState {
 }
 
 /** Restores everything in one step, and delivers nothing before all sessions and rooms are there. */
-function restore(kernel: Kernel, states: readonly OwnedState[]): void {
+function restore(kernel: Kernel, states: readonly OwnedState[], removals: readonly Note[]): void {
   const rooms = roomsOf(kernel);
   const fresh = states.filter(({ at }) => kernel.at - at < staleMs);
   for (const { owner, room } of fresh)
@@ -139,6 +145,7 @@ function restore(kernel: Kernel, states: readonly OwnedState[]): void {
   for (const state of states)
     attempt(kernel, state.owner, () => state.shard && unpackShard(kernel, state.shard, fresh.includes(state)));
   for (const proceed of waiting) proceed?.();
+  for (const removal of removals) forgetRestored(kernel, removal);
 }
 
 /** Runs the work, and reports a failure without its cause, which may quote a message or a resumption id. */

@@ -30,6 +30,7 @@ import { presence } from '../stanzas/stanza.ts';
 import type { Task } from '../store/task.ts';
 import { abandonHandoffState, restoreHandoffState } from './handoff-state.ts';
 import { storeUnreceived } from './recovered-inbox.ts';
+import { isRemovalNote } from './removed-while-stopped.ts';
 
 /** How far a recovery has come, so that another attempt does nothing twice. */
 export interface Progress {
@@ -43,7 +44,7 @@ export interface Progress {
  *  @throws StoreFailure */
 export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}): Task {
   const left = (progress.left = new Set(yield* listNotes(notes)));
-  const handedOver = [...left].filter(isHandoff);
+  const handedOver = [...left].filter((note) => isHandoff(note) || isRemovalNote(note));
   const lockouts = yield* restoreHandoffState(kernel, notes, handedOver);
   for (const note of handedOver) left.delete(note);
   for (const note of left) {
@@ -180,6 +181,7 @@ function debtorOf(
       return debtor && [debtor, endNoteName(content.data)];
     }
     case 'outbound':
+    case 'removed':
     case 'wake':
       return undefined;
   }

@@ -22,6 +22,8 @@ export type RecoveryNote =
   | WakeNote
   /** The application is owed the event that this session, or its visit to a room, has ended (events.ts). */
   | { readonly type: 'end-event'; readonly data: SessionEventData }
+  /** The account was removed while no core ran (homes/removed-while-stopped.ts). */
+  | { readonly type: 'removed'; readonly account: BareJid }
   /** This message or goodbye, accepted at this time, may not have reached another server or a component. */
   | { readonly type: 'outbound'; readonly xml: string; readonly at: number };
 

@@ -26,6 +26,8 @@ export class RoomDirectory {
   #stored: Map<BareJid, RoomListing> | undefined;
   /** For each room that is being written, the changes that wait for the next write. */
   readonly #writing = new Map<Room, Saved[]>();
+  /** The rooms whose latest change the store has not confirmed, each with a token for that change. */
+  readonly #unconfirmed = new Map<BareJid, object>();
 
   constructor(kernel: Kernel, domain: string, surroundings: Surroundings) {
     this.#kernel = kernel;
@@ -101,9 +103,32 @@ export class RoomDirectory {
     const { unkept } = room;
     if (unkept === undefined) return false;
     room.unkept = undefined;
-    if (unkept === 'write') this.#write(room, done);
-    else this.#remove(room, done);
+    const change = {};
+    this.#unconfirmed.set(bare, change);
+    const saved: Saved = (isDurable) => {
+      if (isDurable) this.#confirm(bare, change);
+      done(isDurable);
+    };
+    if (unkept === 'write') this.#write(room, saved);
+    else this.#remove(room, saved);
     return true;
+  }
+
+  /** Ends when the store has every change so far, also those that it has refused before.
+   *  @throws StoreFailure */
+  *flush(): Task {
+    for (const [bare, change] of [...this.#unconfirmed]) {
+      if (!this.#unconfirmed.has(bare)) continue;
+      const room = this.#loaded.get(bare);
+      if (room?.state.value === 'persistent')
+        yield* ask({ op: 'room.write', record: recordOf(room), listing: listingOf(room) });
+      else if (!this.tombstones.has(bare)) yield* ask({ op: 'room.remove', room: bare });
+      this.#confirm(bare, change);
+    }
+  }
+
+  #confirm(room: BareJid, change: object): void {
+    if (this.#unconfirmed.get(room) === change) this.#unconfirmed.delete(room);
   }
 
   /** Removes a room with its archive. One that an owner has destroyed leaves a tombstone. */

@@ -4,14 +4,24 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { RoomRecord } from '../store/store.ts';
 import { advanceRoom, noteChange } from './state/lifecycle.ts';
-import { changeAffiliation, needsOwner, withAffiliation } from './state/members.ts';
+import { changeAffiliation, isAppointed, needsOwner, withAffiliation } from './state/members.ts';
+import { advanceOccupant } from './state/occupants.ts';
 import { recordOf } from './state/record.ts';
-import type { Room, Sent } from './state/room.ts';
+import { sessionsOf, type Room, type Sent } from './state/room.ts';
 
 /** Whether a room's stored record mentions a user. */
 export function isKnownTo({ creator, affiliations, subject }: RoomRecord, user: BareJid): boolean {
   return creator === user || subject?.by === user || affiliations.some(({ jid }) => jid === user);
 }
+
+/** Ends the visits of a user whose sessions a restart has not restored. A new session of the same full JID would have
+ *  their roles. */
+export const endVisits = (room: Room, user: BareJid): readonly Sent[] =>
+  sessionsOf(room, user).flatMap((occupant) =>
+    [...occupant.sessions.values()].flatMap((session) =>
+      advanceOccupant(room, occupant, { type: 'session.left', last: occupant.sessions.size === 1 }, { session }),
+    ),
+  );
 
 /** Forgets a user, who has left. */
 export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
@@ -31,16 +41,19 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
   return sent;
 }
 
-/** Gives a room without an owner a new one (XEP-0045 §10.4): its first admin, or else its first member. A room with
- *  neither becomes temporary. */
+/** Gives a room without an owner a new one (XEP-0045 §10.4): its first admin, or else the first member who was
+ *  appointed. An owner reads the real address behind every message, so a room with only self-appointed members falls to
+ *  the server. A room without members becomes temporary. */
 function transferOwnership(room: Room): readonly Sent[] {
   if (!needsOwner(room) || withAffiliation(room, 'owner').length > 0) return [];
-  const successor = [...withAffiliation(room, 'admin'), ...withAffiliation(room, 'member')].find(([user]) =>
+  const users = [...withAffiliation(room, 'admin'), ...withAffiliation(room, 'member')].filter(([user]) =>
     user.includes('@'),
   );
+  const successor = users.find(([user]) => isAppointed(room, user));
   if (successor !== undefined)
     return changeAffiliation(room, successor[0], { ...successor[1], affiliation: 'owner' }, {});
-  if (room.state.value !== 'persistent') return [];
+  if (users.length > 0) room.creator = room.surroundings.serverDomain as BareJid;
+  if (users.length > 0 || room.state.value !== 'persistent') return [];
   room.configuration = { ...room.configuration, isPersistent: false };
   return advanceRoom(room, { type: 'configuration.submitted', persistent: false, occupied: room.occupants.size > 0 });
 }

@@ -25,7 +25,7 @@ import { isCreation } from './use-cases/backend.ts';
 import { Archiving } from './archiving.ts';
 import { countRooms, creatorRefusal, limitRefusal } from './creation.ts';
 import { RoomDirectory } from './directory.ts';
-import { forgetUser, isKnownTo } from './forget.ts';
+import { endVisits, forgetUser, isKnownTo } from './forget.ts';
 import { noteOccupants } from './occupant-notes.ts';
 import { RoomInbox } from './inbox.ts';
 import { endIfEmpty } from './state/lifecycle.ts';
@@ -142,10 +142,11 @@ class Rooms implements Service, RoomsAtHome {
     return this.#inbox.waitingMessages();
   }
 
-  /** The rooms that only the store has are looked at there; those that know the account are loaded. */
+  /** The rooms that only the store has are looked at there; those that know the account are loaded. The name
+   *  must not become free before the store has forgotten it too, or a restart would bring its rights back. */
   *forget(account: BareJid): Task {
     yield* this.readList();
-    this.#directory.tombstones.forget(account);
+    yield* this.#directory.tombstones.forget(account);
     for (const { room: bare } of this.#directory.listings(true)) {
       const kept = this.#directory.loaded.has(bare) ? null : yield* ask({ op: 'room.read', room: bare });
       if (kept !== null && isKnownTo(kept, account)) yield* this.#directory.restore(kept);
@@ -153,6 +154,13 @@ class Rooms implements Service, RoomsAtHome {
       if (room === undefined) continue;
       this.#afterRemoval(room, forgetUser(room, account));
     }
+    yield* this.#directory.flush();
+  }
+
+  /** Forgets an account that was removed while the rooms in memory were saved for a restart. */
+  forgetRestored(account: BareJid): void {
+    for (const room of [...this.loaded.values()])
+      this.#afterRemoval(room, [...endVisits(room, account), ...forgetUser(room, account)]);
   }
 
   get loaded(): ReadonlyMap<BareJid, Room> {

@@ -6,6 +6,7 @@ import type { RoomLimits } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import type { RoomListing, RoomRecord } from '../store/store.ts';
+import { ask, type Task } from '../store/task.ts';
 import { isRemote, limitRefusal } from './creation.ts';
 import { refuse } from './state/answer.ts';
 import type { Destruction, Received, Sent } from './state/room.ts';
@@ -54,10 +55,18 @@ export class Tombstones {
   }
 
   /** A new account of a removed account's name must not inherit the right to use its addresses again. */
-  forget(account: BareJid): void {
-    for (const { room, creator, destroyed } of [...this.#all.values()]) {
-      if (creator === account) this.add(room, room, destroyed);
+  *forget(account: BareJid): Task {
+    for (const tombstone of [...this.#all.values()].filter(({ creator }) => creator === account)) {
+      const { room } = tombstone;
+      const listing = { ...tombstone, creator: room };
+      // The store comes first, so that a removal that fails here finds the tombstone again.
+      if (this.#all.get(room) === tombstone) yield* ask({ op: 'room.write', record: closedRoom(room, room), listing });
+      if (this.#all.get(room) === tombstone) this.#all.set(room, listing);
     }
+  }
+
+  has(room: BareJid): boolean {
+    return this.#all.has(room);
   }
 
   /** The answer to a stanza for a reserved address; undefined if the address is free for the sender. */

@@ -83,6 +83,9 @@ export interface AffiliationRecord {
   /** The member has left a members-only room on purpose, or was kicked, and has not entered it since. Or it has
    *  never entered since another user has made it a member. */
   readonly exit?: 'left' | 'kicked' | 'never-entered';
+  /** Whether a member has got the membership by registering a nick, or from such a member. Only the others can inherit
+   *  the room. It may be left out for a member without a nick, and is missing in rooms of earlier releases. */
+  readonly isSelfAppointed?: boolean;
 }
 
 /** The subject of a room, one text for each language. */

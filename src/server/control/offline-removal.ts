@@ -7,12 +7,16 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaultConfig } from '../../core/config.ts';
+import { noteRemoval } from '../../core/homes/removed-while-stopped.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import { Kernel } from '../../core/kernel/kernel.ts';
 import { roomsService } from '../../core/rooms/service.ts';
 import { createCore } from '../../core/server.ts';
 import type { Service } from '../../core/kernel/service.ts';
+import { keepsNotes } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
+import { runTask } from '../../core/store/run-task.ts';
+import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { createDriver } from '../../runtime/driver/driver.ts';
 import type { Log } from '../../runtime/log.ts';
@@ -31,18 +35,40 @@ const domainOf = (jid: BareJid): string => jid.slice(jid.indexOf('@') + 1);
  *  @param data the directory of the store
  *  @returns false when there is no such account */
 export async function removeOffline(account: BareJid, store: OpenedStore, data: string, log: Log): Promise<boolean> {
-  const domain = domainOf(account);
   const rooms = (await domainsOf(store, data)).filter((kept) => kept.rooms > 0).map((kept) => kept.domain);
+  const unsent: string[] = [];
+  try {
+    const isRemoved = await removeFromStore(account, store, { rooms, log, keep: (xml) => unsent.push(`${xml}\n`) });
+    if (isRemoved) await forgetFiles(data, account);
+    return isRemoved;
+  } finally {
+    if (unsent.length > 0) await writeFile(unsentFile(data), unsent, { flag: 'a', mode: 0o600 });
+  }
+}
+
+interface StoreRemoval {
+  /** The domains of which the store has rooms. */
+  readonly rooms: readonly string[];
+  readonly log: Log;
+  /** Takes a stanza for another server. */
+  readonly keep: (xml: string) => void;
+}
+
+/** The part of {@link removeOffline} that needs no data directory. */
+export async function removeFromStore(
+  account: BareJid,
+  store: Store,
+  { rooms, log, keep }: StoreRemoval,
+): Promise<boolean> {
+  const domain = domainOf(account);
+  if (keepsNotes(store)) await runTask(store, noteRemoval(account));
   const { records } = await store.perform({ op: 'roster.read', account });
   const elsewhere = new Set(
     records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)),
   );
-  const unsent: string[] = [];
   const core = createCore({ domain, ...defaultConfig, secret: makeSecret(), storesGroups: true }, [
     ...rooms.map((of) => answering((host) => roomsService(host, { domain: of }))),
-    ...[...elsewhere].map((of) =>
-      answering(() => ({ domain: of, receive: (stanza) => void unsent.push(serialize(stanza)) })),
-    ),
+    ...[...elsewhere].map((of) => answering(() => ({ domain: of, receive: (stanza) => keep(serialize(stanza)) }))),
   ]);
   const driver = createDriver({
     core,
@@ -52,17 +78,9 @@ export async function removeOffline(account: BareJid, store: OpenedStore, data: 
     authenticator: { mechanisms: () => [], begin: () => undefined },
   });
   try {
-    const isRemoved = await new Removals(core, driver).remove(account);
-    if (isRemoved) await forgetFiles(data, account);
-    return isRemoved;
+    return await new Removals(core, driver).remove(account);
   } finally {
     await driver.stop(graceMs);
-    if (unsent.length > 0)
-      await writeFile(
-        unsentFile(data),
-        unsent.map((stanza) => `${stanza}\n`),
-        { flag: 'a', mode: 0o600 },
-      );
   }
 }
 

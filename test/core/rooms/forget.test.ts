@@ -20,6 +20,11 @@ const grant = (name: string, affiliation: string, nick = ''): string =>
   `<iq id="${name}" type="set" to="${room}"><query xmlns="http://jabber.org/protocol/muc#admin">`
   + `<item jid="${jid(name)}" affiliation="${affiliation}"${nick}/></query></iq>`;
 
+const registration = (nick: string): string =>
+  `<iq id="r" type="set" to="${room}"><query xmlns="jabber:iq:register"><x xmlns="jabber:x:data" type="submit">`
+  + '<field var="FORM_TYPE"><value>http://jabber.org/protocol/muc#register</value></field>'
+  + `<field var="muc#register_roomnick"><value>${nick}</value></field></x></query></iq>`;
+
 const store = { current: memoryStore() };
 let world: InProcess;
 let tybalt: Client;
@@ -44,6 +49,12 @@ async function remove(name: string): Promise<void> {
 const kept = (): Promise<RoomRecord | null> => store.current.perform({ op: 'room.read', room });
 const affiliations = async (): Promise<readonly string[]> =>
   ((await kept())?.affiliations ?? []).map(({ jid: user, affiliation }) => `${user} ${affiliation}`);
+
+async function send(name: string, ...stanzas: readonly string[]): Promise<void> {
+  const client = name === 'tybalt' ? tybalt : await world.connect(name, 'desk');
+  for (const stanza of stanzas) client.send(stanza);
+  await world.settle();
+}
 
 /** The server starts anew, so that the room is in the store alone. */
 async function restart(): Promise<void> {
@@ -104,6 +115,30 @@ describe.each([
     ).toEqual([jid(heir)]);
   });
 
+  const closing = configure.replace('</x>', `${field('membersonly', '1')}${field('allowinvites', '1')}</x>`);
+  const invitation = `<message to="${room}"><x xmlns="http://jabber.org/protocol/muc#user"><invite to="${jid('nurse')}"/></x></message>`;
+  const [registers, enters] = [
+    ['romeo', registration('R')],
+    ['romeo', `<presence to="${room}/R">${muc}</presence>`],
+  ];
+
+  test.each<[string, readonly (readonly string[])[], string | undefined]>([
+    ['nobody who has only registered a nick', [registers], undefined],
+    ['nor once the room is members-only', [registers, ['tybalt', closing]], undefined],
+    ['nor anybody whom he has invited', [registers, ['tybalt', closing], [...enters, invitation]], undefined],
+    ['a later member who was appointed', [registers, ['tybalt', grant('nurse', 'member')]], 'nurse'],
+    ['an appointed member who has registered a nick', [['tybalt', grant('romeo', 'member')], registers], 'romeo'],
+    ['a registered member whom the owner has confirmed', [registers, ['tybalt', grant('romeo', 'member')]], 'romeo'],
+  ])('and loses its only owner goes to %s', async (_title, steps, heir) => {
+    for (const [name = '', ...stanzas] of steps) await send(name, ...stanzas);
+    const members = (await affiliations()).slice(1);
+    expect(members).toHaveLength(steps.flat().some((step) => step.includes('nurse@')) ? 2 : 1);
+    await before();
+    await remove('tybalt');
+    const heirs = members.map((each) => (each.startsWith(`${heir}@`) ? each.replace('member', 'owner') : each));
+    expect([await affiliations(), (await kept())?.creator]).toEqual([heirs, heir ? jid(heir) : 'localhost']);
+  });
+
   test("and is nobody's any more is gone when nobody is in it", async () => {
     await before();
     await remove('tybalt');
@@ -122,6 +157,25 @@ describe.each([
     ).not.toContain('room.write');
     expect(await affiliations()).toEqual(['tybalt@localhost owner']);
   });
+});
+
+test.each([
+  ['open', '0', 'member'],
+  ['members-only', '1', 'owner'],
+])('a member with a nick, in a room of an earlier release that is %s', async (_kind, membersOnly, expected) => {
+  const { options, ...record } = (await kept()) as RoomRecord;
+  await store.current.perform({
+    op: 'room.write',
+    record: {
+      ...record,
+      options: { ...options, 'muc#roomconfig_membersonly': [membersOnly] },
+      affiliations: [...record.affiliations, { jid: jid('romeo'), affiliation: 'member', nick: 'R' }],
+    },
+    listing: { room, creator: record.creator, name: '', isPublic: true },
+  });
+  await restart();
+  await remove('tybalt');
+  expect(await affiliations()).toEqual([`romeo@localhost ${expected}`]);
 });
 
 test("a room that is nobody's any more goes on while somebody is in it, and ends with the last one (XEP-0045 §7.14)", async () => {

@@ -42,6 +42,7 @@ const userOf = (who: string): string => jidOf(who).bare;
 
 function newRoom(): Room {
   const room = restoreRoom({ room: 'verona@rooms.example' as BareJid, creator: userOf(owner) as BareJid, options: { 'muc#roomconfig_persistentroom': ['1'] }, affiliations: [{ jid: userOf(owner) as BareJid, affiliation: 'owner' }] }, {
+    serverDomain: 'localhost',
     limits, openAfterMs: Infinity, sizes: defaultSizes, pageLength: 262_144, secret: 'a secret', secrets: secretsOf({}),
     transit: (_machine, _of, step, state, event) => step(state, event),
   });

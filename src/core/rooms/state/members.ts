@@ -5,6 +5,7 @@ import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import { comparableNickname } from '../../stanzas/precis.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { rights } from './access.ts';
+import { isAdministrator } from './affiliations.ts';
 import { advanceOccupant } from './occupants.ts';
 import type { Word } from './presence.ts';
 import { addressesOf, affiliationOf, roleOf } from './room.ts';
@@ -12,14 +13,15 @@ import type { Affiliated, Occupant, Room, Sent } from './room.ts';
 
 /** Writes down what a user is to the room. A nick stays registered for who is more than nothing to it (XEP-0045 §9.1). */
 export function record(room: Room, user: BareJid, affiliated: Affiliated): void {
-  const { affiliation, nick, reason, exit = room.affiliations.get(user)?.exit } = affiliated;
+  const { affiliation, nick, reason, isSelfAppointed, exit = room.affiliations.get(user)?.exit } = affiliated;
   const former = room.affiliations.get(user)?.nick;
   if (former !== undefined) room.registered.delete(comparableNickname(former) ?? former);
   const isSomething = affiliation === 'member' || affiliation === 'admin' || affiliation === 'owner';
   const kept = isSomething && nick !== undefined ? { affiliation, nick } : { affiliation };
   const details = { ...(reason !== undefined && { reason }), ...(isSomething && exit && { exit }) };
+  const hasOrigin = affiliation === 'member' && isSelfAppointed !== undefined && (isSelfAppointed || 'nick' in kept);
   if (affiliation === 'none') room.affiliations.delete(user);
-  else room.affiliations.set(user, { ...kept, ...details });
+  else room.affiliations.set(user, { ...kept, ...details, ...(hasOrigin && { isSelfAppointed }) });
   if ('nick' in kept) room.registered.set(comparableNickname(kept.nick) ?? kept.nick, user);
 }
 
@@ -58,7 +60,16 @@ function announce(room: Room, user: BareJid, from: Affiliation, to: Affiliation)
   });
 }
 
-/** Whether a room must keep an owner (XEP-0045 §10.4). The server stands in for one in the rooms that it has made. */
+/** Whether a user's own affiliation goes back to an owner or admin. Where the record doesn't say, a member with a nick
+ *  may have registered it unasked, unless the room is members-only. */
+export function isAppointed(room: Room, user: BareJid): boolean {
+  const { affiliation = 'none', nick, isSelfAppointed } = room.affiliations.get(user) ?? {};
+  if (affiliation !== 'member') return isAdministrator(affiliation);
+  return !(isSelfAppointed ?? (nick !== undefined && !room.configuration.isMembersOnly));
+}
+
+/** Whether a room must keep an owner (XEP-0045 §10.4). The server stands in for one in the rooms that it has made,
+ *  and in those that nobody could inherit. */
 export const needsOwner = ({ creator, surroundings }: Room): boolean => creator !== surroundings.serverDomain;
 
 /** Users with an affiliation, in the order in which they got it. */

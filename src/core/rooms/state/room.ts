@@ -80,7 +80,7 @@ export interface Asked {
 }
 
 /** What lasts between a user and the room. */
-export interface Affiliated extends Pick<AffiliationRecord, 'exit'> {
+export interface Affiliated extends Pick<AffiliationRecord, 'exit' | 'isSelfAppointed'> {
   readonly affiliation: Affiliation;
   /** The registered nick (XEP-0045 §7.10). */
   readonly nick?: string;
@@ -106,7 +106,7 @@ export interface Surroundings {
   readonly pageLength: number;
   readonly sizes: Sizes;
   /** The domain of the server's accounts, from which the server itself sends. */
-  readonly serverDomain?: string;
+  readonly serverDomain: string;
   /** Whether the sender of a stanza is the server itself, or one of its administrators. */
   privilegeOf?(received: Received): 'server' | 'admin' | undefined;
   /** Reports what a user has done to a room as an administrator of the server. */

@@ -12,7 +12,7 @@ import { refuse } from '../state/answer.ts';
 import { textIn } from '../../stanzas/forms.ts';
 import { messageIdOf } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { changeAffiliation } from '../state/members.ts';
+import { changeAffiliation, isAppointed } from '../state/members.ts';
 import type { Word } from '../state/presence.ts';
 import { affiliationOf, occupantAt, sessionsOf } from '../state/room.ts';
 import type { Affiliated, Received, Room, Sent } from '../state/room.ts';
@@ -35,8 +35,9 @@ export function invite(room: Room, received: Received, x: Element): readonly Sen
   // The membership of a domain would admit all of its users.
   if (newcomers.some(({ invitee }) => invitee.local === undefined)) return refuse(received, 'not-allowed');
   if (room.affiliations.size + newcomers.length > limits.affiliations) return refuse(received, beyond(limits.affiliations, 'affiliations of one room'));
+  const isSelfAppointed = !isAdministrator(affiliationOf(room, from.bare)) && !isAppointed(room, from.bare);
   const sent = newcomers.flatMap(({ invitee: { bare } }) =>
-    changeAffiliation(room, bare, asGranted(room, bare, { affiliation: 'member' }, from.bare), {}));
+    changeAffiliation(room, bare, asGranted(room, bare, { affiliation: 'member', isSelfAppointed }, from.bare), {}));
   if (newcomers.length > 0) noteChange(room);
   const id = stanza.attrs.id ?? messageIdOf(at, room.identified += 1);
   return [...sent, ...invitees.map(({ invitee, each }) => invitation(room, invitee, from, { each, id }))];
@@ -100,7 +101,7 @@ export function isInvitation(stanza: Element, name: 'invite' | 'decline'): Eleme
  *  @param by the admin or owner who has asked for the change */
 export function affiliate(room: Room, user: BareJid, to: Affiliated, by: Jid, word: Word = {}): readonly Sent[] {
   const isAdmitted = !isAbove(affiliationOf(room, user), 'none') && isAbove(to.affiliation, 'none');
-  const sent = changeAffiliation(room, user, asGranted(room, user, to, by.bare), word);
+  const sent = changeAffiliation(room, user, asGranted(room, user, { ...to, isSelfAppointed: false }, by.bare), word);
   const invitee = parseJid(user);
   const isInvited = isAdmitted && room.configuration.isMembersOnly && sessionsOf(room, user).length === 0;
   return isInvited && invitee?.local !== undefined ? [...sent, invitation(room, invitee, by)] : sent;

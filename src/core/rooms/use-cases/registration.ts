@@ -10,7 +10,7 @@ import { isAdministrator } from '../state/affiliations.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { formElement, formIn, readForm } from '../../stanzas/forms.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { changeAffiliation } from '../state/members.ts';
+import { changeAffiliation, isAppointed } from '../state/members.ts';
 import { isTaken, nickOf } from '../state/nick.ts';
 import { affiliationOf } from '../state/room.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
@@ -60,7 +60,9 @@ function register(room: Room, received: Received, form: Element): readonly Sent[
   // A right that comes from the user's domain would become the user's own, and stay when the domain loses it.
   const isPrivileged = room.configuration.isMembersOnly || isAdministrator(affiliation);
   if (before === undefined && isPrivileged) return refuse(received, 'not-allowed');
-  const sent = changeAffiliation(room, from.bare, { affiliation: affiliation === 'none' ? 'member' : affiliation, nick: nick.nick }, {});
+  const own = { nick: nick.nick, isSelfAppointed: !isAppointed(room, from.bare) };
+  const to = { affiliation: affiliation === 'none' ? 'member' : affiliation, ...own } as const;
+  const sent = changeAffiliation(room, from.bare, to, {});
   noteChange(room);
   return [...confirm(received), ...sent];
 }
