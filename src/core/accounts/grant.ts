@@ -61,13 +61,16 @@ function* lockoutOf(account: BareJid): Task<string> {
   return fingerprintOf((yield* ask(readLockout(account))) ?? '');
 }
 
-function* generationOf(account: BareJid): Task<string | undefined> {
+/** Tells an account from a later one of its name; undefined if it has not been marked. */
+export function* generationOf(account: BareJid): Task<string | undefined> {
   const xml = yield* ask({ op: 'document.read', account, ...generationDocument });
   return xml === null ? undefined : fingerprintOf(xml);
 }
 
-/** @returns undefined for a user of a program's authenticator whom the store doesn't know */
-function* markGeneration(account: BareJid, at: number): Task<string | undefined> {
+/** The generation of an account, which is marked if it has not been.
+ *  @param at in milliseconds since the epoch
+ *  @returns undefined for a user of a program's authenticator whom the store doesn't know */
+export function* markGeneration(account: BareJid, at: number): Task<string | undefined> {
   const known = yield* generationOf(account);
   if (known !== undefined || !(yield* ask({ op: 'account.read', account })).exists) return known;
   const xml = `<generation xmlns="${generationDocument.space}" since="${at}"/>`;

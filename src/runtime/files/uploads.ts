@@ -140,7 +140,7 @@ export class Uploads {
   }
 
   /** Checks the free space and the account's quota. If both suffice, the file is counted. */
-  async #lack({ slot: { id, size, account }, day, request }: Running): Promise<Fault | undefined> {
+  async #lack({ slot: { id, size, account, generation }, day, request }: Running): Promise<Fault | undefined> {
     if ((await this.#dependencies.storage.find(id, day)) !== undefined)
       return { status: 409, sentence: 'The file is there already.' };
     const others = [...this.#running.values()].filter((running) => running.request !== request);
@@ -149,8 +149,9 @@ export class Uploads {
       this.#dependencies.log.warn({ bytes: size }, 'a file was refused because there is too little room for it');
       return noRoom;
     }
-    const refusal = await this.#usage.add({ account, size, day });
+    const refusal = await this.#usage.add({ account, size, day }, generation);
     if (refusal === 'no account') return { status: 403, sentence: 'There is no such account.' };
+    if (refusal === 'disabled') return { status: 403, sentence: 'The account is disabled.' };
     return (
       refusal && {
         status: 507,

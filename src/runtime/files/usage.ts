@@ -2,8 +2,11 @@
  *  account. A file counts from its first byte on, so that many at a time can't be more than there may be. Not here: the
  *  document (src/core/features/upload/upload-usage.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
+import { generationOf } from '../../core/accounts/grant.ts';
 import { fitsFrom, usageDocument, withFile } from '../../core/features/upload/upload-usage.ts';
 import type { Allowance } from '../../core/features/upload/upload-usage.ts';
+import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../account-queue.ts';
 
@@ -32,12 +35,16 @@ export class Usage {
   }
 
   /** Adds a file to its account's usage.
+   *  @param generation of the account that has asked for the slot
    *  @returns the reason, if the file can't be added */
-  add(file: Counted): Promise<'no account' | 'full' | undefined> {
+  add(file: Counted, generation?: string): Promise<'no account' | 'disabled' | 'full' | undefined> {
     if (isComponent(file)) return Promise.resolve(undefined);
     return this.#changes.run(file.account, async () => {
       const { account, size } = file;
       if (!(await this.#store.perform({ op: 'account.read', account })).exists) return 'no account';
+      if (generation !== undefined && generation !== (await runTask(this.#store, generationOf(account))))
+        return 'no account';
+      if (isDisabledMark(await this.#store.perform(readDisabled(account)))) return 'disabled';
       const document = await this.#store.perform({ op: 'document.read', account, ...usageDocument });
       const at = this.#clock();
       if (fitsFrom(document, size, at, this.#allowance) > at) return 'full';

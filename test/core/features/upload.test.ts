@@ -99,6 +99,7 @@ describe('upload: a slot (§4)', () => {
     expect(url.href).toMatch(/^https:\/\/capulet\.example\/files\/[\da-z]{36}\/rose\.png$/);
     expect([dayOf(id), shownTypeOf(id)]).toEqual([Math.floor(world.now / dayMs), 'image/png']);
     expect(tokens.read(token)).toEqual({
+      generation: expect.any(String),
       id,
       name: 'rose.png',
       size: 23,

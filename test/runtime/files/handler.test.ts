@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import { request as requestSecurely } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { writeDisabled } from '../../../src/core/accounts/disabled.ts';
 import { SlotTokens } from '../../../src/core/features/upload/upload-token.ts';
 import type { Slot } from '../../../src/core/features/upload/upload-token.ts';
 import { usageDocument } from '../../../src/core/features/upload/upload-usage.ts';
@@ -118,6 +119,8 @@ describe('files over HTTP: an upload (§7)', () => {
     ['with a wrong token', 401, (slot) => put({ ...slot, token: `${slot.token.slice(0, -1)}x` })],
     ['with the token of another file', 401, (slot) => put({ ...slot, token: slotOf().token })],
     ['too late', 403, () => put(slotOf({ until: Date.now() - 1 }))],
+    ['by an earlier account of the name', 403, () => put(slotOf({ generation: 'of the earlier one' }))],
+    ['by a disabled account', 403, () => store.perform(writeDisabled(juliet, true)).then(() => put(slotOf()))],
     ['by an account that is no more', 403, () => put(slotOf({ account: parseBare('tybalt@localhost')! }))],
     ['of more than was announced', 413, (slot) => put(slot, 'a rose is a rose')],
     ['of less than was announced', 400, (slot) => put(slot, 'a')],

@@ -21,6 +21,8 @@ export interface Slot {
   readonly account: BareJid;
   /** Until when the upload may begin, in milliseconds since the epoch. */
   readonly until: number;
+  /** Tells the account from a later one of its name. Slots of components and of earlier releases have none. */
+  readonly generation?: string | undefined;
 }
 
 /** The media types that browsers may display: nothing executable (XEP-0363 §9.1). A type's index is part of file ids,
@@ -104,8 +106,9 @@ export class SlotTokens {
     return `${day}${shown.toString(36)}${this.#mac(`name ${at} ${seed}`).slice(0, 32)}`;
   }
 
-  tokenFor({ id, name, size, type, account, until }: Slot): string {
-    const text = btoa(String.fromCharCode(...utf8ToBytes(JSON.stringify([id, name, size, type, account, until]))));
+  tokenFor({ id, name, size, type, account, until, generation }: Slot): string {
+    const fields = [id, name, size, type, account, until, ...(generation === undefined ? [] : [generation])];
+    const text = btoa(String.fromCharCode(...utf8ToBytes(JSON.stringify(fields))));
     return `${text}.${this.#mac(`token ${text}`)}`;
   }
 
@@ -114,16 +117,17 @@ export class SlotTokens {
     const [text = '', mac = ''] = token.split('.');
     if (!isSame(mac, this.#mac(`token ${text}`))) return undefined;
     const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
-    const [id, name, size, type, jid, until] = JSON.parse(new TextDecoder().decode(bytes)) as [
+    const [id, name, size, type, jid, until, generation] = JSON.parse(new TextDecoder().decode(bytes)) as [
       string,
       string,
       number,
       string,
       string,
       number,
+      string?,
     ];
     const account = parseBare(jid);
-    return account && { id, name, size, type, account, until };
+    return account && { id, name, size, type, account, until, ...(generation !== undefined && { generation }) };
   }
 
   #mac(text: string): string {

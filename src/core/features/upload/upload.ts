@@ -2,6 +2,7 @@
  *  XEP-0363. Not here: the bytes (src/runtime/files). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { markGeneration } from '../../accounts/grant.ts';
 import { filesOf } from '../../config.ts';
 import type { FilesConfig } from '../../config.ts';
 import type { IqAnswer } from '../../kernel/feature.ts';
@@ -9,6 +10,7 @@ import { invariant } from '../../invariant.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Resource } from '../../state/resources.ts';
 import type { Service } from '../../kernel/service.ts';
+import { inTurn, type Turns } from '../../pubsub/turns.ts';
 import { answerForService } from '../../routing/service-iq.ts';
 import { forever } from '../../retention.ts';
 import { StanzaError } from '../../stanzas/error.ts';
@@ -39,6 +41,8 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
   const domain = config.domain ?? `upload.${kernel.config.domain}`;
   kernel.home?.everywhere.add(domain);
   let slots = 0;
+  const turns: Turns = {};
+  const onlyUsers = new StanzaError('forbidden', `Only users of ${kernel.config.domain} can upload files.`);
 
   function answer(payload: Element, id: string, from: Jid): IqAnswer | Task<IqAnswer> {
     const {
@@ -57,8 +61,7 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
     const resource =
       from.resource === undefined ? undefined : kernel.accounts.get(from.bare)?.resources.get(from.resource);
     const isComponent = kernel.config.components?.some((component) => component.domain === from.domain) === true;
-    if (!isComponent && resource?.account.exists !== true)
-      return new StanzaError('forbidden', `Only users of ${kernel.config.domain} can upload files.`);
+    if (!isComponent && resource?.account.exists !== true) return onlyUsers;
     const wanted = wantedBy(request);
     if (wanted instanceof StanzaError) return wanted;
     const { name, size, type } = wanted;
@@ -69,12 +72,20 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
     const used = isComponent ? null : yield* ask({ op: 'document.read', account, ...usageDocument });
     const free = fitsFrom(used, size, at, limits);
     if (free > at) return overQuota(limits.accountBytes, free);
+    const generation = isComponent ? undefined : yield* generationFor(account);
+    if (!isComponent && generation === undefined) return onlyUsers;
     slots += 1;
     const file = tokens.nameFor(type, at, `${slots} ${resource?.stream.id ?? ''} ${from.full ?? from.bare} ${id}`);
     return slotElement(
       `${baseOf(config, resource)}/${file}/${escaped(name)}`,
-      tokens.tokenFor({ id: file, name, size, type, account, until: at + slotMs }),
+      tokens.tokenFor({ id: file, name, size, type, account, until: at + slotMs, generation }),
     );
+  }
+
+  /** A client asks for several slots at once, and a second mark would void the slot that has the first. */
+  function generationFor(account: BareJid): Task<string | undefined> {
+    const mark = (): Task<string | undefined> => markGeneration(account, kernel.at);
+    return inTurn(kernel, turns, account, () => true, mark);
   }
 
   return {
