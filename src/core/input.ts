@@ -118,8 +118,17 @@ export type Input =
       readonly data: string;
       readonly upgrade?: UpgradeStep;
     }
-  /** `client`: the digest that `authenticate` has had of the client. `token`: its next one. */
-  | { readonly type: 'sasl.succeeded'; readonly stream: StreamId; readonly account: BareJid; readonly data?: string; readonly client?: string; readonly token?: LoginToken }
+  /** `client`: the digest that `authenticate` has had of the client. `token`: its next one. `expiry`: when the login
+   *  expires, in milliseconds since the epoch. Ending the stream then is left to the caller. */
+  | {
+      readonly type: 'sasl.succeeded';
+      readonly stream: StreamId;
+      readonly account: BareJid;
+      readonly data?: string;
+      readonly client?: string;
+      readonly token?: LoginToken;
+      readonly expiry?: number;
+    }
   | { readonly type: 'sasl.failed'; readonly stream: StreamId; readonly condition: SaslFailureCondition; readonly text?: string }
   | { readonly type: 'credentials.derived'; readonly request: number; readonly credentials: Credentials }
   | { readonly type: 'timer.fired'; readonly timer: string }

@@ -22,6 +22,8 @@ export interface Enabled {
   readonly client: string;
   /** The form that goes with each publication. */
   readonly options: string;
+  /** When the login that has registered it expires, if it does; in milliseconds since the epoch. */
+  readonly expiry?: number | undefined;
 }
 
 /** One node of a service, or all of them. */
@@ -93,17 +95,18 @@ export class PushServices {
 }
 
 const servicesIn = (xml: string): readonly Enabled[] =>
-  ownChildren(parse(xml), 'service').map(({ attrs: { jid = '', node = '', client = '' }, children }) => ({
+  ownChildren(parse(xml), 'service').map(({ attrs: { jid = '', node = '', client = '', expiry }, children }) => ({
     jid,
     node,
     client,
     options: children.join(''),
+    ...(expiry !== undefined && { expiry: Number(expiry) }),
   }));
 
 function documentOf(services: readonly Enabled[]): string {
   const document = new Element('services', { xmlns: NS.push });
-  for (const { jid, node, client, options } of services) {
-    const service = document.c('service', { jid, node, client });
+  for (const { jid, node, client, options, expiry } of services) {
+    const service = document.c('service', { jid, node, client, ...(expiry !== undefined && { expiry: `${expiry}` }) });
     if (options !== '') service.cnode(parse(options));
   }
   return serialize(document);

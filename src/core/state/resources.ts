@@ -57,6 +57,8 @@ export class Stream {
   isEnded = false;
   /** Once SASL has succeeded. */
   account: BareJid | undefined;
+  /** When its login expires, if it does; in milliseconds since the epoch. */
+  loginExpiry: number | undefined;
   /** Once a resource is bound. */
   resource: Resource | undefined;
   /** Accounts that this exchange of SASL opens no more: it began before they were removed, or had another password. */

@@ -79,10 +79,13 @@ function headerFault(kernel: Kernel, stream: Stream, header: StreamHeader): Stre
 }
 
 /** SASL has found out whose stream it is; that must be whoever its header was from, if nobody can have changed that on the way. */
-export function receiveSuccess(kernel: Kernel, stream: Stream, { account, data, client, token }: Extract<Input, { type: 'sasl.succeeded' }>): void {
+export function receiveSuccess(
+  kernel: Kernel, stream: Stream, { account, data, client, token, expiry }: Extract<Input, { type: 'sasl.succeeded' }>,
+): void {
   const { login } = stream;
   const refusal = successFault(kernel, stream, account);
   if (refusal === undefined) stream.account = account;
+  if (refusal === undefined) stream.loginExpiry = expiry;
   if (refusal === undefined && login !== undefined && stream.state.matches({ negotiating: 'authenticating' })) {
     stream.client = client;
     stream.clientName = clientNameOf(login);

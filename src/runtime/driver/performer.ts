@@ -389,8 +389,9 @@ function inputOf(stream: StreamId, outcome: SaslOutcome, client: string | undefi
       return { type: 'sasl.challenged', stream, data, ...(upgrade && { upgrade }) };
     }
     case 'success': {
-      const { account, data, token } = outcome;
-      return { type: 'sasl.succeeded', stream, account, ...(data !== undefined && { data }), ...(client !== undefined && { client }), ...(token && { token }) };
+      const { account, data, token, expiry } = outcome;
+      const login = { ...(client !== undefined && { client }), ...(token && { token }), ...(expiry && { expiry }) };
+      return { type: 'sasl.succeeded', stream, account, ...(data !== undefined && { data }), ...login };
     }
     case 'failure': {
       const { condition, text } = outcome;

@@ -1,6 +1,8 @@
 /** What ends when a JWT expires. The time of day stands still unless a test moves it, so a login never comes too late.
  *  @module */
+import { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { Feature } from '../../../src/index.ts';
 import { Timers } from '../../../src/runtime/driver/timers.ts';
 import { drain, joining, temporaryFolder, until } from '../../embedded/embedded.ts';
 import { bind, bySecret, inSeconds, jwt, resumeOf } from './application.ts';
@@ -32,6 +34,50 @@ test('a connection leaves its rooms and ends, another goes on, and no message is
   await until(second, 'unacknowledged');
   await Promise.all([sent, drain(second)]);
   expect(logged('error')).toEqual([]);
+});
+
+test('a notification has no sender and no text once its login has expired, also after a restart', async () => {
+  const notifications: string[] = [];
+  const pushService: Feature = {
+    name: 'app-server',
+    service: (host) => ({
+      domain: 'push.localhost',
+      receive(stanza) {
+        notifications.push(String(stanza));
+        host.submit(
+          new Element('iq', { type: 'result', id: stanza.attrs.id, from: 'push.localhost', to: 'localhost' }),
+        );
+      },
+    }),
+  };
+  const options = {
+    data: temporaryFolder(),
+    jwt: withGrace,
+    pushText: ['juliet@localhost'],
+    extensions: [pushService],
+  };
+  const register = async ({ logIn }: Awaited<ReturnType<typeof served>>) => {
+    const { client } = await logIn(jwt(), bind);
+    client.send('<iq type="set" id="push"><enable xmlns="urn:xmpp:push:0" jid="push.localhost" node="n"/></iq>');
+    await until(client, 'id="push"');
+    client.send('</stream:stream>');
+    while ((await client.next()) !== 'closed');
+  };
+  const notificationOf = async ({ server }: Awaited<ReturnType<typeof served>>, body: string) => {
+    await server.sendMessage({ to: 'juliet', body });
+    await expect.poll(() => notifications).toHaveLength(1);
+    return notifications.pop();
+  };
+  const first = await served(options);
+  await register(first);
+  pass(4_199);
+  expect(await notificationOf(first, 'in time')).toMatch(/last-message-sender.*in time/);
+  await first.server.stop();
+  const second = await served(options);
+  pass(1);
+  expect(await notificationOf(second, 'too late')).toMatch(/^(?!.*(last-message-sender|too late)).*New message/);
+  await register(second);
+  expect(await notificationOf(second, 'again')).toContain('again');
 });
 
 test('a login token and its renewals end with the grace, and so does their connection', async () => {

@@ -52,7 +52,9 @@ export class Publisher {
     if (to === undefined || shown === undefined) return done(false);
     const payload = new Element('pubsub', { xmlns: NS.pubsub });
     const notification = payload.c('publish', { node: service.node }).c('item').c('notification', { xmlns: NS.push });
-    notification.cnode(summaryOf(shown));
+    // The device is still woken, so that it can log in again, but it has no right to read any more.
+    const hasExpired = this.#kernel.at >= (service.expiry ?? Infinity);
+    notification.cnode(summaryOf(hasExpired ? { ...shown, sender: undefined, text: undefined } : shown));
     if (service.options !== '') payload.c('publish-options').cnode(parse(service.options));
     const report = (event: FollowUpEvent): void => {
       for (const { message } of notices) if (message !== undefined) this.#kernel.onFollowUp?.({ ...message, event });

@@ -47,7 +47,8 @@ function* enable(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
   if (node.length + options.length > MOST_CHARACTERS) return beyond(MOST_CHARACTERS, 'characters to send along');
   const session = resourceOf(resource);
   const service = { jid: detached(jid.full ?? jid.bare), node: detached(node) };
-  const enabled = { ...service, client: deviceOf(session), options: detached(options) };
+  const { loginExpiry: expiry } = session.stream;
+  const enabled = { ...service, client: deviceOf(session), options: detached(options), expiry };
   // The oldest may be of a device that is no more.
   const change = (all: readonly Enabled[]): readonly Enabled[] =>
     [...without(all, service), enabled].slice(-MOST_SERVICES);
