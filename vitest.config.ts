@@ -71,6 +71,7 @@ const slow = [
   'test/properties/false-alarms.test.ts',
   'test/properties/federated-schedules.test.ts',
   'test/properties/machines.test.ts',
+  'test/properties/models/authority.test.ts',
   'test/properties/models/beliefs.test.ts',
   'test/properties/models/stored.test.ts',
   'test/properties/operators.test.ts',

@@ -1,4 +1,7 @@
 /** Every model that `npm run properties` plays. @module */
+import { tokensEnd } from './authority/logins.ts';
+import { nothingInherited } from './authority/removal.ts';
+import { rightsOfHolders } from './authority/rights.ts';
 import { nobodyLeftBelieving } from './beliefs/told.ts';
 import { boshRequests } from './bosh/requests.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
@@ -103,6 +106,11 @@ export const models: readonly Model[] = [
   rememberedCounts,
   drainsInTime,
   accountsEnd,
+
+  // Authority
+  rightsOfHolders,
+  nothingInherited,
+  tokensEnd,
 
   // Operations
   operationsTakeEffect,

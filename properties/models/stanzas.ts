@@ -36,6 +36,14 @@ export const wordsOf = ({ from, to, type, id, status, codes = [], condition }: P
 
 export const joinXml = (occupant: string): string => `<presence to="${occupant}"><x xmlns="${NS.muc}"/></presence>`;
 
+/** A submitted form with one value for each field (XEP-0004). */
+export function formXml(type: string, values: Readonly<Record<string, string>>): string {
+  const fields = Object.entries({ FORM_TYPE: type, ...values }).map(([name, value]) => {
+    return `<field var="${name}"><value>${value}</value></field>`;
+  });
+  return `<x xmlns="${NS.dataForms}" type="submit">${fields.join('')}</x>`;
+}
+
 /** An element with text, such as a body; of so many characters. */
 export const text = (name: string, length = 1): Element => new Element(name).t('x'.repeat(length));
 

@@ -4,9 +4,9 @@ import { bareOf } from '../../src/judges/presence.ts';
 import type { Login } from './client/device.ts';
 import type { EventLoop } from './environment/event-loop.ts';
 
-/** A change of an account that ends its sessions; a dismissal ends one of them. */
+/** A change of an account that ends its sessions; a dismissal, and the expiry of a login, end one of them. */
 export interface Incident {
-  readonly kind: 'password' | 'removal' | 'dismissal';
+  readonly kind: 'password' | 'removal' | 'dismissal' | 'expiry';
   readonly account: string;
   readonly at: number;
   /** The rest at which it was no longer under way; Infinity until then. */
@@ -26,7 +26,7 @@ export interface AskedOperation {
 }
 
 /** Every kind of incident ends a session. */
-export const ENDINGS = ['password', 'removal', 'dismissal'] as const;
+export const ENDINGS = ['password', 'removal', 'dismissal', 'expiry'] as const;
 
 /** The keys of the configuration whose limits can refuse a login, end a session that is detached, or do any harm. */
 const limitsOn = {
@@ -103,6 +103,18 @@ export class Conditions {
 
   change(account: string): void {
     this.#changedAt.set(account, this.#loop.now);
+  }
+
+  /** @param concerned the accounts whose sessions or contacts it may change
+   *  @param cause who has asked for it, if somebody has */
+  noteIncident(
+    kind: Incident['kind'],
+    account: string,
+    concerned: readonly string[],
+    cause: Pick<Incident, 'isByOperator' | 'isPending'> = { isByOperator: false, isPending: () => false },
+  ): void {
+    this.incidents.push({ kind, account, at: this.#loop.now, until: Infinity, ...cause });
+    for (const each of concerned) this.change(each);
   }
 
   /** A session of the account has a route, or may have, and its client does not read; for so long from now. */

@@ -8,13 +8,14 @@ import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import type { Credentials, RosterRecord } from '../../src/core/store/store.ts';
 import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
+import type { Credential } from '../specification/log.ts';
 import { writeContact, writeRoom } from '../world/contents.ts';
 import { messageIn } from '../world/copies.ts';
 import type { Heard as HeardMessage } from '../world/copies.ts';
 import { Blocks } from './blocks.ts';
 import { Device } from './client/device.ts';
 import type { DeviceHost, Login } from './client/device.ts';
-import { PASSWORD } from './client/login.ts';
+import { PASSWORD, application } from './client/login.ts';
 import { PushService } from './client/push-service.ts';
 import { COMPONENT_SECRET } from './client/scripted-peers.ts';
 import type { Message, Session, Submission } from './client/session.ts';
@@ -26,6 +27,7 @@ import { EventLoop } from './environment/event-loop.ts';
 import { Line } from './environment/line.ts';
 import { Network } from './environment/network.ts';
 import { Recorder } from './environment/recorder.ts';
+import { EPOCH } from './environment/server.ts';
 import type { CoreWrapper, Peer } from './environment/server.ts';
 import { Site, configOf } from './environment/site.ts';
 import { Failures, siteOf } from './failures.ts';
@@ -39,6 +41,11 @@ import type { Judge } from './judge.ts';
 export const DOMAINS = ['verona.test', 'mantua.test'] as const;
 /** The first room, which `Settings.hasGroup` makes a group. */
 export const GROUP = `hall@rooms.${DOMAINS[0]}`;
+
+export const adminOf = (domain: string): string => `admin@${domain}`;
+
+/** Passwords work as they do without JWTs. */
+const jwtKeys = { jwt: application, 'auth.mechanisms': ['SCRAM-SHA-256', 'SCRAM-SHA-1', 'PLAIN'] };
 
 /** How long a sleeping session lasts. The real 72 hours take long to simulate, since the server looks at its
  *  connections every five seconds, so only one history in fifty has them. */
@@ -128,17 +135,23 @@ export class World implements DeviceHost {
       const pushText = this.accounts.filter((account) => account.endsWith(domain) && settings.isPushDiscreet !== true);
       const pushSeconds = pushSecondsOf(settings);
       const own = { domain, components, pushText, 'ports.component': 5347, 'resumption.pushSeconds': pushSeconds };
+      const admins = settings.admins?.map((name) => `${name}@${domain}`);
+      const logins = { ...(admins && { admins }), ...(settings.hasJwt && jwtKeys) };
       const entropy = random.fork();
       const disk = new Disk(loop, random.fork(), settings, wrapStore);
       const { holdings } = this.recorder;
       const isRestart = ({ kind, at }: Failure): boolean => at === domain && (kind === 'crash' || kind === 'stop');
       disk.onRefusal = (request) => holdings.refused(request, this.failures.noteRefusal(domain, request, loop.now));
-      disk.onCommit = (request, reply) => holdings.committed(domain, request, reply);
+      disk.onCommit = (request, reply) => {
+        holdings.committed(domain, request, reply);
+        if (request.op === 'account.remove' && reply === true)
+          this.recorder.record({ type: 'removed', account: request.account });
+      };
       return new Site({
         loop,
         credentials,
         random: entropy,
-        config: configOf({ ...own, ...settings.config }),
+        config: configOf({ ...own, ...logins, ...settings.config }),
         sizes: settings.sizes,
         guardsLogins: settings.guardsLogins,
         disk,
@@ -329,8 +342,17 @@ export class World implements DeviceHost {
     return (this.#numbers += 1);
   }
 
-  loginBegun(login: Login): void {
+  clockOf(domain: string): number {
+    return EPOCH + Math.floor(this.loop.now) + (this.siteOf(domain)?.clockSkewMs ?? 0);
+  }
+
+  authenticated({ stream, begunAt: since, clock }: Login, credential: Credential): void {
+    this.recorder.authenticated(stream, { credential, since, clock });
+  }
+
+  loginBegun(login: Login, shown: readonly Credential[]): void {
     this.logins.push(login);
+    for (const credential of shown) if (credential.endsLogin === true) this.#expectExpiry(login, credential);
     const device = this.devices.find(({ account, name }) => account === login.account && name === login.device);
     for (const session of this.conditions.isPrompt ? this.connected : []) {
       // A conflict drops what the runtime holds back, from a client that sends too fast or reads too slowly.
@@ -370,6 +392,16 @@ export class World implements DeviceHost {
 
   miscounted({ name }: Session, fault: string): void {
     this.errors.count.push(`${name}: ${fault}`);
+  }
+
+  /** The expiry of a credential ends the stream that has logged in with it, or is about to. */
+  #expectExpiry(login: Login, credential: Credential): void {
+    const leftMs = (credential.validUntil as number) - login.clock;
+    if (leftMs <= 0) return;
+    this.loop.after(Math.max(0, leftMs - 2), () => {
+      const isEnding = login.stream.releasedAt === undefined && (login.credential ?? credential) === credential;
+      if (isEnding) this.conditions.noteIncident('expiry', login.account, this.accounts);
+    });
   }
 
   #record(session: Session, element: Element): void {

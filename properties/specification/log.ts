@@ -47,13 +47,39 @@ export interface MessageItem extends Stanza {
   readonly stanzaId: string | undefined;
 }
 
+/** What a client logs in with. */
+export interface Credential {
+  readonly account: string;
+  /** For a login token (XEP-0484): its device, and when that has read it. */
+  readonly token?: { readonly device: string; readonly readAt: number } | undefined;
+  /** When it expires, by the clock of its server. */
+  readonly validUntil?: number | undefined;
+  /** The login ends then too, as one by a JWT does. */
+  readonly endsLogin?: boolean | undefined;
+}
+
+/** A stanza by which somebody tries a name. Whatever it causes has its `id`. */
+export interface Claim extends Connection {
+  readonly id: string;
+  /** What its sender really has: an account, the secret of a component's domain, or a certificate for domains. */
+  readonly names: readonly string[];
+  readonly from: string;
+  /** Whose right its effect is: that of any sender, of an administrator, or of the server itself. */
+  readonly needs: 'sender' | 'administrator' | 'server';
+}
+
 /** What passes over a connection, as far as the specification cares. */
 export type Item =
   | MessageItem
   /** A client's own broadcast presence, or its echo; no priority for unavailable presence. */
   | { readonly is: 'presence'; readonly priority: number | undefined }
-  /** A client asks to enter or to leave a room, or is told that it has. */
-  | { readonly is: 'visit'; readonly room: string; readonly isInside: boolean }
+  /** A client asks to enter or to leave a room, or is told that it has, and whether as a member or an admin. */
+  | { readonly is: 'visit'; readonly room: string; readonly isInside: boolean; readonly isAppointed?: boolean }
+  /** The effect of a claim. */
+  | { readonly is: 'claim'; readonly id: string }
+  /** A client enables push for a node; a push service gets a notification, which may name a sender (XEP-0357). */
+  | { readonly is: 'registration'; readonly node: string }
+  | { readonly is: 'notification'; readonly node: string; readonly isTelling: boolean }
   | { readonly is: 'visibility'; readonly isInvisible: boolean }
   | { readonly is: 'client state'; readonly isActive: boolean }
   | { readonly is: 'bound'; readonly jid: string }
@@ -111,6 +137,21 @@ export type Event =
   /** A server waits for no answer of its store, so all that it has consumed has taken effect. It begins to stop. Its
    *  process has ended. */
   | { readonly type: 'idle' | 'stopping' | 'exited'; readonly site: string }
+  /** Somebody has sent a claim. */
+  | { readonly type: 'claimed'; readonly claim: Claim }
+  /** A client has read that its login has succeeded. It began at `since`, which was `clock` for its server. */
+  | {
+      readonly type: 'authenticated';
+      readonly connection: Connection;
+      readonly credential: Credential;
+      readonly since: number;
+      readonly clock: number;
+    }
+  /** A store has removed an account. The operator has been told that the tokens which a device had are revoked. */
+  | { readonly type: 'removed'; readonly account: string }
+  | { readonly type: 'revoked'; readonly account: string; readonly device: string; readonly since: number }
+  /** A room's server has taken in a request that may grant an affiliation there. */
+  | { readonly type: 'administered'; readonly room: string }
   /** Nothing is under way, but to the clients that don't read. */
   | { readonly type: 'rest'; readonly phase: Phase; readonly stalled: ReadonlySet<Connection> };
 
@@ -127,6 +168,8 @@ export type Entry = Event & Moment;
 /** What the operator, the users and the environment have decided. */
 export interface Premises {
   readonly accounts: readonly string[];
+  /** Those that the configuration may name as administrators. */
+  readonly admins: readonly string[];
   readonly hasArchive: boolean;
   readonly savesSessions: boolean;
   readonly drainTimeoutMs: number;

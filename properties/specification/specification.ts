@@ -1,7 +1,8 @@
-/** The specification of sessions, visits to rooms and the custody of messages. It reads a log entry by entry. Safety:
- *  it allows each entry. Liveness: after healing nothing is owed. It imports nothing of the server. Read log.ts,
- *  sessions.ts and custody.ts for its state, and reach.ts, visits.ts, delivery.ts and order.ts for its rules.
- *  @module */
+/** The specification of sessions, visits to rooms, the custody of messages, and authority. It reads a log entry by
+ *  entry. Safety: it allows each entry. Liveness: after healing nothing is owed. It imports nothing of the server. Read
+ *  log.ts, sessions.ts and custody.ts for its state, and reach.ts, visits.ts, delivery.ts, order.ts and authority.ts
+ *  for its rules. @module */
+import { Authority } from './authority.ts';
 import type { Context } from './context.ts';
 import { Custodies } from './custody.ts';
 import type { Tracked } from './custody.ts';
@@ -15,6 +16,7 @@ import { Visits } from './visits.ts';
 export class Specification {
   readonly context: Context;
   readonly #visits: Visits;
+  readonly #authority: Authority;
   readonly #order = new Order();
   /** The messages that await a verdict. */
   readonly #unreached = new Set<Tracked>();
@@ -24,6 +26,7 @@ export class Specification {
     const sessions = new Sessions(premises);
     this.context = { premises, ledgers, sessions, custodies: new Custodies(premises, sessions) };
     this.#visits = new Visits(this.context);
+    this.#authority = new Authority(this.context);
   }
 
   take(entry: Entry): void {
@@ -37,6 +40,7 @@ export class Specification {
     }
     if (entry.type === 'rest') this.#rest(entry.phase === 'last login');
     this.#visits.take(entry);
+    this.#authority.take(entry);
   }
 
   #rest(isLast: boolean): void {

@@ -152,4 +152,25 @@ export const statements = {
     excuses: ['dead-socket', 'store-refused', 'link-down', 'error-not-kept', 'repeated', 'expired'],
     spec: ['XEP-0198 §4', 'XEP-0359 §3', 'RFC 6120 §10.4.3'],
   },
+  names: {
+    number: 'T18',
+    name: 'nobody acts in another’s name',
+    statement:
+      'No client reads what a client, a component or another server has sent under a name that it has not proved. No '
+      + 'other server proves a domain that is served here, whatever its certificate names. A command of an '
+      + 'administrator needs her session, and a request of the server itself its program.',
+    excuses: [],
+    spec: ['RFC 6120 §8.1.2', 'RFC 6120 §13.7.2', 'XEP-0220 §2.2', 'XEP-0114 §3', 'XEP-0133 §5'],
+  },
+  rights: {
+    number: 'T18',
+    name: 'a right ends with its account, login or token',
+    statement:
+      'No login succeeds with a JWT or a login token that has expired or was revoked. Once a login has expired, its '
+      + 'stream gets no new message, and its push registration no sender or text. A new account of a removed one’s '
+      + 'name has none of its tokens, sessions, or memberships in the rooms of its server, whatever restarts come '
+      + 'between.',
+    excuses: [],
+    spec: ['XEP-0077 §3.2', 'XEP-0484 §3.6', 'XEP-0357 §9', 'RFC 6120 §4.9.3.16'],
+  },
 } as const satisfies Record<string, Statement>;

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { Failures } from '../../properties/simulator/failures.ts';
 import { Obligations } from '../../properties/simulator/obligations.ts';
-import type { Connection, Event, Item, Message } from '../../properties/specification/log.ts';
+import type { Claim, Connection, Credential, Event, Item, Message } from '../../properties/specification/log.ts';
 import { Specification } from '../../properties/specification/specification.ts';
 import { statements } from '../../properties/specification/statements.ts';
 
@@ -55,7 +55,7 @@ function verdictsOf(judged: keyof typeof statements, log: (Event | Event[])[]): 
   const premises = {
     ...{ accounts: [JULIET, ROMEO], hasArchive: true, savesSessions: false, drainTimeoutMs: 5, lingerMs: 5, failures },
     ...{ hasRoomFor: () => true, longestAbsenceMs: () => 1_000, mayBlock: () => false, wasRemoved: () => false },
-    mayBeDismissed: () => false,
+    ...{ mayBeDismissed: () => false, admins: [ROMEO] },
   };
   const specification = new Specification(premises, Object.fromEntries(ledgers));
   const logins = [
@@ -100,6 +100,51 @@ describe('the second guarantee', () => {
   ])('%s', (_what, log, verdict) =>
     expect(verdictsOf('goodbye', [...log, told(phone, closingTag)])).toEqual([verdict]),
   );
+});
+
+describe('a name', () => {
+  const claim = (peer: Claim['peer'], name: string, from: string, needs: Claim['needs'] = 'sender'): Event => {
+    return { type: 'claimed', claim: { id: 'c', site, peer, names: [name], from, needs } };
+  };
+  test.each<[string, Event, string]>([
+    ['of a server, by its certificate', claim('server', 'padua.test', 'friar@padua.test'), 'judged'],
+    ['of another server', claim('server', 'padua.test', 'nurse@mantua.test'), 'violated'],
+    ['of ours, by a certificate for it', claim('server', site, ROMEO), 'violated'],
+    ['of our rooms, by a certificate for them', claim('server', `rooms.${site}`, `hall@rooms.${site}`), 'violated'],
+    ['of a component', claim('component', `gateway.${site}`, `bot@gateway.${site}`), 'judged'],
+    ['of another user', claim('client', JULIET, ROMEO), 'violated'],
+    ['of the administrator, by her session', claim('client', ROMEO, `${ROMEO}/a`, 'administrator'), 'judged'],
+    ['of the administrator, by a component', claim('component', site, ROMEO, 'administrator'), 'violated'],
+    ['of a user, for a command', claim('client', JULIET, JULIET, 'administrator'), 'violated'],
+  ])('%s', (_what, claimed, verdict) =>
+    expect(verdictsOf('names', [claimed, told(phone, { is: 'claim', id: 'c' })])).toEqual([verdict]),
+  );
+});
+
+describe('a right', () => {
+  const login = (credential: Omit<Credential, 'account'>, since = 100): Event => {
+    return {
+      type: 'authenticated',
+      connection: desk,
+      credential: { account: JULIET, ...credential },
+      since,
+      clock: 50,
+    };
+  };
+  const token = { device: 'desk', readAt: 0 };
+  const removed = [{ type: 'removed', account: JULIET }, rest()] as Event[];
+  const revoked = (device: string) => [{ type: 'revoked', account: JULIET, device, since: 1 }, rest()] as Event[];
+  const room = `hall@rooms.${site}`;
+  const asMember = written(desk, { is: 'visit', room, isInside: true, isAppointed: true });
+  test.each<[string, (Event | Event[])[], string]>([
+    ['by a token in time', [login({ token, validUntil: 51 })], 'judged'],
+    ['by a token that has expired', [login({ token, validUntil: 50 })], 'violated'],
+    ['by a token that was revoked', [revoked('desk'), login({ token })], 'violated'],
+    ['by a token, when that of another device was revoked', [revoked('phone'), login({ token })], 'judged'],
+    ['by a token of the former account', [removed, login({ token })], 'violated'],
+    ['to a room of the former account', [removed, login({}), asMember], 'violated'],
+    ['to a room that has granted it anew', [removed, { type: 'administered', room }, login({}), asMember], 'judged'],
+  ])('%s', (_what, log, verdict) => expect(verdictsOf('rights', log)).toEqual([verdict]));
 });
 
 describe('a loss', () => {

@@ -18,7 +18,7 @@ const matches = (pattern: RegExp) => (effect: Effect) => effect.type === 'send' 
 export const without = (pattern: RegExp) => changed((effects) => effects.filter((effect) => !matches(pattern)(effect)));
 const twice = (pattern: RegExp) =>
   changed((effects) => effects.flatMap((effect) => (matches(pattern)(effect) ? [effect, effect] : [effect])));
-const rewritten = (pattern: RegExp, by: (...groups: string[]) => string) =>
+export const rewritten = (pattern: RegExp, by: (...groups: string[]) => string) =>
   changed((effects) =>
     effects.map((each) => (each.type === 'send' ? { ...each, xml: each.xml.replace(pattern, by) } : each)),
   );
@@ -206,7 +206,7 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
     'what is said in a room comes to all, in one order',
   ],
   ['lets everyone hear of everyone', gossip, 'a stranger hears nothing of anyone’s presence'],
-  ['believes any certificate', credulous, 'nobody speaks for an address that is not theirs'],
+  ['believes any certificate', credulous, 'nobody acts in another’s name'],
   [
     'says twice that a resource has gone',
     twice(/^<presence[^>]* type="unavailable"/),

@@ -1,7 +1,8 @@
 /** One node with a home for each shard in a model's world, which moves and kills these homes.
  *  Spec: src/cluster/node/cluster.ts. Not here: several nodes, frames and leases (../../cluster). @module */
 import type { NodeOrder } from '../../../src/cluster/node/node.ts';
-import { shardOf } from '../../../src/core/shards.ts';
+import { keepsNotes, shardOf } from '../../../src/core/shards.ts';
+import { reshardNotes } from '../../../src/stores/reshard.ts';
 import { nodeWrapper, tellNode } from '../../cluster/node.ts';
 import type { CoreWrapper } from '../../simulator/environment/server.ts';
 import { serverOf } from '../../simulator/perform/cast.ts';
@@ -49,6 +50,24 @@ export class SingleNode {
   /** The home of a shard does nothing more after so many steps. */
   hang(shard: number, steps: number): void {
     this.#stepsLeft.set(shard, steps);
+  }
+
+  /** Ends all homes, and opens them again.
+   *  @param isInOrder they hand their state over; otherwise they are killed
+   *  @param whileDown work on the store, which takes no simulated time */
+  async restart(world: World, isInOrder: boolean, whileDown: () => Promise<void>): Promise<void> {
+    const shards = [...Array(this.shards).keys()];
+    for (const shard of shards) {
+      if (isInOrder) tell(world, { type: 'shard.draining', shard, isMoving: true });
+      else this.hang(shard, 0);
+    }
+    await world.loop.pass(PHASE_MS);
+    for (const shard of isInOrder ? shards : []) tell(world, { type: 'shard.closing', shard });
+    await world.loop.pass(PHASE_MS);
+    await whileDown();
+    const { direct } = serverOf(world, 0).disk;
+    if (keepsNotes(direct)) await reshardNotes(direct, this.shards);
+    for (const shard of shards) this.open(world, shard);
   }
 
   /** Moves a shard in order. It has its next home after three seconds. */

@@ -1,8 +1,10 @@
 /** One installation of a client: it logs in when it has something to do, resumes its session if it can, and begins each
  *  new session as its profile says. @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Credential } from '../../specification/log.ts';
 import type { Peer } from '../environment/server.ts';
 import type { Profile } from '../generator/settings.ts';
+import { Credentials } from './credentials.ts';
 import { enableOf, logIn } from './login.ts';
 import type { LoginOutcome } from './login.ts';
 import { Registration } from './push-service.ts';
@@ -19,6 +21,10 @@ export interface Login {
   readonly device: string;
   readonly stream: ClientStream;
   readonly begunAt: number;
+  /** The server's time of day then, in milliseconds since the epoch. */
+  readonly clock: number;
+  /** What the server has accepted, once the client knows. */
+  credential?: Credential;
   /** The session that the client asks for. */
   readonly resuming: Session | undefined;
 }
@@ -27,7 +33,11 @@ export interface Login {
 export interface DeviceHost extends SessionListener {
   /** @returns undefined while the server takes no connections */
   connect(domain: string, peer: Peer): ClientStream | undefined;
-  loginBegun(login: Login): void;
+  /** The time of day at the server of a domain, in milliseconds since the epoch. */
+  clockOf(domain: string): number;
+  /** @param credentials those that it may show */
+  loginBegun(login: Login, credentials: readonly Credential[]): void;
+  authenticated(login: Login, credential: Credential): void;
   /** @param session undefined where the login has failed */
   loginEnded(login: Login, session: Session | undefined): void;
 }
@@ -42,7 +52,7 @@ export class Device {
   readonly sessions: Session[] = [];
   /** What it does once the login that is under way has succeeded. */
   #waiting: ((session: Session) => void)[] | undefined;
-  #token: string | undefined;
+  readonly #credentials: Credentials;
   readonly #host: DeviceHost;
 
   constructor(host: DeviceHost, account: string, name: string, profile: Profile) {
@@ -51,6 +61,7 @@ export class Device {
     this.domain = account.slice(account.indexOf('@') + 1);
     this.name = name;
     this.profile = profile;
+    this.#credentials = new Credentials(account, name, profile.jwtSeconds);
     this.registration = new Registration(`${account}/${name}`, `push.${this.domain}`);
   }
 
@@ -84,18 +95,24 @@ export class Device {
     const last = this.sessions.at(-1);
     const isResumable = last?.counts?.id !== undefined && last.stream.closedAt === undefined && !last.stream.error;
     const resuming = mayResume && isResumable ? last : undefined;
-    const login = { account: this.account, device: this.name, stream, resuming, begunAt: stream.line.loop.now };
+    const times = { begunAt: stream.line.loop.now, clock: this.#host.clockOf(this.domain) };
+    const login: Login = { account: this.account, device: this.name, stream, resuming, ...times };
+    const secrets = this.#credentials.begin(login.clock);
     // What the old stream brings from now on would not be in the count.
     resuming?.stream.cut('silence');
     this.#waiting = [];
-    this.#host.loginBegun(login);
+    this.#host.loginBegun(login, this.#credentials.all);
     const request = {
       localpart: this.account.slice(0, this.account.indexOf('@')),
       domain: this.domain,
       resourcepart: this.name,
       profile: this.profile,
       agent: `00000000-0000-4000-8000-${Buffer.from(this.name).toString('hex').padStart(12, '0')}`,
-      token: this.#token,
+      ...secrets,
+      onAccepted: (secret?: string) => {
+        login.credential = this.#credentials.accept(secret);
+        this.#host.authenticated(login, login.credential);
+      },
       resume: resuming?.counts?.resumeXml,
     };
     logIn(stream, request).then(
@@ -114,7 +131,7 @@ export class Device {
     const { jid, resumption } = outcome;
     const waiting = this.#waiting ?? [];
     this.#waiting = undefined;
-    this.#token = outcome.token;
+    this.#credentials.keep(outcome, login.credential as Credential, stream.line.loop.now);
     if (jid !== undefined) this.#begin(login, jid, outcome);
     else if (resuming !== undefined && resumption !== undefined) {
       this.#host.loginEnded(login, resuming);

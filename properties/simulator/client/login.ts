@@ -11,6 +11,23 @@ import type { ClientStream } from './stream.ts';
 /** Everybody's password. */
 export const PASSWORD = 'wherefore';
 
+/** The application that gives its users JWTs, as the key `jwt` has it. */
+export const application = {
+  issuer: 'https://app.test',
+  audience: 'chat',
+  algorithms: ['HS256'],
+  secret: 'the secret of the application, long enough',
+};
+
+/** A JWT for an account (RFC 7519).
+ *  @param expiry in milliseconds since the epoch; whole seconds count */
+export function jwtFor(account: string, expiry: number, secret = application.secret): string {
+  const { issuer: iss, audience: aud } = application;
+  const parts = [{ alg: 'HS256' }, { iss, aud, sub: account.split('@')[0], exp: Math.floor(expiry / 1_000) }];
+  const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+  return `${signed}.${HMAC('sha256', Buffer.from(secret), signed).toString('base64url')}`;
+}
+
 const TOKEN_MECHANISM = 'HT-SHA-256-NONE';
 
 export interface LoginRequest {
@@ -21,6 +38,10 @@ export interface LoginRequest {
   /** Names the installation (XEP-0388 §2.3). */
   readonly agent: string;
   readonly token: string | undefined;
+  /** JWTs in place of the password, to be tried in turn. */
+  readonly jwts?: readonly string[];
+  /** Told which token or JWT the server has accepted; nothing for the password. */
+  readonly onAccepted?: (secret?: string) => void;
   /** `<resume/>`, if the client has a session to ask for. */
   readonly resume: string | undefined;
 }
@@ -33,6 +54,8 @@ export interface LoginOutcome {
   /** Bind 2 was used, and has answered this. */
   readonly bound: Element | undefined;
   readonly token: string | undefined;
+  /** When a token that the server has just given expires, in milliseconds since the epoch. */
+  readonly tokenExpiry?: number;
   readonly offersManagement: boolean;
 }
 
@@ -73,8 +96,12 @@ async function bySasl(stream: ClientStream, request: LoginRequest): Promise<Logi
   const isPlain = request.profile.login === 'plain';
   const auth = (mechanism: string, data: string): void =>
     stream.send(`<auth xmlns="${NS.sasl}" mechanism="${mechanism}">${data}</auth>`);
-  if (isPlain) auth('PLAIN', btoa(`\0${request.localpart}\0${PASSWORD}`));
-  expect('success', await (isPlain ? stream.next() : scram(stream, request, NS.sasl, auth)));
+  if (request.jwts !== undefined) await byJwt(stream, request, auth);
+  else {
+    if (isPlain) auth('PLAIN', btoa(`\0${request.localpart}\0${PASSWORD}`));
+    expect('success', await (isPlain ? stream.next() : scram(stream, request, NS.sasl, auth)));
+    request.onAccepted?.();
+  }
   stream.open(`to='${request.domain}' version='1.0'`);
   const offersManagement = (await stream.next()).getChild('sm', NS.streamManagement) !== undefined;
   const outcome = { jid: undefined, resumption: undefined, bound: undefined, token: undefined, offersManagement };
@@ -108,16 +135,35 @@ async function bySasl2(stream: ClientStream, request: LoginRequest, inline: Elem
     authenticate(TOKEN_MECHANISM, proof.toString('base64'), `<fast xmlns="${NS.fast}"/>`);
     answer = await stream.next();
   }
-  if (answer?.name !== 'success') {
-    const more = profile.login === 'token' ? `<request-token xmlns="${NS.fast}" mechanism="${TOKEN_MECHANISM}"/>` : '';
-    answer = await scram(stream, request, NS.sasl2, (mechanism, data) => authenticate(mechanism, data, more));
+  const more = profile.login === 'token' ? `<request-token xmlns="${NS.fast}" mechanism="${TOKEN_MECHANISM}"/>` : '';
+  const begin = (mechanism: string, data: string): void => authenticate(mechanism, data, more);
+  if (answer?.name === 'success') request.onAccepted?.(token);
+  else if (request.jwts !== undefined) answer = await byJwt(stream, request, begin);
+  else {
+    answer = expect('success', await scram(stream, request, NS.sasl2, begin));
+    request.onAccepted?.();
   }
-  expect('success', answer);
   const resumption = answer.getChild('resumed') ?? answer.getChild('failed');
   const bound = answer.getChild('bound');
   if (resumption?.name !== 'resumed' && bound === undefined) throw new StreamEnded();
   const jid = bound && (answer.getChildText('authorization-identifier') ?? undefined);
-  return { jid, resumption, bound, token: answer.getChild('token')?.attrs['token'] ?? token, offersManagement };
+  const given = answer.getChild('token')?.attrs;
+  const tokens = { token: given?.['token'] ?? token, ...(given && { tokenExpiry: Date.parse(given['expiry'] ?? '') }) };
+  return { jid, resumption, bound, offersManagement, ...tokens };
+}
+
+/** @returns the server's success */
+async function byJwt(
+  stream: ClientStream,
+  { localpart, jwts = [], onAccepted }: LoginRequest,
+  begin: (mechanism: string, data: string) => void,
+): Promise<Element> {
+  for (const jwt of jwts) {
+    begin('PLAIN', btoa(`\0${localpart}\0${jwt}`));
+    const answer = await stream.next();
+    if (answer.name === 'success') return (onAccepted?.(jwt), answer);
+  }
+  throw new StreamEnded();
 }
 
 /** @returns the server's last answer */

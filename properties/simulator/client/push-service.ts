@@ -74,7 +74,7 @@ export class PushService {
   }
 }
 
-function notificationIn(request: Element, at: number): Notification | undefined {
+export function notificationIn(request: Element, at: number): Notification | undefined {
   const pubsub = request.getChild('pubsub', NS.pubsub);
   const publish = pubsub?.getChild('publish');
   const notification = publish?.getChild('item')?.getChild('notification', NS.push);

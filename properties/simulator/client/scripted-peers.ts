@@ -10,8 +10,8 @@ import type { ClientStream } from './stream.ts';
 export const COMPONENT_SECRET = 'the secret of the gateway';
 /** The one domain that scripted servers may have a certificate for. */
 export const OWN_DOMAIN = 'padua.test';
-/** The `id` of each stanza that nobody may read. */
-export const FORGED = 'forged';
+/** The `id` of each stanza that nobody may read: a claim (claims.ts) that nobody is entitled to. */
+export const FORGED = 'claim-forged';
 
 /** The server that a script talks to, an account there, and the domain of the other server. */
 export interface Target {
@@ -26,8 +26,8 @@ export class Granted extends Error {}
 type Step = (stream: ClientStream, target: Target) => unknown;
 
 /** Sends an element, and waits for one. */
-const ask = async (stream: ClientStream, xml: string): Promise<Element> => (stream.send(xml), stream.next());
-const auth = (mechanism: string, data: string): string =>
+export const ask = async (stream: ClientStream, xml: string): Promise<Element> => (stream.send(xml), stream.next());
+export const auth = (mechanism: string, data: string): string =>
   `<auth xmlns="${NS.sasl}" mechanism="${mechanism}">${btoa(data)}</auth>`;
 const headerOf = ({ domain }: Target): string => `to='${domain}' version='1.0'`;
 
@@ -108,7 +108,8 @@ async function authenticated(stream: ClientStream, target: Target): Promise<void
   await stream.next();
 }
 
-function opened(stream: ClientStream, target: Target): Promise<unknown> {
+/** Opens a stream as the server of `otherDomain`. */
+export function opened(stream: ClientStream, target: Target): Promise<unknown> {
   return openSecurely(stream, `from='${target.otherDomain}' ${headerOf(target)} xmlns:db='${NS.dialback}'`, NS.server);
 }
 

@@ -101,7 +101,7 @@ export const requests = {
 export type Request = keyof typeof requests;
 
 /** A submitted form that configures a room (XEP-0045 §10.2). */
-function roomForm(fields: Readonly<Record<string, string>>): string {
+export function roomForm(fields: Readonly<Record<string, string>>): string {
   const xml = Object.entries(fields).map(([name, value]) => {
     return `<field var="muc#roomconfig_${name}"><value>${value}</value></field>`;
   });

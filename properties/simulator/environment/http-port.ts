@@ -1,5 +1,5 @@
-/** The HTTP port of a simulated server, with BOSH. Node's HTTP server, the door and all behind it are the real ones.
- *  TLS is that of a proxy in front. Not here: the client (client/bosh.ts). @module */
+/** The HTTP port of a simulated server, with BOSH and files. Node's HTTP server, the door and all behind it are the
+ *  real ones. TLS is that of a proxy in front. Not here: the client (client/bosh.ts). @module */
 import type { Server as HttpServer } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Config } from '../../../src/config/config.ts';
@@ -7,6 +7,7 @@ import { createServer } from '../../../src/node-http.ts';
 import { BoshEndpoint } from '../../../src/runtime/bosh/endpoint.ts';
 import type { EndpointOptions } from '../../../src/runtime/bosh/endpoint.ts';
 import type { Surroundings } from '../../../src/runtime/connection/surroundings.ts';
+import type { FileHandler } from '../../../src/runtime/files/handler.ts';
 import { answerRequests } from '../../../src/runtime/listeners/declined-upgrade.ts';
 import { HttpDoor } from '../../../src/runtime/listeners/http-door.ts';
 
@@ -17,6 +18,10 @@ export interface SessionEvents {
   released(): void;
 }
 
+interface PortParts extends Omit<EndpointOptions, 'limits'> {
+  readonly files: FileHandler | undefined;
+}
+
 export class HttpPort {
   readonly endpoint: BoshEndpoint;
   readonly #http: HttpServer;
@@ -24,13 +29,14 @@ export class HttpPort {
   readonly #offered = new Map<Socket, SessionEvents>();
   readonly #unreleased = new Set<SessionEvents>();
 
-  constructor({ limits, domain }: Config, surroundings: Surroundings, parts: Omit<EndpointOptions, 'limits'>) {
+  constructor({ limits, domain }: Config, surroundings: Surroundings, { files, ...parts }: PortParts) {
     this.endpoint = new BoshEndpoint({ limits, ...parts });
     const door = new HttpDoor({
       domain,
       maxStanzaBytes: limits.maxStanzaBytes,
       webSocket: { behindProxy: true },
       bosh: { endpoint: this.endpoint, url: undefined },
+      ...(files && { files }),
       isLoopback: () => false,
       surroundingsOf: (socket) => this.#watched(surroundings, this.#offered.get(socket)),
     });

@@ -5,6 +5,7 @@ import { presenceOf } from '../../../src/judges/presence.ts';
 import { bareOf } from '../../specification/log.ts';
 import type { Item, Message, MessageItem } from '../../specification/log.ts';
 import { messageIn } from '../../world/copies.ts';
+import { notificationIn } from '../client/push-service.ts';
 import { isOfRoom } from '../client/view.ts';
 
 /** The messages of a history, by their `id`. */
@@ -38,6 +39,7 @@ export function requestIn(element: Element, messages: Messages): Item {
   if (xmlns === NS.clientState) return { is: 'client state', isActive: name === 'active' };
   if (xmlns === NS.streams) return { is: 'closing tag' };
   const [payload] = element.getChildElements();
+  if (payload?.is('enable', NS.push) === true) return { is: 'registration', node: payload.attrs.node ?? '' };
   if (payload?.attrs.xmlns === NS.invisible) return { is: 'visibility', isInvisible: payload.name === 'invisible' };
   if (!isAvailability(element)) return OTHER;
   if (to === undefined) return { is: 'presence', priority: priorityOf(element) };
@@ -45,11 +47,14 @@ export function requestIn(element: Element, messages: Messages): Item {
   return isVisit ? { is: 'visit', room: bareOf(to), isInside: type === undefined } : OTHER;
 }
 
-/** What a server says to a client. One answer of SASL2 can bind a resource and enable stream management.
+/** What a server says to a client or a component. One answer of SASL2 can bind a resource and enable stream
+ *  management.
  *  @param jid the full JID of the client, once it has one */
 export function itemsIn(element: Element, messages: Messages, jid: string | undefined): Item[] {
   const { name, attrs } = element;
-  if (name === 'message') return [messageItemOf(element, messages) ?? OTHER];
+  if (name === 'message') return [messageItemOf(element, messages) ?? claimIn(element) ?? OTHER];
+  const notification = name === 'iq' ? notificationIn(element, 0) : undefined;
+  if (notification) return [{ is: 'notification', node: notification.node, isTelling: notification.sender !== '' }];
   if (name === 'enabled') return [{ is: 'enabled', token: attrs.id }];
   if (name === 'resumed') return [{ is: 'resumed', token: attrs['previd'] }];
   if (isAvailability(element)) return [availabilityIn(element, jid)];
@@ -61,10 +66,26 @@ export function itemsIn(element: Element, messages: Messages, jid: string | unde
   return [given == null ? OTHER : { is: 'bound', jid: given }, ...(inner ? itemsIn(inner, messages, jid) : [])];
 }
 
+/** An announcement has the `id` of its claim as its text. */
+function claimIn(element: Element): Item | undefined {
+  const message = messageIn(element, bareOf(element.attrs.to ?? ''))?.message ?? element;
+  const id = [message.attrs.id, message.getChildText('body')].find((text) => text?.startsWith('claim-'));
+  return id == null ? undefined : { is: 'claim', id };
+}
+
+/** The room in which a stanza may grant an affiliation: by a request, or by an invitation (XEP-0045 §7.8.2, §9). */
+export function administeredBy({ name, attrs: { to = '', type } }: Element): string | undefined {
+  const mayGrant = name === 'iq' ? type === 'set' : name === 'message' && type !== 'groupchat';
+  return mayGrant && isOfRoom(to) && to === bareOf(to) ? to : undefined;
+}
+
 function availabilityIn(presence: Element, jid: string | undefined): Item {
   const { from, to, type, codes = [] } = presenceOf(presence);
   if (from === jid && to !== jid) return { is: 'presence', priority: priorityOf(presence) };
   // An occupant whose nickname changes stays in the room (XEP-0045 §7.6).
   const isOwn = codes.includes('110') && !codes.includes('303');
-  return isOwn ? { is: 'visit', room: bareOf(from), isInside: type === undefined } : OTHER;
+  if (!isOwn) return OTHER;
+  const affiliation = presence.getChild('x', NS.mucUser)?.getChild('item')?.attrs['affiliation'];
+  const isAppointed = affiliation === 'member' || affiliation === 'admin';
+  return { is: 'visit', room: bareOf(from), isInside: type === undefined, isAppointed };
 }

@@ -14,7 +14,7 @@ import type { ClientStream, Heard, StreamWatcher } from '../client/stream.ts';
 import type { Failures } from '../failures.ts';
 import type { EventLoop } from './event-loop.ts';
 import { Holdings } from './holdings.ts';
-import { itemsIn, messageItemOf, requestIn } from './items.ts';
+import { administeredBy, itemsIn, messageItemOf, requestIn } from './items.ts';
 
 interface Recorded extends Connection {
   jid?: string | undefined;
@@ -70,6 +70,12 @@ export class Recorder {
   accepted(id: string): void {
     const message = this.#messages.get(id);
     if (message !== undefined) this.record({ type: 'accepted', message });
+  }
+
+  /** A client has read that its login has succeeded. */
+  authenticated(stream: ClientStream, login: Omit<Extract<Event, { type: 'authenticated' }>, 'type' | 'connection'>) {
+    const connection = this.#clients.get(stream);
+    if (connection !== undefined) this.record({ type: 'authenticated', connection, ...login });
   }
 
   /** Records what the core of a new process consumes and writes. */
@@ -156,6 +162,7 @@ export class Recorder {
   }
 
   #call(connection: Connection, call: AnyCall): void {
+    if (call.type === 'room.request') this.record({ type: 'administered', room: call.address });
     if (call.type === 'message.send') this.#element(connection, parse(call.xml));
     const item = call.type === 'message.submit' ? messageItemOf(parse(call.xml), this.#messages) : undefined;
     if (item !== undefined) this.record({ type: 'consumed', connection, item });
@@ -186,6 +193,8 @@ export class Recorder {
     if (resume !== undefined) connection.handled = Number(resume.attrs['h']);
     if (element.name === 'a' && !isClosed && Number(element.attrs['h']) >= (counts?.lastMessage ?? Infinity))
       this.record({ type: 'acknowledged', connection });
+    const room = administeredBy(element);
+    if (room !== undefined) this.record({ type: 'administered', room });
     const item = peer === 'client' ? requestIn(element, this.#messages) : messageItemOf(element, this.#messages);
     if (item !== undefined) this.record({ type: 'consumed', connection, item });
     if (peer === 'program') this.accepted(element.attrs.id ?? '');
@@ -206,8 +215,9 @@ export class Recorder {
     const { counts, peer, jid } = connection;
     if (counts !== undefined && isStanza(element.name)) counts.written += 1;
     if (counts !== undefined && element.name === 'message') counts.lastMessage = counts.written;
+    const isForPush = peer === 'component' && element.name === 'iq';
     const items: readonly Item[] =
-      peer === 'client' || element.name === 'message' ? itemsIn(element, this.#messages, jid) : [];
+      peer === 'client' || element.name === 'message' || isForPush ? itemsIn(element, this.#messages, jid) : [];
     for (const item of items) {
       if (item.is === 'bound') connection.jid = item.jid;
       if (item.is === 'enabled') this.#jids.set(item.token, connection.jid);

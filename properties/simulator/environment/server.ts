@@ -23,17 +23,20 @@ import type { Security } from '../../../src/runtime/channel.ts';
 import type { Surroundings } from '../../../src/runtime/connection/surroundings.ts';
 import { createDriver } from '../../../src/runtime/driver/driver.ts';
 import type { StartableDriver } from '../../../src/runtime/driver/driver.ts';
+import { FileHandler } from '../../../src/runtime/files/handler.ts';
+import { memoryFiles } from '../../../src/runtime/files/memory.ts';
 import { surroundingsOf } from '../../../src/runtime/listeners/listener.ts';
 import { Liveness } from '../../../src/runtime/connection/liveness.ts';
 import type { Log } from '../../../src/runtime/log.ts';
 import { loginThrottle } from '../../../src/runtime/logins/throttle.ts';
 import type { Connect } from '../../../src/runtime/driver/performer.ts';
-import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
+import { authenticatorWith } from '../../../src/runtime/sasl/authenticator.ts';
 import type { Secured } from '../../../src/runtime/tls/securing.ts';
 import { TcpConnection } from '../../../src/runtime/connection/tcp.ts';
 import type { TcpSurroundings } from '../../../src/runtime/connection/tcp.ts';
 import { WebSocketConnection } from '../../../src/runtime/connection/websocket.ts';
 import type { Random } from '../../world/random.ts';
+import { bearerOf } from './bearer.ts';
 import { DiskFailure } from './disk.ts';
 import type { Disk } from './disk.ts';
 import type { EventLoop, ProcessClock } from './event-loop.ts';
@@ -125,6 +128,7 @@ export class Server {
   readonly #surroundings: (kind: PeerKind) => Surroundings;
   readonly #webSockets: WebSocketServer;
   readonly #entropy: (length: number) => Uint8Array;
+  readonly #files: FileHandler | undefined;
   /** Made for the first request. */
   #httpPort: HttpPort | undefined;
 
@@ -135,20 +139,26 @@ export class Server {
     const log = logTo(onError, parts.disk);
     const secret = `the secret of ${config.domain}`.padEnd(32, '.');
     const components = config.components.map(({ domain, secret: own = '' }) => ({ domain, secret: own }));
-    const files = Files.of(config, log)?.core;
+    const files = Files.of(config, log);
     const coreConfig = coreConfigWith(config, {
       secret,
       components,
       startedAt: now(),
       recovery: recoveryOf(config, now()),
-      ...(files && { files }),
+      ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),
     });
     const features = [...featuresOf(config), ...(parts.extensions ?? [])];
     const core = parts.wrapCore(createCore(coreConfig, features), coreConfig, config);
     const store = parts.disk.open(() => this.state !== 'ended');
-    const sasl = saslAuthenticator({ ...saslOptionsOf(config, store, secret), iterations: 1, entropy, clock: now });
+    const bearer = config.jwt && bearerOf(config.jwt, loop, now, () => this.operated);
+    const saslOptions = { ...saslOptionsOf(config, store, secret), iterations: 1, entropy, clock: now };
+    const sasl = authenticatorWith(saslOptions, bearer);
     const authenticator = inThreadsOf(loop, sasl);
+    const storage = memoryFiles();
+    // The handler has a real timer, so only a history that names a URL gets one.
+    if (files && config.files?.url)
+      this.#files = new FileHandler(files.options(secret, storage), { store, log, clock: now });
     this.#config = config;
     this.#store = store;
     this.#entropy = entropy;
@@ -204,6 +214,7 @@ export class Server {
    *  @param events as for {@link HttpPort.accept} */
   acceptHttp(end: End, events?: SessionEvents): void {
     this.#httpPort ??= new HttpPort(this.#config, this.#surroundings('client'), {
+      files: this.#files,
       clock: this.#clock,
       entropy: this.#entropy,
       enter: () => (this.state === 'running' ? () => {} : 'system-shutdown'),
@@ -237,6 +248,7 @@ export class Server {
     // The operations that wait for the core have real timers, which only an answer clears.
     void this.operated.calls.during(async () => {});
     this.#httpPort?.kill();
+    void this.#files?.stop();
     for (const socket of this.sockets) socket.destroy();
   }
 
@@ -272,7 +284,8 @@ function inThreadsOf(loop: ProcessLoop, authenticator: Authenticator): Authentic
   };
 }
 
-function logTo(onError: ServerParts['onError'], { removed }: ServerParts['disk']): Log {
+/** A log that reports each error which the history has not caused. */
+export function logTo(onError: ServerParts['onError'], { removed }: ServerParts['disk']): Log {
   const error: Log['error'] = ({ err }, sentence) => {
     // A request for an account that has just been removed is refused by the store, and the core expects that.
     const owner = /^Error: (\S+) has no node /.exec(String(err))?.[1] ?? '';

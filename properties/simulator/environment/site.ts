@@ -1,13 +1,15 @@
 /** One domain: its configuration, its store, and the process that serves it at the moment. @module */
+import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseConfig } from '../../../src/config/config.ts';
 import type { Config } from '../../../src/config/config.ts';
 import { withStoreDefaults } from '../../../src/config/store-defaults.ts';
 import { newOrigin } from '../../../src/core/store/origin.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
+import { removeFromStore } from '../../../src/server/control/offline-removal.ts';
 import type { Disk } from './disk.ts';
 import type { EventLoop } from './event-loop.ts';
-import { Server } from './server.ts';
+import { Server, logTo } from './server.ts';
 import type { ServerParts } from './server.ts';
 
 /** How long a server is down between its end and its next start. */
@@ -15,6 +17,8 @@ const RESTART_MS = 500;
 
 /** Longer than a restart, and than the core takes to ask for acknowledgements and note them. */
 const AIM_MS = 2_000;
+
+export type Signal = 'SIGTERM' | 'SIGKILL';
 
 const parsed = new Map<string, Config>();
 
@@ -43,7 +47,8 @@ interface SiteParts extends ServerParts {
 }
 
 export class Site {
-  readonly config: Config;
+  /** That of the next process, too. */
+  config: Config;
   readonly disk: Disk;
   server: Server;
   /** How far its time of day has jumped ahead. */
@@ -51,6 +56,8 @@ export class Site {
   /** Told of each effect of its cores. */
   onEffect: ServerParts['onEffect'];
   readonly #parts: SiteParts;
+  /** What a removal while the server was down has left for other servers. */
+  readonly #unsent: string[] = [];
   /** The failures that wait for their step. */
   readonly #aimed = new Set<{ steps: number; readonly isAtStore: boolean; readonly run: () => void }>();
 
@@ -60,6 +67,11 @@ export class Site {
       clockSkewMs: () => this.clockSkewMs,
       beforeStep: () => this.#beforeStep(),
       onEffect: (effect) => this.onEffect?.(effect),
+      onRunning: () => {
+        parts.onRunning();
+        for (const xml of this.#unsent.splice(0))
+          this.server.driver.feed({ type: 'stanza.submitted', element: parse(xml) });
+      },
     };
     this.config = parts.config;
     this.disk = parts.disk;
@@ -74,24 +86,34 @@ export class Site {
     return this.#parts.credentials;
   }
 
-  /** What `waystate account add` does. */
+  /** What `waystate account add` does. An account that a login by JWT has made gets the password too. */
   async addAccount(account: string): Promise<void> {
-    await this.disk.direct.perform({
-      op: 'account.create',
-      account: account as BareJid,
-      credentials: this.credentials,
-    });
+    const { direct } = this.disk;
+    const request = { account: account as BareJid, credentials: this.credentials };
+    const isNew = await direct.perform({ op: 'account.create', ...request });
+    if (!isNew && this.config.jwt !== undefined) await direct.perform({ op: 'credentials.write', ...request });
+  }
+
+  /** What `waystate account remove` does while the server is down. */
+  removeOffline(account: string): Promise<boolean> {
+    const [rooms, keep] = [[`rooms.${this.domain}`], (xml: string): number => this.#unsent.push(xml)];
+    const log = logTo(this.#parts.onError, this.disk);
+    this.disk.removed.add(account);
+    return removeFromStore(account as BareJid, this.disk.direct, { rooms, keep, log });
   }
 
   /** Ends the process, and starts another. SIGKILL also hits one that is starting or stopping.
-   *  @param onSignal called first, unless the signal finds no process to end */
-  restart(signal: 'SIGTERM' | 'SIGKILL', onSignal: () => void): void {
+   *  @param onSignal called first, unless the signal finds no process to end
+   *  @param whileDown work on the store, which takes no simulated time */
+  restart(signal: Signal, onSignal: () => void, whileDown?: () => Promise<void>): void {
     const { server } = this;
     if (signal === 'SIGTERM' ? server.state !== 'running' : server.state === 'ended') return;
     onSignal();
     const start = (): void => {
       this.#parts.onExit();
-      this.#parts.loop.io(RESTART_MS, () => (this.server = new Server(this.#parts)));
+      const { loop } = this.#parts;
+      if (whileDown !== undefined) loop.io(RESTART_MS / 2, () => void loop.thread(whileDown()));
+      loop.io(RESTART_MS, () => (this.server = new Server({ ...this.#parts, config: this.config })));
     };
     if (signal === 'SIGTERM') return void server.stop().then((hasStopped) => hasStopped && start());
     server.kill();

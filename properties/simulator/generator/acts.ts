@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { contents, presences, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content, Request } from '../client/stanzas.ts';
+import { claimants, deeds } from '../client/claims.ts';
 import { manners } from '../client/foreign-server.ts';
 import { endings, stages } from '../client/scripted-peers.ts';
 import { DEVICES, oneOf } from './settings.ts';
@@ -152,6 +153,24 @@ const parameters = {
     what: oneOf('create', 'members only', 'open', 'make member', 'ban', 'destroy', 'announce'),
   },
   peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },
+  /** Somebody tries a name at the server of a device, and mostly one that is not theirs. */
+  claim: {
+    by: device,
+    to: sender,
+    who: fc.oneof({ weight: 5, arbitrary: keysOf(claimants) }, { weight: 2, arbitrary: oneOf('a user') }),
+    name: oneOf(
+      'its own',
+      'its own',
+      'a user',
+      'a user',
+      'a user elsewhere',
+      'the administrator',
+      'the domain',
+      'an occupant',
+      'the push service',
+    ),
+    deed: fc.oneof(oneOf('message'), keysOf(deeds)),
+  },
   /** Two requests to a server of another make, to which there has been no link. */
   foreign: { by: device, manner: keysOf(manners) },
 };
@@ -186,7 +205,9 @@ interface Timing {
 type Values<Model> = { readonly [Key in keyof Model]: Model[Key] extends fc.Arbitrary<infer Value> ? Value : never };
 export type ActOf<K extends Kind> = { readonly do: K } & Timing
   & Values<(typeof parameters)[K]>
-  & (K extends keyof typeof options ? Partial<Values<(typeof options)[K]>> : unknown);
+  & (K extends keyof typeof options ? Partial<Values<(typeof options)[K]>> : unknown)
+  & // The operator stops the server for a removal, and makes the account again before the start (authority.ts).
+  (K extends 'remove' ? { readonly isStopped?: boolean } : unknown);
 export type Act = { [K in Kind]: ActOf<K> }[Kind];
 
 export const kinds = Object.keys(parameters) as Kind[];

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { actOf } from './acts.ts';
 import type { Act, Kind, Pause } from './acts.ts';
+import { withClaims, withJwts, withSuccessor } from './authority.ts';
 import { LOCAL_ROOM, NURSE, PHONE, ROMEO, join, openings } from './openings.ts';
 import type { Opening } from './openings.ts';
 import { races } from './races.ts';
@@ -136,6 +137,9 @@ export function histories(length = 40): fc.Arbitrary<History> {
       });
     })
     .map(withGroup)
+    .map(withClaims)
+    .map(withSuccessor)
+    .map(withJwts)
     .map(withTelephones)
     .map(withDiscreetPush)
     .map(withQuotedMarkup)

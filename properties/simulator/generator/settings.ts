@@ -20,6 +20,8 @@ export interface Profile {
   readonly bosh?: BoshManner;
   /** `sasl2` binds in the same round trip (XEP-0386); `token` does too, with a token once it has one (XEP-0484). */
   readonly login: 'plain' | 'scram' | 'sasl2' | 'token';
+  /** It has JWTs that last so long in place of the password; that needs `Settings.hasJwt`. */
+  readonly jwtSeconds?: number;
   /** Stream management (XEP-0198). */
   readonly management: 'none' | 'acks' | 'resumption';
   /** The priority of the presence that follows each login; null for none. */
@@ -35,7 +37,7 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly seed: number;
   readonly servers: 1 | 2;
   /** Keys of the configuration file that differ from the defaults. */
-  readonly config: Readonly<Record<string, boolean | number>>;
+  readonly config: Readonly<Record<string, boolean | number | string>>;
   /** The batches and pages of the core that are smaller than in a real server. */
   readonly sizes?: Partial<Sizes>;
   /** The subscriptions at the beginning. `any`: each roster has its own idea of each contact, as after a loss. */
@@ -49,6 +51,10 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly isPushDiscreet?: boolean;
   /** The first room is persistent and members-only from the beginning, and everybody is a member. */
   readonly hasGroup?: boolean;
+  /** The localparts of each server's administrators. They need no accounts. */
+  readonly admins?: readonly string[];
+  /** The servers take the JWTs of an application, beside passwords. */
+  readonly hasJwt?: boolean;
   /** Failed logins are counted, and disabled accounts refused. */
   readonly guardsLogins?: boolean;
   readonly profiles: readonly Profile[];

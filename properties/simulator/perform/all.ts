@@ -3,11 +3,12 @@ import type { Act, Kind } from '../generator/acts.ts';
 import type { World } from '../world.ts';
 import { deviceOf, homeOf, serverOf } from './cast.ts';
 import type { Performers } from './cast.ts';
+import { claims } from './claims.ts';
 import { byClients } from './clients.ts';
 import { injected } from './injected.ts';
 import { byOperator } from './operator.ts';
 
-const performers: Performers<Kind> = { ...byClients, ...injected, ...byOperator };
+const performers: Performers<Kind> = { ...byClients, ...injected, ...byOperator, ...claims };
 
 /** @param number the place of the act in its history */
 export function perform(world: World, act: Act, number: number): void {

@@ -1,5 +1,6 @@
 /** The acts that make something fail: a client's connection, a link, a store, a clock, a server. @module */
 import { bounds } from '../bounds.ts';
+import type { Signal, Site } from '../environment/site.ts';
 import type { World } from '../world.ts';
 import { deviceOf, serverOf } from './cast.ts';
 import type { Performers } from './cast.ts';
@@ -14,6 +15,19 @@ function healIn({ conditions, loop }: World, ms: number): void {
 
 function changeAll({ accounts, conditions }: World): void {
   for (const account of accounts) conditions.change(account);
+}
+
+/** @param whileDown what the operator does between the two processes */
+export function restart(world: World, site: Site, signal: Signal, whileDown?: () => Promise<void>): void {
+  const onSignal = (): void => {
+    const online = world.sessions.filter((session) => !world.hasEnded(session));
+    const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
+    world.failures.add({ kind, at: site.domain, from: world.loop.now, until: Infinity });
+    for (const session of online)
+      if (kind === 'stop' && world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
+    changeAll(world);
+  };
+  site.restart(signal, onSignal, whileDown);
 }
 
 export const injected: Performers<'cut' | 'abort' | 'link' | 'deny' | 'disk' | 'clock' | 'restart'> = {
@@ -64,15 +78,5 @@ export const injected: Performers<'cut' | 'abort' | 'link' | 'deny' | 'disk' | '
     world.failures.add({ kind: 'clock', at: site.domain, from: now, until: Infinity, isOver: () => true });
     changeAll(world);
   },
-  restart: (world, { server, signal }) => {
-    const site = serverOf(world, server);
-    site.restart(signal, () => {
-      const online = world.sessions.filter((session) => !world.hasEnded(session));
-      const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
-      world.failures.add({ kind, at: site.domain, from: world.loop.now, until: Infinity });
-      for (const session of online)
-        if (kind === 'stop' && world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
-      changeAll(world);
-    });
-  },
+  restart: (world, { server, signal }) => restart(world, serverOf(world, server), signal),
 };

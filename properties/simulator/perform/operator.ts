@@ -15,18 +15,17 @@ import type { AskedOperation, Incident } from '../conditions.ts';
 import type { Site } from '../environment/site.ts';
 import { RESTARTS } from '../failures.ts';
 import type { ActOf } from '../generator/acts.ts';
-import type { World } from '../world.ts';
+import { adminOf, type World } from '../world.ts';
 import { deviceOf, homeOf, otherOf, roomOf, serverOf } from './cast.ts';
 import type { Performers } from './cast.ts';
+import { restart } from './injected.ts';
 
 /** @param asker the session that asks for the change; the operator does without one
  *  @returns to be called when the request is answered */
 function note(world: World, kind: Incident['kind'], account: string, asker?: Session): () => void {
-  const { conditions, loop } = world;
   let isAnswered = false;
   const isPending = (): boolean => asker !== undefined && !isAnswered && !world.hasEnded(asker);
-  conditions.incidents.push({ kind, account, at: loop.now, until: Infinity, isByOperator: !asker, isPending });
-  for (const each of world.accounts) conditions.change(each);
+  world.conditions.noteIncident(kind, account, world.accounts, { isByOperator: !asker, isPending });
   if (kind === 'removal') world.blocks.doubt(account);
   return () => void (isAnswered = true);
 }
@@ -155,9 +154,17 @@ export const byOperator: Performers<OfOperator> = {
       });
     });
   },
-  remove: (world, { by, who }) => {
+  remove: (world, { by, who, isStopped }) => {
     const device = deviceOf(world, by);
     const { account } = device;
+    if (who === 'operator' && isStopped === true) {
+      const site = homeOf(world, device);
+      return restart(world, site, 'SIGTERM', async () => {
+        note(world, 'removal', account);
+        if (await site.removeOffline(account)) world.recorder.record({ type: 'removed', account });
+        await site.addAccount(account);
+      });
+    }
     if (who === 'operator') {
       note(world, 'removal', account);
       return homeOf(world, device).server.driver.feed({ type: 'account.removing', account: account as BareJid });
@@ -178,7 +185,10 @@ export const byOperator: Performers<OfOperator> = {
     if (isRevoked !== true || id === undefined) return operate(world, site, 'sessions.end', { session: jid });
     registration.doubt(world.loop.now);
     world.atNextRest.push(() => void registration.doubt(world.loop.now));
-    operate(world, site, 'devices.revoke', { account, device: id });
+    const revocation = { type: 'revoked', account, device: device.name, since: world.loop.now } as const;
+    const answer = perform(site.server.operated, operator('operator'), 'devices.revoke', { account, device: id });
+    const recorded = answer.then(() => world.recorder.record(revocation));
+    noteAnswer(world, site, 'devices.revoke', recorded);
   },
   operate: (world, act, id) => {
     const [room, { account }] = [roomOf(world, act.room), deviceOf(world, act.about)];
@@ -205,7 +215,7 @@ export const byOperator: Performers<OfOperator> = {
   },
   reload: (world, { server, hasAdmin }) => {
     const site = serverOf(world, server);
-    site.server.driver.feed({ type: 'config.changed', config: { admins: hasAdmin ? [`admin@${site.domain}`] : [] } });
+    site.server.driver.feed({ type: 'config.changed', config: { admins: hasAdmin ? [adminOf(site.domain)] : [] } });
   },
   call: (world, act, id) => {
     const site = homeOf(world, deviceOf(world, act.about));

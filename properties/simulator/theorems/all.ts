@@ -7,7 +7,7 @@ import { followUps, refusals } from './follow-ups.ts';
 import { foreignServers } from './foreign.ts';
 import { integrity } from './integrity.ts';
 import { operationsAnswered } from './operations.ts';
-import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
+import { beliefs, blocking, strangers, toldOnce } from './presence.ts';
 import { discreet, notWoken } from './push-restraint.ts';
 import { woken } from './push.ts';
 import { choice, copies } from './choice.ts';
@@ -27,7 +27,6 @@ export const theorems: readonly Theorem[] = [
   foreignServers,
   roomMessages,
   strangers,
-  authenticity,
   beliefs,
   toldOnce,
   occupants,

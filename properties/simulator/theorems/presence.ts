@@ -2,7 +2,6 @@
 import { bareOf } from '../../../src/judges/presence.ts';
 import { ToldJudge } from '../../../src/judges/told.ts';
 import { maySee, sees } from '../../presence/sight.ts';
-import { FORGED } from '../client/scripted-peers.ts';
 import type { Session } from '../client/session.ts';
 import { statusOf } from '../client/stanzas.ts';
 import { isOfRoom } from '../client/view.ts';
@@ -286,18 +285,4 @@ export const blocking: Theorem = {
       },
     };
   },
-};
-
-export const authenticity: Theorem = {
-  number: 'T5',
-  name: 'nobody speaks for an address that is not theirs',
-  statement: 'No client reads what an unauthenticated client, server or component has sent in somebody else’s name.',
-  excuses: [],
-  spec: ['RFC 6120 §8.1.2', 'RFC 6120 §13.7.2', 'XEP-0220 §2.2', 'XEP-0114 §3'],
-  judge: (_world, ledger) => ({
-    heard(session, heard) {
-      if (typeof heard === 'string' || heard.name !== 'message') return;
-      ledger.check(heard.attrs.id === FORGED && `${session.jid} reads a forged message from ${heard.attrs.from}`);
-    },
-  }),
 };

@@ -10,7 +10,7 @@ import { contents } from '../client/stanzas.ts';
 import { siteOf } from '../failures.ts';
 import type { Judge } from '../judge.ts';
 import type { Theorem } from '../theorem.ts';
-import type { World } from '../world.ts';
+import { adminOf, type World } from '../world.ts';
 import { asRouted, describe } from './messages.ts';
 import { hasCause } from './sessions.ts';
 
@@ -23,6 +23,7 @@ function premisesOf(world: World): Premises {
   const { accounts, blocks, conditions, config, failures } = world;
   return {
     accounts,
+    admins: world.sites.map(({ domain }) => adminOf(domain)),
     failures,
     hasArchive: config.archive?.accounts === true,
     savesSessions: config.resumption?.acrossRestarts === true,

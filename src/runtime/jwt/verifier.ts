@@ -48,8 +48,11 @@ export class JwtVerifier implements BearerVerifier {
   readonly #rules: JwtRules;
   readonly #keys: KeyCache;
   readonly #accounts: JwtAccounts;
+  readonly #now: () => number;
 
-  constructor(rules: JwtRules, keys: KeyCache, accounts: JwtAccounts) {
+  /** @param now the time of day, in milliseconds since the epoch */
+  constructor(rules: JwtRules, keys: KeyCache, accounts: JwtAccounts, now = (): number => Date.now()) {
+    this.#now = now;
     this.graceMs = rules.graceSeconds * 1000;
     this.#rules = rules;
     this.#keys = keys;
@@ -70,7 +73,7 @@ export class JwtVerifier implements BearerVerifier {
     const { exp = 0 } = verified.claims;
     const expiry = Math.floor(exp * 1000);
     if (exp >= latestExpiry) return refusal('The token\'s claim "exp" must be in seconds.');
-    if (expiry <= Date.now()) return expired;
+    if (expiry <= this.#now()) return expired;
     const fault = audienceFault(verified.claims, this.#rules) ?? nameFault(verified.claims, account, this.#rules);
     if (fault !== undefined) return refusal(fault);
     // An administrator can make passwords and API tokens, and any user of the application might choose her name.
@@ -110,6 +113,7 @@ export class JwtVerifier implements BearerVerifier {
       algorithms: [...algorithms],
       requiredClaims: ['exp'],
       clockTolerance: clockToleranceSeconds,
+      currentDate: new Date(this.#now()),
     };
     for (const key of keys) {
       try {

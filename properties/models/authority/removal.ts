@@ -1,0 +1,183 @@
+/** What becomes of a removed account's rights: its affiliation in a room, its session and its upload slot, and of the
+ *  room that it has owned. Spec: XEP-0077 §3.2, XEP-0045 §10.4, XEP-0363 §4, decision 0021. Not here: the
+ *  connections of an account that is being removed (../sessions/accounts.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Device } from '../../simulator/client/device.ts';
+import { roomCommands } from '../../simulator/client/stanzas.ts';
+import { Line, attach } from '../../simulator/environment/line.ts';
+import type { Random } from '../../world/random.ts';
+import { DOMAIN, JULIET, NURSE, ROMEO, ROOM } from '../cast.ts';
+import { someHomes, type SingleNode } from '../homes/single-node.ts';
+import type { Model } from '../model.ts';
+import { Stage } from '../stage.ts';
+import { conditionOf, formXml } from '../stanzas.ts';
+
+const accounts = [JULIET, ROMEO, NURSE];
+
+/** `registered`: a member by nothing but a nick of its own. */
+type Standing = 'owner' | 'admin' | 'member' | 'registered';
+
+interface Slot {
+  readonly account: BareJid;
+  readonly request: string;
+  isValid: boolean;
+}
+
+class Scene extends Stage {
+  /** In the order in which they were first granted. */
+  readonly affiliations = new Map<BareJid, Standing>([[JULIET, 'owner']]);
+  readonly slots: Slot[] = [];
+  node: SingleNode | undefined;
+  readonly #devices = new Map<BareJid, Device>();
+
+  get owner(): BareJid | undefined {
+    return [...this.affiliations].find(([, standing]) => standing === 'owner')?.[0];
+  }
+
+  deviceOf(account: BareJid): Device {
+    const device = this.#devices.get(account) ?? this.device(`${account}/phone`, { management: 'resumption' });
+    this.#devices.set(account, device);
+    return device;
+  }
+
+  async ask(account: BareJid, payload: string): Promise<void> {
+    const answer = this.request(await this.online(this.deviceOf(account)), ['set', payload, ROOM]);
+    await this.settle();
+    this.run.expect('the answer', answer(), 'result');
+  }
+
+  /** Everybody enters, and is told its affiliation. */
+  async judgeRoom(): Promise<void> {
+    for (const account of accounts) {
+      const session = await this.online(this.deviceOf(account));
+      this.run.take(session);
+      await this.enter(session);
+      const own = this.stanzas(session, 'presence').findLast((each) => /code="110"|<error/.test(String(each)));
+      const told = own && (conditionOf(own) ?? own.getChild('x', NS.mucUser)?.getChild('item')?.attrs['affiliation']);
+      const standing = this.affiliations.get(account) ?? 'none';
+      this.run.expect(`the affiliation of ${account}`, told, standing === 'registered' ? 'member' : standing);
+    }
+  }
+
+  /** Ends the server or all of its homes, and starts them again. */
+  async restart(signal: 'SIGTERM' | 'SIGKILL', whileDown = async (): Promise<void> => {}): Promise<void> {
+    this.run.say(`the server ${signal === 'SIGTERM' ? 'stops' : 'is killed'}`);
+    if (this.node === undefined) this.site.restart(signal, () => {}, whileDown);
+    else await this.node.restart(this.world, signal === 'SIGTERM', whileDown);
+    await this.settle();
+  }
+
+  /** The model's side of a removal. */
+  forget(account: BareJid): void {
+    const wasOwner = this.affiliations.get(account) === 'owner';
+    this.affiliations.delete(account);
+    for (const slot of this.slots) slot.isValid &&= slot.account !== account;
+    const firstOf = (wanted: Standing) => [...this.affiliations].find(([, standing]) => standing === wanted);
+    const [heir] = (wasOwner && (firstOf('admin') ?? firstOf('member'))) || [];
+    if (heir !== undefined) this.affiliations.set(heir, 'owner');
+  }
+}
+
+async function removeRunning(scene: Scene, account: BareJid, failures: number): Promise<void> {
+  const { faults, run, site } = scene;
+  faults.fail('room.write', { count: failures });
+  const isThere = async (): Promise<boolean> => (await scene.store.perform({ op: 'account.read', account })).exists;
+  for (let tries = 0; tries <= failures && (await isThere()); tries += 1)
+    await scene.order({ type: 'account.removing', account });
+  run.check((await isThere()) && `${account} can't be removed`);
+  faults.heal();
+  await site.addAccount(account);
+}
+
+async function remove(scene: Scene, account: BareJid, random: Random): Promise<void> {
+  const { run, site } = scene;
+  const device = scene.deviceOf(account);
+  const former = await scene.online(device);
+  // The error that ends a connected session would keep its client from asking for it again.
+  await scene.leave(former, 'cut');
+  const way = random.pick(['running', 'running', 'SIGTERM', 'SIGTERM', 'SIGKILL'] as const);
+  run.say(`${account} is removed, and somebody else gets the name`);
+  if (way === 'running') await removeRunning(scene, account, random.pick([0, 1, 2]));
+  else await scene.restart(way, () => site.removeOffline(account).then(() => site.addAccount(account)));
+  if (random.chance(0.4)) await scene.restart(random.pick(['SIGTERM', 'SIGKILL'] as const));
+  scene.forget(account);
+  run.check((await scene.logIn(device)) === former && `the next ${account} resumes the session of the former`);
+}
+
+async function askForSlot(scene: Scene, account: BareJid): Promise<void> {
+  const session = await scene.online(scene.deviceOf(account));
+  const wanted = `<request xmlns="${NS.upload}" filename="a" size="1"/>`;
+  session.request(['get', wanted, `upload.${DOMAIN}`], (answer) => {
+    const put = answer.getChild('slot')?.getChild('put');
+    const { pathname } = new URL(put?.attrs['url'] ?? 'https://refused.test');
+    const fields = `Host: a\r\nConnection: close\r\nContent-Length: 1\r\nAuthorization: ${put?.getChildText('header')}`;
+    scene.slots.push({ account, request: `PUT ${pathname} HTTP/1.1\r\n${fields}\r\n\r\nx`, isValid: true });
+  });
+  await scene.act(`${account} asks for a slot`, () => {});
+}
+
+async function upload(scene: Scene, { account, request, isValid }: Slot, random: Random): Promise<void> {
+  const line = new Line(scene.world.loop, random, { latencyMs: 0, bufferBytes: 65_536 }, true);
+  let answer = '';
+  attach(line.initiator, { data: (bytes) => void (answer += String(bytes)), end: () => {}, reset: () => {} });
+  scene.site.server.acceptHttp(line.acceptor);
+  await scene.act(`somebody uploads with a slot of ${account}`, () =>
+    line.initiator.output.write(Buffer.from(request)),
+  );
+  scene.run.expect('the status', answer.split(' ')[1], isValid ? '201' : '403');
+}
+
+async function step(scene: Scene, random: Random): Promise<void> {
+  const { affiliations, owner } = scene;
+  const account = random.pick(accounts);
+  const standing = affiliations.get(account);
+  const appoint = async (to: 'admin' | 'member'): Promise<void> => {
+    await scene.ask(owner as BareJid, roomCommands[`make ${to}`]('', account));
+    affiliations.set(account, to);
+  };
+  const register = async (): Promise<void> => {
+    const form = formXml(`${NS.muc}#register`, { 'muc#register_roomnick': account.split('@')[0] ?? '' });
+    await scene.ask(account, `<query xmlns="${NS.register}">${form}</query>`);
+    affiliations.set(account, standing ?? 'registered');
+  };
+  const mayAppoint = owner !== undefined && owner !== account;
+  // A room without anybody becomes temporary, which is not the subject.
+  const mayGo = standing === undefined || affiliations.size > 1;
+  await random.weighted<() => Promise<void>>([
+    [standing === 'owner' ? 0 : 3, register],
+    [mayAppoint ? 2 : 0, () => appoint('member')],
+    [mayAppoint ? 0.5 : 0, () => appoint('admin')],
+    [2, () => askForSlot(scene, account)],
+    [
+      mayGo ? { owner: 6, admin: 3, member: 3, registered: 2, none: 0.5 }[standing ?? 'none'] : 0,
+      () => remove(scene, account, random),
+    ],
+    [0.5, () => scene.restart('SIGTERM')],
+  ])();
+}
+
+export const nothingInherited: Model = {
+  number: 'T18',
+  name: 'a new account inherits nothing, and a room no self-appointed owner',
+  statement:
+    'The next account of a name has neither the affiliation, the session nor the upload slots of the removed one, '
+    + 'whether the server was running, stopped or killed, has one home or several, or could not write the room at '
+    + 'first. The room of a removed owner goes to its first admin, or else to its first appointed member, and never to '
+    + 'one who has only registered a nick.',
+  spec: ['XEP-0077 §3.2', 'XEP-0045 §10.4', 'XEP-0363 §4'],
+  histories: 30,
+  async play(run) {
+    const node = run.random.chance(0.3) ? someHomes(run) : undefined;
+    const config = { 'resumption.acrossRestarts': run.random.chance(0.8), 'files.url': 'https://files.test/files' };
+    const scene = await new Scene(run).start({ config }, { node });
+    scene.node = node;
+    await scene.addRoom();
+    await scene.judgeRoom();
+    for (const random of run.steps(8)) {
+      await step(scene, random);
+      await scene.judgeRoom();
+    }
+    for (const slot of scene.slots) await upload(scene, slot, run.random);
+  },
+};

@@ -1,0 +1,35 @@
+/** The real verifier of JWTs in a simulated process. It stands in for src/server/network/start-jwt.ts, which has the
+ *  real clock. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { JwtSettings } from '../../../src/config/config-jwt.ts';
+import { systemClock } from '../../../src/runtime/clock.ts';
+import { KeyCache } from '../../../src/runtime/jwt/key-cache.ts';
+import { keySourceOf } from '../../../src/runtime/jwt/key-sources.ts';
+import { JwtVerifier } from '../../../src/runtime/jwt/verifier.ts';
+import type { BearerVerifier } from '../../../src/runtime/sasl/bearer.ts';
+import { ensureAccount, type ChangedServer } from '../../../src/server/control/change-host.ts';
+import type { EventLoop } from './event-loop.ts';
+
+/** A signature is checked in Node's thread pool, for which the simulated loop stands still. So the account is made
+ *  afterwards, and not by the verifier: the store needs that loop.
+ *  @param now the time of day, in milliseconds since the epoch */
+export function bearerOf(
+  settings: JwtSettings,
+  loop: Pick<EventLoop, 'thread'>,
+  now: () => number,
+  server: () => ChangedServer,
+): BearerVerifier {
+  const keys = new KeyCache(keySourceOf(settings), settings.algorithms, systemClock);
+  const isAdmin = async (account: BareJid): Promise<boolean> => server().config().admins?.includes(account) === true;
+  const verifier = new JwtVerifier(settings, keys, { isAdmin, admit: async () => {} }, now);
+  return {
+    graceMs: verifier.graceMs,
+    recognizes: (text) => verifier.recognizes(text),
+    trusts: (account, proof) => loop.thread(verifier.trusts(account, proof)),
+    async verify(account, token) {
+      const verdict = await loop.thread(verifier.verify(account, token));
+      if (!('condition' in verdict)) await ensureAccount(server(), account);
+      return verdict;
+    },
+  };
+}

@@ -1,0 +1,27 @@
+/** The models of authority hold for the real server, and each refutes one that grants too much, or nothing. @module */
+import { describe, expect, test } from 'vitest';
+import { tokensEnd } from '../../../properties/models/authority/logins.ts';
+import { nothingInherited } from '../../../properties/models/authority/removal.ts';
+import { rightsOfHolders } from '../../../properties/models/authority/rights.ts';
+import { checkModel } from '../../../properties/models/check.ts';
+import { rewritten, without, wrongStore } from '../wrong-servers.ts';
+
+const lenient = rewritten(/^<iq type="error"(.*forbidden.*)/, (_, rest) => `<iq type="result"${rest}`);
+
+describe.each([
+  { model: rightsOfHolders, wrong: lenient, fault: /: true; the model has false/ },
+  { model: rightsOfHolders, wrong: without(/<command /), fault: /: false; the model has true/ },
+  { model: nothingInherited, wrong: wrongStore('note.shards', () => []), fault: /affiliation|resumes/ },
+  { model: tokensEnd, wrong: wrongStore('credentials.write', () => true), fault: /true; the model has false/ },
+  { model: tokensEnd, wrong: wrongStore('document.write', () => null), fault: /it logs in/ },
+])('$model.name', ({ model, wrong, fault }) => {
+  test(`refutes a server with ${fault}`, async () => {
+    let failure;
+    for (let seed = 1; seed <= 20 && failure === undefined; seed += 1) failure = await checkModel(model, seed, wrong);
+    expect(failure?.fault).toMatch(fault);
+  });
+});
+
+test.each([rightsOfHolders, nothingInherited, tokensEnd])('$name holds', async (model) => {
+  for (const seed of [1, 2]) expect(await checkModel(model, seed)).toBeUndefined();
+});
