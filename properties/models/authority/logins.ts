@@ -1,5 +1,5 @@
 /** Which JWTs and login tokens open an account, as time passes and the operator changes the account or the keys. Spec:
- *  XEP-0484 §3.6, RFC 7519 §4.1, decision 0048. Not here: what ends with a login that has expired
+ *  XEP-0484 §3.6, decision 0048. Not here: what ends with a login that has expired
  *  (../../specification/authority.ts). @module */
 import { devicesOf } from '../../../src/runtime/sasl/tokens.ts';
 import { operator } from '../../../src/server/operations/operation.ts';
@@ -145,7 +145,7 @@ export const tokensEnd: Model = {
     'A JWT logs in if it is unexpired, signed by the present key, and names an enabled account that is no '
     + 'administrator’s. A login token does until it expires or is revoked, or its account gets a new password, is '
     + 'disabled or is removed. One that stands for a JWT also ends with that JWT and with its key.',
-  spec: ['XEP-0484 §3.6', 'RFC 7519 §4.1'],
+  spec: ['XEP-0484 §3.6'],
   histories: 30,
   async play(run) {
     // Many logins fail, and the delay for too many failures is not the subject.

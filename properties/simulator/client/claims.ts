@@ -28,7 +28,7 @@ async function showCertificate(stream: ClientStream, target: Target, domain: str
   await opened(stream, as);
 }
 
-/** A key needs no dialback connection where the certificate names its domain (XEP-0344). */
+/** A key needs no dialback connection where the certificate names its domain. */
 async function sendKey(stream: ClientStream, target: Target, domain: string): Promise<void> {
   const { attrs } = await ask(stream, `<db:result from="${domain}" to="${target.domain}">key</db:result>`);
   if (attrs.type === 'valid' && isServed(target, domain))
