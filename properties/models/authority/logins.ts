@@ -92,12 +92,13 @@ class Scene extends Stage {
 }
 
 async function showJwt(scene: Scene, device: number, random: Random): Promise<void> {
-  const fault = random.pick(['', '', '', 'that has expired', 'of Romeo’s', 'with another key']);
-  const expiry = Math.floor(scene.now / 1_000) * 1_000 + (fault === 'that has expired' ? -10_000 : HOUR_MS);
-  const key = fault === 'with another key' ? `${scene.key}?` : scene.key;
-  const jwts = [jwtFor(fault === 'of Romeo’s' ? ROMEO : JULIET, expiry, key)];
-  const outcome = await scene.try(`a JWT ${fault}`, device, { token: undefined, jwts }, !fault && !scene.isAdmin);
-  scene.keep(device, outcome, { expiry, key });
+  const fault = random.chance(0.5) ? undefined : random.pick(['expiry', 'name', 'secret', 'issuer', 'audience']);
+  const expiry = Math.floor(scene.now / 1_000) * 1_000 + (fault === 'expiry' ? -10_000 : HOUR_MS);
+  const { key } = scene;
+  const signer = { ...application, secret: key, ...(fault && { [fault]: `another ${key}` }) };
+  const secrets = { token: undefined, jwts: [jwtFor(fault === 'name' ? ROMEO : JULIET, expiry, signer)] };
+  const words = fault === undefined ? 'a JWT' : `a JWT with a wrong ${fault}`;
+  scene.keep(device, await scene.try(words, device, secrets, !fault && !scene.isAdmin), { expiry, key });
 }
 
 async function showToken(scene: Scene, device: number, token: Token): Promise<void> {
@@ -142,9 +143,9 @@ export const tokensEnd: Model = {
   number: 'T18',
   name: 'a token opens its account while its right lasts, and no longer',
   statement:
-    'A JWT logs in if it is unexpired, signed by the present key, and names an enabled account that is no '
-    + 'administrator’s. A login token does until it expires or is revoked, or its account gets a new password, is '
-    + 'disabled or is removed. One that stands for a JWT also ends with that JWT and with its key.',
+    'A JWT logs in if it is unexpired, signed by the present key for this issuer and audience, and names an enabled '
+    + 'account that is no administrator’s. A login token does until it expires or is revoked, or its account gets a '
+    + 'new password, is disabled or is removed. One that stands for a JWT also ends with that JWT and with its key.',
   spec: ['XEP-0484 §3.6'],
   histories: 30,
   async play(run) {
