@@ -19,6 +19,8 @@ export const theoremNames = {
   T14: 'Nobody waits for a flood',
   T15: 'An acknowledged message survives a restart',
   T16: 'Push wakes absent devices',
+  T17: 'Nobody is left believing',
+  T18: 'Nobody acts in another’s name',
 };
 
 /** Those of docs/explanation/design.md. @type {Readonly<Record<string, string>>} */
