@@ -116,7 +116,8 @@ describe.each([
   });
 
   const closing = configure.replace('</x>', `${field('membersonly', '1')}${field('allowinvites', '1')}</x>`);
-  const invitation = `<message to="${room}"><x xmlns="http://jabber.org/protocol/muc#user"><invite to="${jid('nurse')}"/></x></message>`;
+  const invite = `<invite to="${jid('nurse')}"/>`;
+  const invitation = `<message to="${room}"><x xmlns="http://jabber.org/protocol/muc#user">${invite}</x></message>`;
   const [registers, enters] = [
     ['romeo', registration('R')],
     ['romeo', `<presence to="${room}/R">${muc}</presence>`],

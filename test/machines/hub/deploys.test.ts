@@ -99,7 +99,7 @@ test('a snapshot that a later hub has gone on from brings nobody back', async ()
   expect((await launch({ restore })).hub.membersOf('staff')).toEqual(['juliet']);
 });
 
-test("a store that is given to a second hub stays the first one's too, and a stop at once finishes what was asked", async () => {
+test("the first hub keeps a store that a second is given, and a stop at once finishes its requests", async () => {
   const { net, old } = await fleet();
   const hub = createHub({ store: old.store, clock: net.clock });
   const sent = codeOf(hub.send({ user: 'nurse' }, 'kept'));

@@ -45,7 +45,8 @@ withPostgres('postgres, behind a pooler', (cluster, open) => {
       // The pooler itself leaves the name of a client's login on its sessions; that is not one by which they are ended.
       const changed = `
         SELECT name, setting FROM pg_settings WHERE source = 'session' AND setting <> reset_val
-          AND setting NOT IN ('waystate size', 'waystate snapshot') AND (name, setting) <> ('application_name', 'waystate')`;
+          AND setting NOT IN ('waystate size', 'waystate snapshot')
+          AND (name, setting) <> ('application_name', 'waystate')`;
       for (let turn = 0; turn < 6; turn++) expect((await neighbour.query(changed)).rows).toEqual([]);
       await neighbour.end();
       await store.close();
