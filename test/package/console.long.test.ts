@@ -186,7 +186,7 @@ describe.runIf(isInstalled)('the console in Chromium', () => {
     await follow(page, 'Rooms');
     await button(page, 'Create a room').click();
     const form = page.getByRole('dialog');
-    const [membersOnly, whois] = [form.getByLabel('Members only'), form.getByLabel('Addresses are shown to')];
+    const [membersOnly, whois] = [form.getByLabel('Members only'), form.getByLabel('Show addresses to')];
     expect(await whois.inputValue()).toBe('moderators');
     await membersOnly.check();
     expect(await whois.inputValue()).toBe('anyone');

@@ -81,7 +81,7 @@ const configureButton = (current) =>
       submit: 'Save',
       current,
       fields: {
-        whois: { label: 'Addresses are shown to' },
+        whois: { label: 'Show addresses to' },
         maxUsers: { label: 'Occupant limit' },
         password: { label: 'New password', hint: 'The password for joining. Leave it empty to change nothing.' },
       },

@@ -40,7 +40,7 @@ const createButton = () =>
         room: { label: 'Address' },
         public: { value: true },
         whois: {
-          label: 'Addresses are shown to',
+          label: 'Show addresses to',
           value: 'moderators',
           // Clients encrypt only where members see each other's addresses (XEP-0384).
           propose: ({ membersOnly }) => (membersOnly ? 'anyone' : 'moderators'),
