@@ -7,7 +7,10 @@ import { parse } from 'jsonc-parser';
 import { describe, expect, test } from 'vitest';
 import { parseConfig } from '../../src/config/config.ts';
 import today from '../../src/config/config.schema.json' with { type: 'json' };
+import { faultsOf } from '../../src/config/schema-check.ts';
+import latest from './configuration/config.schema-b6b4fd04.json' with { type: 'json' };
 import released from './configuration/config.schema.json' with { type: 'json' };
+import ofManual from './configuration/manual-b6b4fd04.json' with { type: 'json' };
 
 interface Node {
   readonly $ref?: string;
@@ -115,5 +118,25 @@ describe('configuration of the release', () => {
         .filter(([key, node]) => JSON.stringify(node.default) !== JSON.stringify(now.get(key)?.default))
         .map(([key]) => key),
     ).toEqual([]);
+  });
+});
+
+describe('configuration of 0.4.0', () => {
+  const [keys, now] = [keysOf(latest as Node), keysOf(today as Node)];
+
+  test.each(Object.entries(ofManual))('the example in %s is taken', (_place, example) => {
+    expect(parseConfig(JSON.stringify(example), 'config.json').domain).not.toBe('');
+  });
+
+  test('every key takes the values that it took, and has the default that it had', () => {
+    const isTaken = (schema: object, key: string, value: unknown): boolean =>
+      faultsOf(nested(key.split('.'), value), schema).length === 0;
+    const cases = [...keys].flatMap(([key, node]) => valuesOf(node).map((value) => [key, value] as const));
+    const taken = cases.filter(([key, value]) => isTaken(latest, key, value));
+    expect(taken.length).toBeGreaterThan(keys.size);
+    expect(taken.filter(([key, value]) => !isTaken(today, key, value))).toEqual([]);
+    const defaultsIn = (schema: typeof keys) =>
+      [...keys.keys()].map((key) => [key, schema.has(key), schema.get(key)?.default]);
+    expect(defaultsIn(now)).toEqual(defaultsIn(keys));
   });
 });

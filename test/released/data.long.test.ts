@@ -1,4 +1,4 @@
-/** What 0.2.0, 0.3.0 and 741f7705 have stored, in SQLite, in PostgreSQL and in a backup, opens whole: today's server
+/** What each release from 0.2.0 on has stored, in SQLite, in PostgreSQL and in a backup, opens whole: today's server
  *  gives through the protocol what that release gave. How it was made: fill.ts in the folder of each. @module */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,6 +10,8 @@ import { createServer } from '../../src/server.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
 import { contactsOfStaff } from './data-741f7705/directory.ts';
 import { inventory as inventoryOf741f7705 } from './data-741f7705/inventory.ts';
+import { inventory as inventoryOfB6b4fd04 } from './data-b6b4fd04/inventory.ts';
+import { backlogOf } from './data-b6b4fd04/webhooks.ts';
 import { inventory as inventoryOfSchema6, serveStored } from './data-schema-6/inventory.ts';
 import type { Server } from './data-schema-6/inventory.ts';
 import { inventory as inventoryOfSchema9, sessionsIn } from './data-schema-9/inventory.ts';
@@ -55,7 +57,15 @@ const third: Release = {
   startsAt: (folder) => sessionsIn(folder).stoppedAt + 1_000,
 };
 const fourth: Release = { ...third, version: '741f7705', folder: 'data-741f7705', inventory: inventoryOf741f7705 };
-const releases = [second, third, fourth];
+const fifth: Release = {
+  ...third,
+  version: '0.4.0',
+  folder: 'data-b6b4fd04',
+  schema: 12,
+  tables: [...third.tables, 'event', 'event_batch', 'idempotency'],
+  inventory: inventoryOfB6b4fd04,
+};
+const releases = [second, third, fourth, fifth];
 
 const pathOf = ({ folder }: Release, ...names: readonly string[]): string =>
   join(import.meta.dirname, folder, ...names);
@@ -97,6 +107,15 @@ async function expectSnapshot(kind: Kind, store?: string): Promise<void> {
   expect(await contactsOfStaff(createServer, copyOf(fourth, kind), store)).toMatchObject(expected);
 }
 
+async function expectBacklog(kind: Kind, store?: string): Promise<void> {
+  const folder = pathOf(fifth, kind);
+  setClockOfChildren(sessionsIn(folder).stoppedAt + 1_000);
+  const unanswered = JSON.parse(readFileSync(join(folder, 'unanswered.json'), 'utf8')) as readonly object[];
+  const events = await backlogOf(copyOf(fifth, kind), store);
+  expect(events.map(({ data }) => data.body).sort()).toEqual(['in a batch', 'not yet in a batch']);
+  expect(events).toEqual(expect.arrayContaining([...unanswered]));
+}
+
 test.each(releases)('data: the directory of $version has something in every table', (release) => {
   using database = new DatabaseSync(join(copyOf(release, 'sqlite'), 'waystate.db'));
   expect(database.prepare('PRAGMA user_version').get()?.['user_version']).toBe(release.schema);
@@ -110,12 +129,17 @@ test.each(releases)('data: all that is in the directory of $version is there', (
 
 test('data: the LDAP snapshot of 741f7705 gives its names and groups', () => expectSnapshot('sqlite'));
 
-test.each([third, fourth])('data: the backup of $version is restored, and all of it is there', async (release) => {
-  const [main, data] = [join(import.meta.dirname, '../../src/cli/main.ts'), emptyFolder()];
-  const backup = copyOf(release, 'sqlite', 'backup');
-  execFileSync(process.execPath, [main, 'store', 'restore', backup, '--data', data, '--quiet']);
-  await expectWhole(release, 'sqlite', data);
-});
+test('data: the events that wait in 0.4.0 reach the webhook', () => expectBacklog('sqlite'));
+
+test.each([third, fourth, fifth])(
+  'data: the backup of $version is restored, and all of it is there',
+  async (release) => {
+    const [main, data] = [join(import.meta.dirname, '../../src/cli/main.ts'), emptyFolder()];
+    const backup = copyOf(release, 'sqlite', 'backup');
+    execFileSync(process.execPath, [main, 'store', 'restore', backup, '--data', data, '--quiet']);
+    await expectWhole(release, 'sqlite', data);
+  },
+);
 
 withPostgres('data: the PostgreSQL dump', (cluster) => {
   async function restored(release: Release, name: string): Promise<string> {
@@ -125,6 +149,8 @@ withPostgres('data: the PostgreSQL dump', (cluster) => {
   }
 
   test('of 741f7705 has the LDAP snapshot', async () => expectSnapshot('postgres', await restored(fourth, 'ldap')));
+
+  test('of 0.4.0 has the events that wait', async () => expectBacklog('postgres', await restored(fifth, 'events')));
 
   test.each(releases)('of $version has something in every table, and all of it is there', async (release) => {
     const name = release.folder.replaceAll('-', '_');
