@@ -181,7 +181,7 @@ describe('the HTTP server of a program', () => {
   test('a second server gets the new clients, with a warning, until it stops', async () => {
     const http = createHttpServer((_request, response) => response.writeHead(404).end());
     const first = await embedded({ http });
-    const second = await embedded({ http, domain: 'second.localhost' });
+    const second = await embedded({ http, domain: 'second.localhost', s2s: { enabled: false } });
     const warning = expect.stringContaining('serves another XMPP server');
     expect(first.logged('warn')).not.toContainEqual(warning);
     expect(second.logged('warn')).toContainEqual(warning);
@@ -197,7 +197,7 @@ describe('the HTTP server of a program', () => {
     const http = createHttpServer();
     const { server, online } = await embedded({ http, limits: { closeTimeoutMs: 100, lingerMs: 1_000 } });
     await online('juliet');
-    await Promise.all([server.stop(), embedded({ http, domain: 'second.localhost' })]);
+    await Promise.all([server.stop(), embedded({ http, domain: 'second.localhost', s2s: { enabled: false } })]);
     const hostMeta = await fetch(`http://${await listen(http)}/.well-known/host-meta`);
     expect(await hostMeta.text()).toContain('ws://second.localhost');
   });

@@ -4,12 +4,11 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Project } from '../package/installed.ts';
-import { editions } from '../released/editions.ts';
 
 let project: Project;
 beforeAll(() => {
   project = new Project(['express', 'fastify']);
-  for (const { name, folder } of editions) cpSync(folder, join(project.folder, name), { recursive: true });
+  cpSync(join(import.meta.dirname, '../../docs/examples'), join(project.folder, 'examples'), { recursive: true });
 });
 afterAll(() => project.remove());
 
@@ -74,9 +73,9 @@ facts.left = held(process.getActiveResourcesInfo()).filter((name) => !before.inc
 console.log(JSON.stringify(facts));
 `;
 
-describe.each(editions)('examples of $name: two servers in one program', ({ name }) => {
+describe('examples: two servers in one program', () => {
   test.each(['inside.js', 'inside-express.js', 'inside-fastify.js'])('%s: share its HTTP server, ask it who may log in and who may look, speak with each other, and leave nothing behind', async (program) => {
-    const file = project.write(`${name}/visit-${program}`, visit(program));
+    const file = project.write(`examples/visit-${program}`, visit(program));
     const { code, stdout, stderr } = await project.run(process.execPath, file);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     const { metrics, where, ...facts } = JSON.parse(stdout) as Readonly<Record<string, string>>;

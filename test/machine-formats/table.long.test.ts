@@ -12,7 +12,6 @@ import { goldenOf, goldenText } from '../../src/machine-formats/golden.ts';
 import { pathOf } from '../../src/machine-formats/plain.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
 import type { Branch, Table } from '../../src/machine-formats/table.ts';
-import { editions } from '../released/editions.ts';
 import { eventsOf, reachedBy } from './reached.ts';
 
 /** The first branch whose guard holds. */
@@ -109,8 +108,11 @@ describe.skipIf(!hasPython)(`export: an interpreter in Python${hasPython ? '' : 
     expect([...text.matchAll(/^(?:import|from) (\w+)/gm)].map(([, name]) => name)).toEqual(['json', 'sys', 'pathlib']);
   });
 
-  test.each(editions)('it takes every golden trace of every machine as XState does: that of $name', ({ folder }) => {
-    const { stdout, stderr, status } = run(join(folder, 'table.py'));
+  test.each([
+    ['today', program],
+    ['the releases', join(import.meta.dirname, '../released/programs/examples/table.py')],
+  ])('it takes every golden trace of every machine as XState does: that of %s', (_edition, file) => {
+    const { stdout, stderr, status } = run(file);
     expect([stderr, status]).toEqual(['', 0]);
     expect(stdout.match(/^pass /gm)).toHaveLength(catalogue.length);
   });

@@ -9,7 +9,6 @@ import { createInterface } from 'node:readline';
 import { client, xml } from '@xmpp/client';
 import type { Element } from 'ltx';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { editions } from '../released/editions.ts';
 import { serve } from '../released/serving.ts';
 import { Visitor } from '../released/visitor.ts';
 import { Project } from './installed.ts';
@@ -18,7 +17,7 @@ let project: Project;
 const children: ChildProcess[] = [];
 beforeAll(() => {
   project = new Project(['@xmpp/component']);
-  for (const { name, folder } of editions) cpSync(folder, join(project.folder, name), { recursive: true });
+  cpSync(join(import.meta.dirname, '../../docs/examples'), join(project.folder, 'examples'), { recursive: true });
 });
 afterEach(() => children.splice(0).forEach((child) => child.kill()));
 afterAll(() => project.remove());
@@ -65,12 +64,12 @@ async function ask(port: string, agent: string): Promise<readonly string[]> {
   return heard;
 }
 
-test.each(editions)('$name: an agent as an extension is online, and answers', async ({ name }) => {
-  const [, port = ''] = /port (\d+)/.exec(await run(`${name}/agent-extension.ts`, ['0'])) ?? [];
+test('an agent as an extension is online, and answers', async () => {
+  const [, port = ''] = /port (\d+)/.exec(await run('examples/agent-extension.ts', ['0'])) ?? [];
   expect(await ask(port, 'agent.localhost')).toEqual(['presence ', 'message chat: 3 words, as far as I can see.']);
 });
 
-test.each(editions)('$name: an agent as a component is online, and answers (XEP-0114)', async ({ name }) => {
+test('an agent as a component is online, and answers (XEP-0114)', async () => {
   project.write(
     'waystate.json',
     JSON.stringify({
@@ -85,7 +84,7 @@ test.each(editions)('$name: an agent as a component is online, and answers (XEP-
   const server = await serve(['--config', 'waystate.json'], { cwd: project.folder });
   try {
     const { component = '', c2sTls = '' } = server.addresses;
-    await run(`${name}/agent-component.ts`, ['agent.localhost', component], { SECRET: 'of the agent' });
+    await run('examples/agent-component.ts', ['agent.localhost', component], { SECRET: 'of the agent' });
     await Visitor.register(c2sTls, 'juliet', 'secret');
     const juliet = await Visitor.logIn(c2sTls, 'juliet', 'secret');
     juliet.send('<presence/><presence to="agent.localhost" type="subscribe"/>');

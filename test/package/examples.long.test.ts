@@ -1,5 +1,5 @@
-/** The examples of the guides run as a stranger would run them: in a project of their own that has the package installed; those of the release, too,
- *  where they are others. @module */
+/** The examples of the guides run as a stranger would run them: in a project of their own that has the package installed.
+ *  Those of the releases: test/released/suites.long.test.ts. @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync } from 'node:fs';
@@ -7,18 +7,17 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { editions } from '../released/editions.ts';
 import { Project } from './installed.ts';
 
 let project: Project;
 beforeAll(() => {
   project = new Project(['@xmpp/client']);
-  for (const { name, folder } of editions) cpSync(folder, join(project.folder, name), { recursive: true });
+  cpSync(join(import.meta.dirname, '../../docs/examples'), join(project.folder, 'examples'), { recursive: true });
 });
 afterAll(() => project.remove());
 
-describe.each(editions)('examples of $name', ({ name: edition }) => {
-  const example = (name: string): string => join(edition, name);
+describe('examples', () => {
+  const example = (name: string): string => join('examples', name);
 
   test('one machine: a connection drains, and is closed when nobody answers (DESIGN D5)', async () => {
     const { stdout, stderr, code } = await project.run(process.execPath, example('one-machine.ts'));

@@ -6,15 +6,16 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
 import type { Project } from '../package/installed.ts';
-import { fourthRelease, released, releasedModule, secondRelease, thirdRelease } from './declarations.ts';
+import { fifthRelease, fourthRelease, released, releasedModule, secondRelease, thirdRelease } from './declarations.ts';
 import { judge } from './judge.ts';
-import { projectOfThen } from './project.ts';
+import { addExamples, projectOfThen } from './project.ts';
+import { commits, hasHistory, historyNote } from './suites/commits.ts';
 
 /** What the release had wrong and is right today: the fault as it is found, and a reason. */
 const corrected: Readonly<Record<string, string>> = {};
 
-/** Where today's package breaks the promise to programs of 0.3.0. `checkChat` has four more theorems, so a `switch` or
- *  a `Record` over all of their names no longer compiles. */
+/** Where two releases contradict each other: a `Record` over the names of theorems has eight keys with 0.3.0, and
+ *  twelve with 741f7705. No type fits both, and eight names would hide failures (docs/reference/compatibility.md). */
 const brokenSinceThird =
   'properties/ChatFailure, properties/ChatTheoremName, properties/ChatVerdict, properties/checkChat: '
   + "Type 'ChatTheoremName' is not assignable to type 'ChatTheoremName'. "
@@ -99,6 +100,7 @@ let programs: readonly string[];
 let faults: ReadonlyMap<string, readonly string[]>;
 beforeAll(() => {
   project = projectOfThen();
+  if (hasHistory) addExamples(project);
   programs = readdirSync(join(project.folder, 'programs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => join(project.folder, 'programs', name));
@@ -109,6 +111,7 @@ beforeAll(() => {
       { name: 'second', exports: secondRelease.exports, against: secondRelease.module },
       { name: 'third', exports: thirdRelease.exports, against: thirdRelease.module },
       { name: 'fourth', exports: fourthRelease.exports, against: fourthRelease.module },
+      { name: 'fifth', exports: fifthRelease.exports, against: fifthRelease.module },
       { name: 'broken', exports: released, module: changed(breaks.map(([, before, after]) => [before, after])) },
       { name: 'grown', exports: released, module: changed(growth) },
     ],
@@ -155,6 +158,15 @@ describe('api', () => {
   test('every export of 741f7705 is there, and can stand where it stood', () => {
     expect(fourthRelease.exports.length).toBeGreaterThan(thirdRelease.exports.length);
     expect(faults.get('fourth')).toEqual([]);
+  });
+
+  test('every export of 0.4.0 is there, and can stand where it stood', () => {
+    expect(fifthRelease.exports.length).toBeGreaterThan(fourthRelease.exports.length);
+    expect(faults.get('fifth')).toEqual([]);
+  });
+
+  test.skipIf(!hasHistory)(`the examples of the releases are among the programs${historyNote}`, () => {
+    expect(programs.filter((file) => file.endsWith('/in-process.ts'))).toHaveLength(commits.length);
   });
 
   test('every program of then compiles under strict options', () => {

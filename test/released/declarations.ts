@@ -63,6 +63,7 @@ const laterReleaseOf = (file: string): Release =>
     file,
     `import type { Server } from 'node:http';
 import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef, EventObject } from 'xstate';
+import type { ActorLogic, ActorRef, ContextFrom, Snapshot, StateValueFrom } from 'xstate';
 interface SentByServer extends Omit<Fate, 'fate' | 'id'> {
   readonly id: string;
   readonly fate: Fate['fate'] | 'pending';
@@ -75,7 +76,7 @@ type LinkCauseCode =
   | 'stopping';`,
     (report) =>
       report
-        .replace('Observer<InspectionEvent>', "import('xstate').$&")
+        .replaceAll('Observer<InspectionEvent>', "import('xstate').$&")
         // Two entry points export a `SentMessage`, and the report has only that of `waystate/properties`.
         .replace('Promise<SentMessage>', 'Promise<SentByServer>')
         // The same goes for `HistoryOptions`.
@@ -83,6 +84,11 @@ type LinkCauseCode =
         .replace('keyof typeof sentences', 'LinkCauseCode')
         // A property has no overloads (`comparable`), so only the general one is compared.
         .replace(/^ {4}send\(to: 'server',.*\n/m, '')
+        // Both overloads of `on` are compared, as one type.
+        .replace(
+          /^ {4}on(<T .*\)): \(\) => void;\n {4}on(<E .*\)): \(\) => void;/m,
+          '    on: ($1 => () => void) & ($2 => () => void);',
+        )
         // A view holds snapshots of today's machines, which may have learnt events (`statementsOfMachine`).
         .replaceAll(/typeof (step\w+\.initial)/g, "typeof import('waystate/machines').$1"),
   );
@@ -92,6 +98,9 @@ export const thirdRelease = laterReleaseOf('api-report-0.3.0.md');
 
 /** Commit 741f7705. */
 export const fourthRelease = laterReleaseOf('api-report-741f7705.md');
+
+/** Release 0.4.0. */
+export const fifthRelease = laterReleaseOf('api-report-b6b4fd04.md');
 
 /** Declarations without what makes two of one class, or of one brand, differ. */
 export function withoutIdentity(text: string): string {
@@ -207,6 +216,7 @@ const given: readonly string[] = [
   'TestServer',
   'TestStore',
 ];
+const calls = '<{ count(text: string): number; now(): Date }>';
 /** What generic types are looked at with. */
 const instances: Readonly<Record<string, string>> = {
   Awaitable: '<string>',
@@ -220,6 +230,12 @@ const instances: Readonly<Record<string, string>> = {
   Connection: '<string, string>',
   ConnectionCalls: '<string, string>',
   Hub: '<string, string>',
+  HubCaller: calls,
+  HubHandlers: calls,
+  HubInput: '<(text: string) => number>',
+  HubJson: '<{ at: Date; texts: string[] }>',
+  HubReply: '<(text: string) => Promise<number>>',
+  PlainState: '<typeof machines.routeMachine>',
   HubChange: '<string>',
   HubClient: '<string, string>',
   HubClientOptions: '<string, string>',
@@ -241,7 +257,7 @@ type Parts<M> = M extends StateMachine<
 /** Expressions that compile when a program that has used the export can go on using it.
  *  @param now the module that has it today */
 export function statementsOf({ name, kind }: Released, now: string): readonly string[] {
-  const machine = /^step(?!Of$)(\w)(\w+)$/.exec(name);
+  const machine = /^step(?!Of$|Resource$)(\w)(\w+)$/.exec(name);
   if (machine !== null)
     return [`(): machines.Stepper<typeof ${now}.${machine[1]?.toLowerCase()}${machine[2]}Machine> => ${now}.${name}`];
   const watched = theorems[name]?.map((each) => `readonly ${each}: ActorRefFrom<typeof ${now}.${each}Machine>`);
@@ -249,6 +265,11 @@ export function statementsOf({ name, kind }: Released, now: string): readonly st
   if (name.endsWith('Machine')) return statementsOfMachine(`Parts<typeof was.${name}>`, `Parts<typeof ${now}.${name}>`);
   const instance = instances[name] ?? '';
   const [before, after] = [`was.${name}${instance}`, `${now}.${name}${instance}`];
+  // The compiler can't compare the conditional types of two generic functions, so a caller is used.
+  if (name === 'HubCaller')
+    return [`(x: ${after}): [Promise<number>, Promise<string>] => [x('count', 'a', { timeout: 1 }), x('now')]`];
+  if (name === 'createHubCaller')
+    return [`(...x: Parameters<typeof was.${name}>): ${now}.HubCaller${calls} => ${now}.${name}${calls}(...x)`];
   if (kind === 'value') return [`(): typeof was.${name} => ${now}.${name}`];
   if (kind === 'class')
     return [

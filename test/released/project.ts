@@ -2,6 +2,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { Project } from '../package/installed.ts';
+import { commits, extract } from './suites/commits.ts';
 
 /** Makes it. The programs are in its folder `programs`. */
 export function projectOfThen(): Project {
@@ -19,4 +20,10 @@ export function projectOfThen(): Project {
   project.write('src/inspector/index.ts', "export * from 'waystate/inspector';\n");
   project.write('machines/index.ts', "export * from 'waystate/machines';\n");
   return project;
+}
+
+/** Adds the examples of each released commit, which needs the history. Their declarations of other packages are among
+ *  the programs already. */
+export function addExamples({ folder }: Project): void {
+  for (const commit of commits) extract(commit, ['docs/examples', ':!*.d.ts'], join(folder, 'programs', commit));
 }

@@ -1,0 +1,53 @@
+/** Runs test files of a released tree in a vitest of their own. @module */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { text } from 'node:stream/consumers';
+import type { JsonTestResults } from 'vitest/reporters';
+import { root } from './commits.ts';
+
+export interface Outcome {
+  readonly file: string;
+  /** With the titles of its groups. Empty for a file that fails as a whole. */
+  readonly title: string;
+  readonly status: string;
+  readonly message: string;
+}
+
+/** @throws (rejects) if vitest breaks off, or if it fails and no test does, as after an unhandled error */
+export async function runTests(folder: string, files: readonly string[]): Promise<readonly Outcome[]> {
+  const report = join(folder, 'report.json');
+  const test = {
+    include: files,
+    // One worker loads the package once.
+    isolate: false,
+    maxWorkers: 1,
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    execArgv: process.execArgv.filter((flag) => flag.startsWith('--invocation-count')),
+    testTimeout: 120_000,
+    hookTimeout: 180_000,
+    expect: { poll: { timeout: 25_000 } },
+    env: { WAYSTATE_TESTS: 'short', WAYSTATE_MODE: 'test' },
+    reporters: ['minimal', ['json', { outputFile: report }]],
+  };
+  writeFileSync(join(folder, 'vitest.config.js'), `export default ${JSON.stringify({ cacheDir: 'cache', test })};`);
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('VITEST')));
+  const command = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--configLoader=native'];
+  const child = spawn(process.execPath, command, { cwd: folder, env, stdio: ['ignore', 'ignore', 'pipe'] });
+  const [errors] = await Promise.all([text(child.stderr), once(child, 'exit')]);
+  if (!existsSync(report) || /Unhandled Errors?/.test(errors)) throw new Error(errors);
+
+  const { testResults } = JSON.parse(readFileSync(report, 'utf8')) as JsonTestResults;
+  return testResults.flatMap(({ name, status, message, assertionResults }) => {
+    const file = relative(folder, name);
+    const outcomes = assertionResults.map(({ ancestorTitles, title, status, failureMessages }) => ({
+      file,
+      title: [...ancestorTitles, title].join(' > '),
+      status,
+      message: failureMessages?.join('\n') ?? '',
+    }));
+    const isBroken = status === 'failed' && (message !== '' || outcomes.every((each) => each.status !== 'failed'));
+    return isBroken ? [...outcomes, { file, title: '', status, message }] : outcomes;
+  });
+}
