@@ -56,14 +56,8 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
   },
   {
     kind: 'elsewhere',
-    reason: 'needs another server than Waystate: one that proves more domains later',
-    names: [
-      'peer: negotiating.offered / key.rejected → closing',
-      'peer: established / key.rejected',
-      'peer: established / key.rejected → closing',
-      'peer: established / key.accepted',
-      'peer: established / key.received',
-    ],
+    reason: 'needs a peer that sends one false dialback key after another',
+    names: ['peer: negotiating.offered / key.rejected → closing', 'peer: established / key.rejected → closing'],
   },
   { kind: 'unreached', reason: 'the machine’s golden table and mutants cover it', names: recorded.unreached },
   { kind: 'rare', reason: 'in under 1 % of histories', names: recorded.rare },
