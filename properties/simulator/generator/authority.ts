@@ -78,7 +78,9 @@ export function withSuccessor({ settings, acts }: Draft): Draft {
     login: 'token',
     management: 'resumption',
   });
-  const config = { ...settings.config, ...(random.chance(0.7) && { 'resumption.acrossRestarts': true }) };
+  // Only a stop saves sessions, so the other histories keep their configuration, which is mostly the default.
+  const savesSessions = random.chance(0.7) && loss.do === 'remove' && loss.isStopped === true;
+  const config = { ...settings.config, ...(savesSessions && { 'resumption.acrossRestarts': true }) };
   const runs = [[join(PHONE, LOCAL_ROOM), join(by, LOCAL_ROOM), loss], [join(by, LOCAL_ROOM)]];
   return { settings: { ...settings, profiles, config, hasGroup: true }, acts: mixed(acts, runs, random) };
 }
