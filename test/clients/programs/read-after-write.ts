@@ -9,6 +9,8 @@ const write = Reflect.get(TLSSocket.prototype, 'write') as Write;
 
 const writeThenRead: Write = function (data, ...rest) {
   const [written] = rest;
+  // The client's timer for acknowledgements runs until its socket has closed, and a write after the end is fatal.
+  if (this.writableEnded && typeof data === 'string' && data.startsWith('<r ')) return false;
   const isHeader = typeof data === 'string' && data.includes('<stream:stream');
   if (!isHeader || typeof written !== 'function') return write.call(this, data, ...rest);
   this.pause();
