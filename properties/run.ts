@@ -6,6 +6,7 @@ import { Campaign } from './campaign/campaign.ts';
 import type { CoreJob, Job, ReportJob } from './campaign/jobs.ts';
 import { coreJobsOf, jobsOf, modelJobsOf, serverJobsOf } from './campaign/plan.ts';
 import { Pool } from './campaign/pool.ts';
+import { summaryOf } from './campaign/summary.ts';
 import { modelsOf, obligationsOf } from './campaign/tables.ts';
 import { clusterObligationsOf } from './cluster/commands.ts';
 import { readCommandLine, refuse } from './command-line.ts';
@@ -33,7 +34,8 @@ const { values } = readCommandLine({
     },
     path: { type: 'string', value: 'PATH', about: "goes straight to a failure of the core, by fast-check's path" },
     jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
-    coverage: { type: 'boolean', about: 'lists how often each input and transition has occurred' },
+    verbose: { type: 'boolean', about: 'lists each statement, with the reasons of its excuses and skips' },
+    coverage: { type: 'boolean', about: 'also lists how often each input and transition has occurred' },
     'require-coverage': { type: 'boolean', about: 'fails if something that can occur has not; for a fixed seed' },
     'update-rare': { type: 'boolean', about: 'records the transitions that under 1 % of the histories take' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where a failure is saved' },
@@ -73,6 +75,10 @@ const campaign = new Campaign(pool);
 const { counts } = campaign;
 const historiesOf = (kind: Job['kind']): number => jobs.reduce((sum, job) => sum + (job.kind === kind ? job.runs : 0), 0);
 
+/** A run of chosen theorems lists them; the list of a whole run fills several screens. */
+const isDetailed = !isWhole || values.verbose || values.coverage;
+const printDetail = (text: string): void => void (isDetailed && console.log(text));
+
 /** @returns the names of the theorems whose premise never occurred */
 function printCore(): string[] {
   const own = jobs.filter((job): job is CoreJob => job.kind === 'core' && job.core === core);
@@ -80,9 +86,9 @@ function printCore(): string[] {
     const { runs: played = 0 } = own.find((job) => job.theorems.includes(name)) ?? {};
     return { name, runs: played, seed, premises: counts.premisesOf(`${core ?? ''}: ${name}`) };
   });
-  if (summary.length > 0) console.log('\nThe core alone\n\n  histories premises');
+  if (summary.length > 0) printDetail('\nThe core alone\n\n  histories premises');
   for (const each of summary)
-    console.log(`  ${String(each.runs).padStart(9)}${String(each.premises).padStart(9)}  ${each.name}`);
+    printDetail(`  ${String(each.runs).padStart(9)}${String(each.premises).padStart(9)}  ${each.name}`);
   if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 1)}\n`);
   return summary.flatMap(({ name, premises }) => (premises === 0 ? name : []));
 }
@@ -90,22 +96,23 @@ function printCore(): string[] {
 /** @returns what can occur, and has not */
 async function printRun(): Promise<string[]> {
   if (ofServer.length > 0) {
-    console.log(`\nThe whole server, judged by what its clients read: the obligations in ${historiesOf('server')} histories`);
-    console.log(`\n${obligationsOf(counts, ofServer)}`);
+    printDetail(`\nThe whole server, judged by what its clients read: the obligations in ${historiesOf('server')} histories`);
+    printDetail(`\n${obligationsOf(counts, ofServer)}`);
   }
   if (chosenModels.length > 0) {
-    console.log(`\nThe whole server, compared with models of single subjects: ${historiesOf('model')} histories`);
-    console.log(`\n${modelsOf(counts, chosenModels)}`);
+    printDetail(`\nThe whole server, compared with models of single subjects: ${historiesOf('model')} histories`);
+    printDetail(`\n${modelsOf(counts, chosenModels)}`);
   }
   const vacuous = printCore();
   if (!isWhole) return vacuous;
-  console.log('\nThe same with an extension that intercepts stanzas, and with homes apart');
-  console.log(`T11  A cluster, whose nodes die and whose shards move: ${historiesOf('cluster')} histories`);
-  console.log(clusterObligationsOf(counts.tallies.premises));
+  printDetail('\nThe same with an extension that intercepts stanzas, and with homes apart');
+  printDetail(`T11  A cluster, whose nodes die and whose shards move: ${historiesOf('cluster')} histories`);
+  printDetail(clusterObligationsOf(counts.tallies.premises));
   if (values['update-rare']) recordRare(counts, historiesOf('server'));
   const areas = areasOf(await pool.functions());
   const options = { isThorough, isListed: values.coverage };
-  console.log(`\n${tableOf(counts, areas, options)}`);
+  printDetail(`\n${tableOf(counts, areas, options)}`);
+  if (!isDetailed) console.log(`\n${summaryOf(campaign, areas)}`);
   return [...vacuous, ...gapsOf(counts, areas, options)];
 }
 
@@ -119,7 +126,7 @@ await campaign.play(
   })(),
   undefined,
   ({ kind }) => {
-    if (kind !== 'guarantees') return;
+    if (kind !== 'guarantees' || campaign.failed > 0) return;
     console.log(`    Both hold in ${historiesOf(kind)} histories each, with no exemption (properties/guarantees.property.ts).`);
   },
 );
@@ -131,4 +138,5 @@ const isRequired = values['require-coverage'];
 if (isRequired) for (const gap of gaps) console.log(`NOT COVERED  ${gap}`);
 const isHolding = campaign.failed === 0 && !(isRequired && gaps.length > 0);
 console.log(isHolding ? '\nAll theorems hold in these histories.' : '\n1 failed');
+if (isHolding && !isDetailed) console.log(`Add --seed ${seed} to repeat them, and --verbose to see each statement.`);
 process.exitCode = isHolding ? 0 : 1;

@@ -84,19 +84,15 @@ function* jobsOf(runs: number): Generator<Exclude<Job, ReportJob>> {
   for (const slice of slicesOf(first, runs)) yield { kind: isCluster ? 'cluster' : 'server', ...slice, ...shape };
 }
 
-/** How many histories of each kind have been given to the threads. */
-const played = { guarantees: 0, server: 0, model: 0, core: 0, cluster: 0 };
-
 function* jobsInTime(runs: number | undefined): Generator<Exclude<Job, ReportJob>> {
   const deadline = runs === undefined ? performance.now() + values.minutes * 60_000 : Infinity;
   for (const job of jobsOf(Math.max(1, runs ?? Infinity))) {
-    played[job.kind] += job.runs;
     yield job.kind === 'server' ? { ...job, isCounted: values['update-rare'] } : job;
     if (performance.now() >= deadline) return;
   }
 }
 
-function printMix({ findings }: Campaign): void {
+function printMix({ findings, played }: Campaign): void {
   const { server, model, core, cluster } = played;
   const seeds = [...findings.values()].flat().map(({ name }) => Number(name));
   const failing = new Set(seeds.map((seed) => Math.floor((seed - first) / SERVER_HISTORIES)));
@@ -109,7 +105,14 @@ function printMix({ findings }: Campaign): void {
 async function playMany(runs: number | undefined): Promise<[number, number]> {
   const pool = new Pool({ countsFunctions: false }, values.jobs);
   const campaign = new Campaign(pool);
-  await campaign.play(jobsInTime(runs), ({ name, cause }) => console.log(`  history ${name}: ${cause}`));
+  await campaign.play(
+    jobsInTime(runs),
+    ({ name, cause }) => console.log(`  history ${name}: ${cause}`),
+    (job) => {
+      const milestone = campaign.milestoneAfter(job, isCluster ? 'cluster' : 'server');
+      if (milestone !== undefined) console.log(milestone);
+    },
+  );
   await campaign.report(reporting, console.log);
   await pool.close();
   const { counts, histories, failed, summary } = campaign;

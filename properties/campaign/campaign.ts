@@ -2,6 +2,7 @@
 import { Counts } from '../simulator/coverage/counts.ts';
 import type { ReportOptions } from '../simulator/finding.ts';
 import type { Finding, Job, ReportJob } from './jobs.ts';
+import { SERVER_HISTORIES } from './plan.ts';
 import type { Pool } from './pool.ts';
 
 /** How many seeds of one cause are named. */
@@ -16,11 +17,22 @@ export class Campaign {
   readonly counts = new Counts();
   /** By cause, in the order in which they were found. */
   readonly findings = new Map<string, Finding[]>();
-  histories = 0;
+  /** How many histories of each kind have been played. */
+  readonly played = { guarantees: 0, server: 0, model: 0, core: 0, cluster: 0 };
+  readonly #begunAt = performance.now();
   readonly #pool: Pick<Pool, 'run'>;
 
   constructor(pool: Pick<Pool, 'run'>) {
     this.#pool = pool;
+  }
+
+  get histories(): number {
+    return Object.values(this.played).reduce((sum, each) => sum + each);
+  }
+
+  get progress(): string {
+    const seconds = Math.floor((performance.now() - this.#begunAt) / 1_000);
+    return `${this.histories} histories, ${this.failed} failed, ${Math.floor(seconds / 60)} min ${seconds % 60} s`;
   }
 
   /** How many histories have failed. */
@@ -28,26 +40,43 @@ export class Campaign {
     return [...this.findings.values()].flat().length;
   }
 
-  /** @param onFinding told of each failure, as soon as it is found
-   *  @param onHolding told of each job without one */
+  /** Plays the jobs. A terminal shows the progress from the start, and every second.
+   *  @param onFinding told of each failure, as soon as it is found
+   *  @param onDone told of each job, once its histories are counted */
   async play(
     jobs: Iterable<Exclude<Job, ReportJob>>,
     onFinding?: (finding: Finding) => void,
-    onHolding?: (job: Job) => void,
+    onDone?: (job: Job) => void,
   ): Promise<void> {
-    await this.#pool.run(jobs, ({ findings, tallies }, job) => {
+    const show = (): void => showProgress(`  ${this.progress}`);
+    const ticking = setInterval(show, 1_000);
+    show();
+    try {
+      await this.#pool.run(jobs, ({ findings, tallies }, job) => {
+        showProgress('');
+        this.counts.add(tallies);
+        this.played[job.kind] += job.runs;
+        for (const finding of findings) {
+          const known = this.findings.get(finding.cause) ?? [];
+          this.findings.set(finding.cause, [...known, finding]);
+          onFinding?.(finding);
+        }
+        onDone?.(job);
+        show();
+      });
+    } finally {
+      clearInterval(ticking);
       showProgress('');
-      if (findings.length === 0) onHolding?.(job);
-      this.counts.add(tallies);
-      this.histories += job.runs;
-      for (const finding of findings) {
-        const known = this.findings.get(finding.cause) ?? [];
-        this.findings.set(finding.cause, [...known, finding]);
-        onFinding?.(finding);
-      }
-      showProgress(`  ${this.histories} histories${this.failed > 0 ? `, ${this.failed} failed` : ''}`);
-    });
-    showProgress('');
+    }
+  }
+
+  /** The line that a long campaign prints after a job; undefined unless the job completes a default run's worth.
+   *  @param kind the kind of histories that are counted */
+  milestoneAfter(job: Job, kind: 'server' | 'cluster'): string | undefined {
+    if (job.kind !== kind) return undefined;
+    const played = this.played[kind];
+    if (played % SERVER_HISTORIES >= job.runs) return undefined;
+    return `  ${played} histories of ${kind === 'server' ? 'the server' : 'a cluster'}; in all ${this.progress}`;
   }
 
   /** Reduces and prints the shortest history of each cause.

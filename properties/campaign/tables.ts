@@ -12,14 +12,21 @@ import type { Statement } from '../simulator/theorem.ts';
 const excuseNames = Object.keys(excuses) as ExcuseName[];
 const skipNames = Object.keys(skips) as Skip[];
 
-const columns = (cells: readonly (number | string)[]): string => cells.map((each) => String(each).padStart(9)).join('');
+export const columns = (cells: readonly (number | string)[]): string =>
+  cells.map((each) => String(each).padStart(9)).join('');
+
+/** How many obligations of a theorem were met, excused and skipped. */
+export function outcomesOf(counts: Counts, theorem: Pick<Statement, 'name'>): [number, number, number] {
+  const sum = (names: readonly Outcome[]): number =>
+    names.reduce((total, name) => total + counts.outcomesOf(theorem, name), 0);
+  return [sum(['judged']), sum(excuseNames), sum(skipNames)];
+}
 
 /** For each theorem: what was owed, and how much of that was met, excused and skipped, each with its reasons. */
 export function obligationsOf(counts: Counts, theorems: readonly Pick<Statement, 'number' | 'name'>[]): string {
   const rows = theorems.flatMap((theorem) => {
     const countOf = (name: Outcome): number => counts.outcomesOf(theorem, name);
-    const sum = (names: readonly Outcome[]): number => names.reduce((total, name) => total + countOf(name), 0);
-    const [met, excused, skipped] = [countOf('judged'), sum(excuseNames), sum(skipNames)];
+    const [met, excused, skipped] = outcomesOf(counts, theorem);
     const listOf = (title: string, names: readonly Outcome[]): string[] => {
       const reasons = names.flatMap((name) => (countOf(name) > 0 ? `${countOf(name)} ${name}` : []));
       return reasons.length > 0 ? [`${' '.repeat(47)}${title}: ${reasons.join(', ')}`] : [];

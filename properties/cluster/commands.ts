@@ -46,9 +46,7 @@ export function clusterObligationsOf(premises: ReadonlyMap<string, number>): str
   const lines = clusterTheorems.flatMap(({ name, title }) => {
     const prefix = `nodes: ${name} `;
     const waivers = [...premises].filter(([key]) => key.startsWith(prefix)).sort();
-    const sumOf = (kind: string): number =>
-      waivers.reduce((sum, [key, times]) => sum + (key.startsWith(prefix + kind) ? times : 0), 0);
-    const [met, excused, skipped] = [premises.get(prefix.trim()) ?? 0, sumOf('excused'), sumOf('skipped')];
+    const [met, excused, skipped] = clusterOutcomesOf(premises, name);
     return [
       `  ${name} ${title}: ${met + excused + skipped} owed = ${met} met + ${excused} excused + ${skipped} skipped`,
       ...waivers.map(([key, times]) => `      ${times} ${key.slice(prefix.length)}`),
@@ -77,4 +75,11 @@ export async function exploreCluster(isFull: boolean, say: Say, fail: Say): Prom
           + `    refutes ${refutedBy}: ${failure.fault}`,
       );
   }
+}
+
+/** How many obligations of one part of T11, such as C4, were met, excused and skipped. */
+export function clusterOutcomesOf(premises: ReadonlyMap<string, number>, name: string): [number, number, number] {
+  const sumOf = (kind: string): number =>
+    [...premises].reduce((sum, [key, times]) => sum + (key.startsWith(`nodes: ${name} ${kind}`) ? times : 0), 0);
+  return [premises.get(`nodes: ${name}`) ?? 0, sumOf('excused'), sumOf('skipped')];
 }

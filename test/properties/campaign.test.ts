@@ -5,7 +5,9 @@ import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { Campaign } from '../../properties/campaign/campaign.ts';
 import { perform } from '../../properties/campaign/jobs.ts';
+import type { Job } from '../../properties/campaign/jobs.ts';
 import { campaignJobsOf, coreJobsOf, jobsOf } from '../../properties/campaign/plan.ts';
 import { Pool } from '../../properties/campaign/pool.ts';
 import { causeOf, check, statements } from '../../properties/simulator/check.ts';
@@ -86,14 +88,39 @@ test('a campaign goes on after a failure, groups by cause, and saves one history
   expect(readdirSync(join(cwd, 'traces'))).toHaveLength(sizes.length);
 }, 180_000);
 
-test('a run that misses transitions fails only where coverage is required', async () => {
+test('a run prints one screen unless it is verbose, and fails for a gap only where coverage is required', async () => {
   const [usual, strict] = await Promise.all(
-    ['', ' --require-coverage'].map((more) => run('run.ts', `--seed 1 --runs 1 --jobs 1${more}`)),
+    ['', ' --require-coverage --verbose'].map((more) => run('run.ts', `--seed 1 --runs 1 --jobs 1${more}`)),
   );
   expect([usual!.code, strict!.code]).toEqual([0, 1]);
-  expect(usual!.stdout).toMatch(/owed += +met \+ excused \+ skipped\n[^]*machine transitions \(.*\d+ missed/);
+  expect(strict!.stdout).toMatch(/owed += +met \+ excused \+ skipped\n[^]*machine transitions \(.*\d+ missed/);
   expect(strict!.stdout).toContain('NOT COVERED');
+  const lines = usual!.stdout.trimEnd().split('\n');
+  expect(lines.length).toBeLessThanOrEqual(32);
+  expect(lines.filter(({ length }) => length > 120)).toEqual([]);
+  expect(lines.slice(-2).join(' ')).toMatch(/^All theorems hold.*--seed 1 .*--verbose/);
+  // Each row of the screen is the sum of the verbose rows of its theorem.
+  const sumOf = (row: RegExp, text: string) => [...text.matchAll(row)].reduce((sum, [, n]) => sum + Number(n), 0);
+  const owed = /^ {2}T3(?:\.\w+)? +(\d+) +\d+ +\d+ +\d+ /gm;
+  expect(sumOf(owed, usual!.stdout)).toBe(sumOf(owed, strict!.stdout));
+  expect(sumOf(owed, usual!.stdout)).toBeGreaterThan(0);
+  expect(sumOf(/^ {2}T11 +(\d+)/gm, usual!.stdout)).toBe(sumOf(/: (\d+) owed/g, strict!.stdout));
 }, 180_000);
+
+test("a campaign has a line of progress for each default run's worth", async () => {
+  const { tallies } = new Counts();
+  const campaign = new Campaign({
+    async run(jobs, onResult) {
+      for (const job of jobs) onResult({ findings: [], tallies }, job);
+    },
+  });
+  const lines: string[] = [];
+  const onDone = (job: Job) => lines.push(campaign.milestoneAfter(job, 'server') ?? '');
+  await campaign.play(campaignJobsOf(7, 750, ''), undefined, onDone);
+  expect(lines.filter(Boolean)).toEqual(
+    [300, 600].map((played) => expect.stringMatching(`^  ${played} histories of the server; .* 0 failed`) as string),
+  );
+});
 
 test('an exception names a whole input or transition, and covers no other', () => {
   const counts = new Counts();
