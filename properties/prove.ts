@@ -1,6 +1,6 @@
-/** `npm run prove`: theorems that hold for any number of users, rooms, messages and steps, proved by induction over the
- *  machines' tables. `--theorem NAME` proves one, `--wrong NAME` tries it with a wrong server, `--traces DIR` is where
- *  a failing step is saved, `--json FILE` keeps a summary. @module */
+/** `npm run prove`: theorems about one resource or message that hold for any number of steps, proved by induction over
+ *  the machines' tables, and the assumptions under which they hold for any number of users, rooms and messages.
+ *  @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeTrace } from '../src/core/traces/trace.ts';
@@ -10,17 +10,18 @@ import { contradictionOf, holdsForLists } from './prove/deliveries.ts';
 import { failingTrace } from './prove/failing-trace.ts';
 import { prove } from './prove/induction.ts';
 import type { Failing, Part } from './prove/induction.ts';
+import { MOST_ROOMS, dependenceOfRooms } from './prove/rooms.ts';
 import { NoSolverError, startSolver } from './prove/solver.ts';
 import type { Solver } from './prove/solver.ts';
 import { readable } from './prove/terms.ts';
-import { assumptions, provedTheorems } from './prove/theorems.ts';
+import { assumptionsOf, provedTheorems } from './prove/theorems.ts';
 import type { ProvedTheorem } from './prove/theorems.ts';
 import { wrongServer } from './prove/wrong.ts';
 import type { WrongServer } from './prove/wrong.ts';
 
 const { values } = readCommandLine({
   name: 'prove',
-  about: 'Proves theorems for any number of users, rooms, messages and steps, by induction.',
+  about: 'Proves theorems by induction over the machines, and lists what the proofs assume.',
   options: {
     theorem: { type: 'string', value: 'NAME', choices: provedTheorems.map(({ name }) => name), about: 'prove one' },
     wrong: { type: 'string', value: 'NAME', about: 'try the proofs with a wrong server, such as no-drain' },
@@ -46,13 +47,11 @@ function clock(): () => string {
   };
 }
 
-/** Proves one theorem; false when it can't be proved. */
-async function isProved(ask: Solver, theorem: ProvedTheorem, wrong: WrongServer | undefined): Promise<boolean> {
-  const { name, statement, invariants, lemmas = [], assumes } = theorem;
+/** Prints the proof of one theorem, and adds its outcome to the summary. */
+async function tryToProve(ask: Solver, theorem: ProvedTheorem, wrong: WrongServer | undefined): Promise<void> {
+  const { name, statement, invariants, lemmas = [] } = theorem;
   console.log(`\n${name}: ${statement}\n  Invariant:`);
   for (const { words, formula } of invariants) console.log(`    ${words}\n      ${readable(formula)}`);
-  const assumed = theorem.isAboutMessage ? assumes : [...assumptions, ...assumes];
-  console.log(`  Assumed:\n${assumed.map((each) => `    ${each}`).join('\n')}`);
   const taken = clock();
   const { failing, ways } = await prove(ask, theorem, wrong, (part) =>
     console.log(`  holds   ${parts[part]}   (${taken()})`),
@@ -69,7 +68,6 @@ async function isProved(ask: Solver, theorem: ProvedTheorem, wrong: WrongServer 
   const proved = failing === undefined && isListProved;
   if (proved) console.log(`  proved, over ${ways} kinds of steps`);
   summary.push({ name, ways, proved });
-  return proved;
 }
 
 /** Prints the step at which a proof fails, and saves it; a run from the start instead, where there is one. */
@@ -96,16 +94,42 @@ function save(trace: Trace, name: string): string {
   return file;
 }
 
+/** Compares the composition for one room with that for many; false when they differ. */
+function areRoomsIndependent(): boolean {
+  const taken = clock();
+  const dependence = dependenceOfRooms();
+  const words = `each of up to ${MOST_ROOMS} rooms is treated as the only room of the proofs is`;
+  console.log(`\nThe composition:\n  ${dependence === undefined ? 'holds ' : 'FAILED'}  ${words}   (${taken()})`);
+  if (dependence !== undefined) console.log(`    The code does otherwise for ${dependence}.`);
+  return dependence === undefined;
+}
+
+function printAssumptions(chosen: readonly ProvedTheorem[]): void {
+  console.log('\nAssumed, and not proved:');
+  for (const assumption of new Set(chosen.flatMap(assumptionsOf))) {
+    const names = chosen.flatMap((each) => (assumptionsOf(each).includes(assumption) ? each.name : []));
+    console.log(`  ${assumption.words}\n    by: ${names.join(', ')}\n    check: ${assumption.check}`);
+  }
+}
+
 async function run(): Promise<boolean> {
   const chosen = provedTheorems.filter(({ name }) => values.theorem === undefined || name === values.theorem);
   const wrong = values.wrong === undefined ? undefined : wrongServer(values.wrong);
-  const ask = await startSolver();
   if (wrong !== undefined) console.log(`${wrong.name}: ${wrong.about}`);
-  let failed = 0;
-  for (const theorem of chosen) if (!(await isProved(ask, theorem, wrong))) failed += 1;
-  console.log(
-    failed === 0 ? '\nProved for any number of users, rooms, messages and steps.' : `\n${failed} can't be proved`,
-  );
+  const isComposed = chosen.every(({ isAboutMessage }) => isAboutMessage) || areRoomsIndependent();
+  let ask: Solver | undefined;
+  for (const theorem of chosen) {
+    // A proof for one room says nothing about a composition that treats rooms differently.
+    if (!isComposed && !theorem.isAboutMessage) summary.push({ name: theorem.name, ways: 0, proved: false });
+    else await tryToProve((ask ??= await startSolver()), theorem, wrong);
+  }
+  const failed = summary.filter(({ proved }) => !proved).length;
+  if (failed > 0) console.log(`\n${failed} can't be proved`);
+  else {
+    printAssumptions(chosen);
+    console.log('\nProved for any number of steps of one resource or message.');
+    console.log('For any number of users, rooms and messages, that holds as far as the assumptions above do.');
+  }
   if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 1)}\n`);
   return failed === 0;
 }

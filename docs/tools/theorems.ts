@@ -11,7 +11,7 @@ import { disturbances, programmes } from '../../properties/cluster/programmes.ts
 import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
 import { models } from '../../properties/models/all.ts';
 import type { Model } from '../../properties/models/model.ts';
-import { assumptions, provedTheorems } from '../../properties/prove/theorems.ts';
+import { assumptionsOf, provedTheorems } from '../../properties/prove/theorems.ts';
 import { bounds } from '../../properties/simulator/bounds.ts';
 import type { GroupSheet, TheoremsSheet } from '../../src/inspector/data/theorems.ts';
 import { nobodyWaits, wrongShares } from '../../test/runtime/turns/nobody-waits.ts';
@@ -33,8 +33,14 @@ export function theoremsPage(data: TheoremsSheet): string {
     'proofs and checks work, and what they are not, is told in [what is proved](../explanation/what-is-proved.md). The statements have',
     'the numbers T1 to T18; a statement that is checked in several ways stands in several tables.', '',
     '## Proved', '',
-    `\`npm run prove\`, for any number of users, rooms, messages and steps. The proofs about a resource, which are all but those of T3, assume: ${assumptions.join(' ')}`, '',
-    table(['Theorem', 'In words', 'Also assumed'], provedTheorems.map(({ name, statement, assumes }) => [name, statement, assumes.join(' ')])), '',
+    '`npm run prove`, for any number of steps of one resource or message. For any number of users, rooms and messages they',
+    'hold as far as the assumptions below do.', '',
+    table(['Theorem', 'In words'], provedTheorems.map(({ name, statement }) => [name, statement])), '',
+    table(['Assumption', 'Of', 'Check'], [...new Set(provedTheorems.flatMap(assumptionsOf))].map((assumption) => [
+      assumption.words,
+      provedTheorems.flatMap((each) => (assumptionsOf(each).includes(assumption) ? each.name : [])).join(', '),
+      assumption.check,
+    ])), '',
     `## ${ways.machines}`, '',
     '`npm run explore`. *Mutants* counts the wrong machines that the statement refutes in scopes of at most 33,000 states (`npm run mutants -- --every-killer`).', '',
     ...groupsOf(ways.machines).flatMap(checkRows),

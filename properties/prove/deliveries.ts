@@ -1,9 +1,9 @@
 /** What the delivery decision does with lists of any length, by induction over the list: one route after another, each
  *  of which may be anything. The loops are written again as formulas, so each lemma is also compared with
- *  machines/whether.ts or machines/which.ts on every short list. Not here: which route a resource has (theorems.ts).
- *  @module */
+ *  machines/whether.ts or machines/which.ts on every short list and on some long ones. Not here: which route a resource
+ *  has (theorems.ts). @module */
 import type { MessageType } from '../../machines/vocabulary.ts';
-import { whetherToBare } from '../../machines/whether.ts';
+import { whetherToBare, whetherToFull } from '../../machines/whether.ts';
 import { which } from '../../machines/which.ts';
 import type { View } from '../checker/view.ts';
 import type { Solver } from './solver.ts';
@@ -33,7 +33,8 @@ const isEligible = '(and (not isDraining) (not hasOptedOut))';
 export const someEligible: Lemma = {
   words:
     "If one of a user's routes doesn't drain and has not opted out, "
-    + 'at least one route is eligible, whatever the others are and however many.',
+    + 'at least one route is eligible, whatever the others are and however many. '
+    + 'They have no say in a message to its full JID.',
   kept: {
     eligible: { sort: 'Int', first: '0', next: `(ite ${isEligible} (+ eligible 1) eligible)` },
     wasThere: { sort: 'Bool', first: 'false', next: `(or wasThere ${isEligible})` },
@@ -44,7 +45,15 @@ export const someEligible: Lemma = {
     const reach = whetherToBare(type, routes);
     const eligible = reach.reach === 'eligible' ? reach.routes : [];
     const counted = routes.filter(({ isDraining, hasOptedOut }) => !isDraining && !hasOptedOut);
-    return eligible.length === counted.length && counted.every((route, index) => route === eligible[index]);
+    const isReached = (route: View): boolean => {
+      const toFull = whetherToFull(type, route, routes);
+      return toFull.reach === 'route' && toFull.route === route;
+    };
+    return (
+      eligible.length === counted.length
+      && counted.every((route, index) => route === eligible[index])
+      && routes.every((route) => route.isDraining || isReached(route))
+    );
   },
 };
 
@@ -63,7 +72,9 @@ export const someChosen: Lemma = {
 };
 
 /** The code is compared with a lemma on all lists up to this length. */
-const longestList = 3;
+export const LONGEST_LIST = 3;
+/** The length of the longer lists, in which all routes are alike but the first, the middle or the last one. */
+export const MOST_ROUTES = 24;
 
 const views: readonly View[] = Array.from({ length: 32 }, (_, bits) => ({
   isDraining: (bits & 1) !== 0,
@@ -78,13 +89,18 @@ function* listsOf(length: number): Generator<readonly View[]> {
   for (const list of listsOf(length - 1)) for (const view of views) yield [...list, { ...view }];
 }
 
-/** The shortest list for which the server's code contradicts a lemma, in words; undefined if there is none. */
+function* comparedLists(): Generator<readonly View[]> {
+  for (let length = 0; length <= LONGEST_LIST; length += 1) yield* listsOf(length);
+  for (const [usual, odd] of listsOf(2))
+    for (const place of [0, MOST_ROUTES / 2, MOST_ROUTES - 1])
+      yield Array.from({ length: MOST_ROUTES }, (_, index) => ({ ...((index === place ? odd : usual) as View) }));
+}
+
+/** The first list for which the server's code contradicts a lemma, in words; undefined if there is none. */
 export function contradictionOf(lemma: Lemma): string | undefined {
-  for (let length = 0; length <= longestList; length += 1) {
-    for (const routes of listsOf(length)) {
-      const type = deliveredTypes.find((each) => !lemma.isTrueOf(each, routes));
-      if (type !== undefined) return `a ${type} message and the routes ${JSON.stringify(routes)}`;
-    }
+  for (const routes of comparedLists()) {
+    const type = deliveredTypes.find((each) => !lemma.isTrueOf(each, routes));
+    if (type !== undefined) return `a ${type} message and the routes ${JSON.stringify(routes)}`;
   }
   return undefined;
 }

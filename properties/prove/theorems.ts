@@ -8,6 +8,8 @@ import type { MessageType } from '../../machines/vocabulary.ts';
 import { decided } from '../checker/composed.ts';
 import type { Variant } from '../checker/generation.ts';
 import { viewOf } from '../checker/view.ts';
+import { assumed } from './assumptions.ts';
+import type { Assumption } from './assumptions.ts';
 import type { Lemma } from './deliveries.ts';
 import { deliveredTypes, someEligible, someChosen } from './deliveries.ts';
 import { isIn } from './formula-table.ts';
@@ -35,14 +37,15 @@ export interface ProvedTheorem {
   readonly isAboutMessage?: true;
   /** What is shown beside it, of lists of any length. */
   readonly lemmas?: readonly Lemma[];
-  /** What is taken for granted; of a resource, beside {@link assumptions}. */
-  readonly assumes: readonly string[];
+  /** What is taken for granted, beside what all proofs of its kind assume. */
+  readonly assumes: readonly Assumption[];
 }
 
-/** What every proof about a resource takes for granted. */
-export const assumptions: readonly string[] = [
-  'The core joins the machines as the explorer does, and takes one event at a time.',
-  'Another stream gets a session only after it has asked for it.',
+/** All that the proof of a theorem takes for granted. */
+export const assumptionsOf = ({ isAboutMessage, assumes }: ProvedTheorem): readonly Assumption[] => [
+  assumed.tables,
+  ...(isAboutMessage ? [assumed.messages] : [assumed.core, assumed.users, assumed.rooms, assumed.claims]),
+  ...assumes,
 ];
 
 const implies = (premise: string, conclusion: string): string => `(=> ${premise} ${conclusion})`;
@@ -173,11 +176,6 @@ const ends: Invariant = {
     + `(= aside ${inState('aside')}) (=> aside (and seen (= copies 0))))`,
 };
 
-const assumedOfInbox = [
-  'The core carries out the effects, and tells the machine only what can happen: '
-    + 'the receipt or loss of an open copy, the reply to a request, a turn that was ordered.',
-];
-
 /** What is proved of one message of an inbox, over the variables of message.ts (DESIGN D7, D10, D11). */
 const inboxTheorems: readonly ProvedTheorem[] = [
   {
@@ -189,7 +187,7 @@ const inboxTheorems: readonly ProvedTheorem[] = [
     isAboutMessage: true,
     invariants: [...places, ends],
     always: () => '(= left (or received confirmed refused (and seen aside)))',
-    assumes: assumedOfInbox,
+    assumes: [],
   },
   {
     name: 'T3.somewhere',
@@ -199,7 +197,7 @@ const inboxTheorems: readonly ProvedTheorem[] = [
     isAboutMessage: true,
     invariants: places,
     always: () => '(=> (not left) (and (or deciding held due (> copies 0) asked) (= inbox.copies copies)))',
-    assumes: assumedOfInbox,
+    assumes: [],
   },
 ];
 
@@ -213,7 +211,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     invariants: [...sessions, ending, priorities],
     lemmas: [someEligible, someChosen],
     always: reachability,
-    assumes: ['The delivery decision goes through its routes as the lemmas say.'],
+    assumes: [assumed.routes],
   },
   {
     name: 'T1.d',
@@ -256,10 +254,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
       both(closes, not('by.lost'), not('by.replaced')),
       either('(= next.visits 0)', both('by.deadline', 'said.goodbye')),
     ),
-    assumes: [
-      'A room answers in order. It lets a resource in or refuses it before it says goodbye, and says goodbye once.',
-      "A client joins a room as XEP-0045 §7.2 says, and doesn't ask again before the room has answered.",
-    ],
+    assumes: [assumed.answers, assumed.joins],
   },
   {
     name: 'T2.e',
@@ -267,7 +262,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     invariants: [...sessions, ending, draining, timers],
     always: () => implies(isDraining, 'timer'),
     step: implies(both('by.deadline', 'timer'), not('next.routed')),
-    assumes: ['A timer that runs goes off.'],
+    assumes: [assumed.timers],
   },
   ...inboxTheorems,
   {
@@ -287,6 +282,6 @@ export const provedTheorems: readonly ProvedTheorem[] = [
         ),
       ),
     ),
-    assumes: ['A timer that runs goes off.'],
+    assumes: [assumed.timers],
   },
 ];

@@ -1,5 +1,5 @@
-/** `npm run prove` fails when the code that decides about delivery is wrong. Each fault is put into the source text as
- *  Node loads it. Not here: wrong machines and wrong wiring (prove.long.test.ts). @module */
+/** `npm run prove` fails when the code that decides about delivery, or that joins rooms, is wrong. Each fault is put
+ *  into the source text as Node loads it. Not here: wrong machines and wrong wiring (prove.long.test.ts). @module */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,6 +32,7 @@ const lemma = 'The code does otherwise for a chat message';
 test('the proof succeeds after a replacement that changes nothing', () => {
   const { status, stdout } = proveWith('machines/whether.ts', isEligible, `(${isEligible})`);
   expect([status, stdout]).toEqual([0, expect.stringContaining('Proved for any number')]);
+  expect(stdout).toMatch(/Assumed, and not proved:[^]*each room as if it were the only one.*\n.*T1\.a\n +check: /);
 });
 
 test.each([
@@ -51,13 +52,20 @@ test.each([
   ],
   ['nobody is eligible', 'machines/whether.ts', isEligible, 'false', theorem],
   [
-    'only the first route can be eligible',
+    'only the first three routes can be eligible',
     'machines/whether.ts',
     'const route of routes',
-    'const route of [...routes].slice(0, 1)',
+    'const route of [...routes].slice(0, 3)',
     lemma,
   ],
   ['nobody is chosen among several routes', 'machines/which.ts', 'chosen = [route]', 'return []', lemma],
+  [
+    'only the first room is spoken for',
+    'machines/resource/composition.ts',
+    'host.rooms?.() ?? []) if',
+    '[...(host.rooms?.() ?? [])].slice(0, 1)) if',
+    'The code does otherwise for room 2 of 2, when dispatch gets',
+  ],
 ])('the proof fails when %s', (_fault, file, right, wrong, failure) => {
   const { status, stdout } = proveWith(file, right, wrong);
   expect([status, stdout]).toEqual([1, expect.stringContaining(failure)]);

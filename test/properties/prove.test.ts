@@ -28,7 +28,7 @@ beforeAll(async () => {
 const theoremNamed = (name: string): ProvedTheorem =>
   provedTheorems.find((each) => each.name === name) ?? expect.fail(`no ${name}`);
 
-describe('proved for any number of users, rooms, messages and steps', () => {
+describe('proved for any number of steps', () => {
   test.each(provedTheorems)('$name: $statement', async (theorem) => {
     expect((await prove(ask, theorem)).failing).toBeUndefined();
   });

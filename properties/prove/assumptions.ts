@@ -1,0 +1,53 @@
+/** What the proofs take for granted, each with the check that covers it. Not here: which theorem needs which
+ *  (theorems.ts). @module */
+import { LONGEST_LIST, MOST_ROUTES } from './deliveries.ts';
+import { MOST_ROOMS } from './rooms.ts';
+
+/** Something that is not proved. */
+export interface Assumption {
+  readonly words: string;
+  /** The check that would notice if it were false, with its bounds; or why there is none. */
+  readonly check: string;
+}
+
+const simulation = '`npm run properties`, over random histories of the whole server';
+
+export const assumed = {
+  tables: {
+    words: 'The guards and updates of the machines do what the expressions in their tables say.',
+    check: '`test/machine-formats/portable.test.ts` and `test/properties/prove.test.ts`, in sample states',
+  },
+  core: {
+    words: 'The core joins the machines as the explorer does, and takes one event at a time.',
+    check: '`test/properties/ways.test.ts` and `ways.long.test.ts`, over recorded runs of the core',
+  },
+  users: {
+    words: 'Each resource has machines of its own. Others reach them only by the events that the proof lists.',
+    check: simulation,
+  },
+  rooms: {
+    words: 'The composition treats each room as if it were the only one, whatever its name and place.',
+    check: `\`npm run prove\`, for \`dispatch\` and \`stepResource\` with up to ${MOST_ROOMS} rooms`,
+  },
+  claims: { words: 'Another stream gets a session only after it has asked for it.', check: simulation },
+  routes: {
+    words: 'The delivery decision goes through its routes as the lemmas say.',
+    check: `\`npm run prove\`, for all lists of up to ${LONGEST_LIST} routes and some of ${MOST_ROUTES}`,
+  },
+  answers: {
+    words:
+      'A room answers in order. It lets a resource in or refuses it before it says goodbye, and says goodbye once.',
+    check: 'none for rooms elsewhere; a route waits for them until its deadline at most (T2.e)',
+  },
+  joins: {
+    words: "A client joins a room as XEP-0045 §7.2 says, and doesn't ask again before the room has answered.",
+    check: 'none, since clients may do otherwise; T2.c is then not proved for that room',
+  },
+  timers: { words: 'A timer that runs goes off.', check: `${simulation}, with a simulated clock` },
+  messages: {
+    words:
+      'Each message has a machine of its own. The core carries out its effects, and tells it only what can happen: '
+      + 'the receipt or loss of an open copy, the reply to a request, a turn that was ordered.',
+    check: simulation,
+  },
+} as const satisfies Readonly<Record<string, Assumption>>;
