@@ -115,11 +115,12 @@ export const catalogue: readonly CatalogueEntry[] = [
   }),
   entry({
     name: 'delivery', about: 'Whether stanzas for one resource are written at once or held back.',
-    spec: 'RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8', step: stepDelivery,
+    spec: 'RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17', step: stepDelivery,
     alphabet: [
       { type: 'messages.stored' }, { type: 'page.sent' }, { type: 'page.outdated' }, { type: 'page.confirmed' },
       { type: 'reading.ended' }, { type: 'socket.congested' }, { type: 'socket.drained', isBehind: false },
       { type: 'socket.drained', isBehind: true }, { type: 'route.closed' }, { type: 'ack.delayed' },
+      { type: 'messages.unreceived' }, { type: 'wait.ended' }, { type: 'xstate.after.offlineWait.delivery.waiting' },
     ],
   }),
   entry({

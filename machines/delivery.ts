@@ -1,7 +1,8 @@
 /** Whether stanzas for one connected resource are written at once or held back: behind its stored messages, or because
- *  its socket is full. Every way out of a state that holds back releases what was held. Spec: RFC 6120 §10.1,
- *  XEP-0160 §2, DESIGN D7, D8. Not here: who gets a message (whether.ts, which.ts), acknowledgements (acknowledged.ts),
- *  the held stanzas and the position in the store, which the core keeps. @module */
+ *  its socket is full. Every way out of a state that holds back releases what was held. Stored messages go out after a
+ *  wait at the latest. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17. Not here: who gets a message (whether.ts,
+ *  which.ts), acknowledgements (acknowledged.ts), the held stanzas and the position in the store, which the core keeps.
+ *  @module */
 import { assign, setup } from 'xstate';
 import { stepOf } from './step.ts';
 import type { Cite } from './step.ts';
@@ -28,7 +29,11 @@ export type DeliveryEvent =
 export type AnyDeliveryEvent =
   | DeliveryEvent
   /** The client has unacknowledged stanzas, and would be asked for them only after the usual delay. */
-  | { readonly type: 'ack.delayed' };
+  | { readonly type: 'ack.delayed' }
+  /** The resource takes messages, and its account has an earlier one that no client has received. */
+  | { readonly type: 'messages.unreceived' }
+  /** Nothing is left to wait for: the resource has been offered these messages, has opted out, or is leaving. */
+  | { readonly type: 'wait.ended' };
 
 /** What is kept while stored messages go out. */
 export interface DeliveryContext {
@@ -40,6 +45,14 @@ const order = { spec: ['RFC 6120 §10.1', 'DESIGN D8'] } as const;
 const stored = { spec: ['XEP-0160 §2', 'DESIGN D8'] } as const;
 const slow = { spec: ['RFC 6120 §13.12', 'DESIGN D7'] } as const;
 const fate = { spec: 'DESIGN D7' } as const;
+const wait = { spec: 'DESIGN D17' } as const;
+
+/** The transitions that `live` and `waiting` share. */
+const whileWritten = {
+  'messages.stored': { target: 'reading', meta: stored, actions: 'readPage' },
+  'socket.congested': { target: 'congested', meta: slow },
+  'route.closed': { target: 'closed', meta: { spec: 'DESIGN D1' } },
+} as const;
 
 /** The transitions that `reading` and `confirming` share. */
 const whileStoredGoOut = {
@@ -69,6 +82,8 @@ export const deliveryMachine = setup({
     releaseHeld: () => {},
     /** Ask the client for an acknowledgement at once. */
     requestAck: () => {},
+    /** Send the resource what is stored, and then what else no client has received, as before a live message. */
+    deliverUnreceived: () => {},
     noteCongested: assign({ isCongested: true }),
     noteDrained: assign({ isCongested: false }),
   },
@@ -76,6 +91,7 @@ export const deliveryMachine = setup({
     isCongested: ({ context }) => context.isCongested,
     isBehind: ({ event }) => event.type === 'socket.drained' && event.isBehind,
   },
+  delays: { offlineWait: 3_000 },
 }).createMachine({
   id: 'delivery',
   context: { isCongested: false },
@@ -84,11 +100,13 @@ export const deliveryMachine = setup({
     live: {
       description: 'Stanzas for the resource are written at once.',
       meta: { spec: 'RFC 6121 §8.5.3.1' },
-      on: {
-        'messages.stored': { target: 'reading', meta: stored, actions: 'readPage' },
-        'socket.congested': { target: 'congested', meta: slow },
-        'route.closed': { target: 'closed', meta: { spec: 'DESIGN D1' } },
-      },
+      on: { ...whileWritten, 'messages.unreceived': { target: 'waiting', meta: wait } },
+    },
+    waiting: {
+      description: 'Earlier messages wait while the client logs in, opts out or leaves. Nothing is held back.',
+      meta: wait,
+      on: { ...whileWritten, 'wait.ended': { target: 'live', meta: wait } },
+      after: { offlineWait: { target: 'live', meta: wait, actions: 'deliverUnreceived' } },
     },
     reading: {
       description: 'The store is asked for a page of messages; newer stanzas are held back.',

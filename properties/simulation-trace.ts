@@ -91,6 +91,7 @@ function releasedHeaderOf(seed: number, site: string): TraceHeader {
     ...defaultConfig,
     domain,
     offlineLimit: pick(37, 3, 1_000),
+    offlineWait: undefined,
     rosterLimit: pick(38, 2, 1_000),
     resourceLimit: pick(39, 2, 20),
     directedLimit: hasRooms ? 200 : pick(40, 2, 200),

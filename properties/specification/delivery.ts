@@ -88,8 +88,24 @@ function mayKeep(context: Context, tracked: Tracked, keeper: Session, reader: Se
   );
 }
 
+/** Whether a session is owed a message without a wait. */
+const isThere = ({ itself }: Tracked, session: Session): boolean =>
+  session.statesIn(Infinity).every(isAvailable)
+  || session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isEligible);
+
+/** Whether a session has taken messages, and nothing has failed, for as long as stored ones may wait (DESIGN D17). */
+function hasWaited({ premises, sessions }: Context, { message }: Tracked, session: Session): boolean {
+  const start = sessions.restBefore(premises.offlineWaitMs + premises.timerLatenessMs);
+  return (
+    start !== undefined
+    && !start.stalled.has(session.connection)
+    && premises.failures.isHealed([message.from, message.to], start.at)
+    && session.statesIn(start.step, Infinity).every(isEligible)
+  );
+}
+
 /** Whether a client is there for a message, or its sender for the error, and nothing may hold it up. */
-function isDue(context: Context, tracked: Tracked): boolean {
+function isDue(context: Context, tracked: Tracked, isOwed: (session: Session) => boolean): boolean {
   const { premises, sessions, custodies } = context;
   const { message, account, itself, sender, isAccepted } = tracked;
   if (isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at)) return false;
@@ -99,18 +115,27 @@ function isDue(context: Context, tracked: Tracked): boolean {
     const mayHold = (session: Session): boolean => sessions.isStalled(session) || session.latest.route === 'detached';
     return sender !== undefined && sessions.isResponsive(sender) && !own.some(mayHold);
   }
-  const isThere = (session: Session): boolean =>
-    session.statesIn(Infinity).every(isAvailable)
-    || session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isEligible);
   const isKeptFrom = (reader: Session): boolean => own.some((keeper) => mayKeep(context, tracked, keeper, reader));
-  return own.some((session) => sessions.isResponsive(session) && isThere(session) && !isKeptFrom(session));
+  return own.some((session) => sessions.isResponsive(session) && isOwed(session) && !isKeptFrom(session));
+}
+
+/** Whether a stored message was written to a session that had no available presence. */
+function isStoredReadWithoutPresence({ itself }: Tracked, { session, written }: Copy): boolean {
+  return itself.diverted !== undefined && !session.statesIn(written.step).some(isAvailable);
 }
 
 /** Judges at a rest that a message doesn't wait while a client is there for it.
  *  @returns false while it may wait */
 export function judgePromptness(context: Context, tracked: Tracked, isLast: boolean): boolean {
-  if (!isSettled(tracked) && !isLast && !isDue(context, tracked)) return false;
-  judge(context, context.ledgers.promptness, tracked, 'waits, though a client is there for it');
+  const { ledgers } = context;
+  const [first] = tracked.itself.readings;
+  if (isSettled(tracked) || isLast || isDue(context, tracked, (session) => isThere(tracked, session))) {
+    judge(context, ledgers.promptness, tracked, 'waits, though a client is there for it');
+    if (first !== undefined && isStoredReadWithoutPresence(tracked, first)) ledgers.stored.check(false);
+    return true;
+  }
+  if (!isDue(context, tracked, (session) => hasWaited(context, tracked, session))) return false;
+  judge(context, ledgers.stored, tracked, 'waits for the presence of a client that is there for it');
   return true;
 }
 

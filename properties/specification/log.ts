@@ -75,6 +75,8 @@ export type Item =
   | { readonly is: 'presence'; readonly priority: number | undefined }
   /** A client asks to enter or to leave a room, or is told that it has, and whether as a member or an admin. */
   | { readonly is: 'visit'; readonly room: string; readonly isInside: boolean; readonly isAppointed?: boolean }
+  /** A client's stanza in another's name, for which the server ends its stream (RFC 6120 §8.1.2.1). */
+  | { readonly is: 'invalid from' }
   /** The effect of a claim. */
   | { readonly is: 'claim'; readonly id: string }
   /** A client enables push for a node; a push service gets a notification, which may name a sender (XEP-0357). */
@@ -174,6 +176,10 @@ export interface Premises {
   readonly savesSessions: boolean;
   readonly drainTimeoutMs: number;
   readonly lingerMs: number;
+  /** How long stored messages wait for a client without presence; Infinity where that is switched off. */
+  readonly offlineWaitMs: number;
+  /** How late a timer of a server may fire. */
+  readonly timerLatenessMs: number;
   /** The injected failures, with the time that the servers have to recover from each. */
   readonly failures: Pick<Failures, 'find' | 'isHealed'>;
   /** Whether the store keeps as many messages for an account as by default, and as long. */

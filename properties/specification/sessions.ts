@@ -94,6 +94,7 @@ export class Sessions {
   readonly all: Session[] = [];
   /** The last rest, and the connections whose clients did not read at it. */
   rest: Moment & { readonly stalled: ReadonlySet<Connection> } = { step: 0, at: 0, stalled: new Set() };
+  readonly #rests: Sessions['rest'][] = [];
   readonly #premises: Premises;
   readonly #byConnection = new Map<Connection, Session>();
   readonly #paces = new Map<Connection, Pace>();
@@ -115,6 +116,11 @@ export class Sessions {
 
   paceOf(connection: Connection): Pace {
     return this.#paces.get(connection) ?? 'prompt';
+  }
+
+  /** The latest rest that lies more than so many milliseconds before the last one. */
+  restBefore(ms: number): Sessions['rest'] | undefined {
+    return this.#rests.findLast(({ at }) => at + ms < this.rest.at);
   }
 
   /** At a rest: whether the server has the connection of a session whose client doesn't read. */
@@ -167,7 +173,7 @@ export class Sessions {
       case 'idle':
         return this.#settle(this.#at(entry.site), entry);
       case 'rest':
-        this.rest = entry;
+        this.#rests.push((this.rest = entry));
         for (const session of this.all.filter(({ latest }) => latest.route === 'detached')) {
           const absentMs = entry.at - (session.released?.at ?? entry.at);
           if (absentMs > this.#premises.longestAbsenceMs(session.account))
@@ -179,7 +185,7 @@ export class Sessions {
 
   #consumed(session: Session | undefined, item: Item, now: Moment): void {
     if (session === undefined || session.latest.route === 'ended') return;
-    if (item.is === 'closing tag') session.change({ route: 'ended' }, now.step);
+    if (item.is === 'closing tag' || item.is === 'invalid from') session.change({ route: 'ended' }, now.step);
     else if (item.is === 'stream error') this.#interrupt(session, now.step);
     else if (item.is === 'client state') session.change({ isActive: item.isActive }, now.step);
     else if (item.is === 'visit') session.hasVisited = true;

@@ -31,6 +31,17 @@ export const statements = {
     excuses: LOSSES,
     spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.3.1', 'DESIGN D3'],
   },
+  stored: {
+    number: 'T1.e',
+    name: 'stored messages need no presence',
+    statement:
+      'A chat or normal message that no client has received is read or bounced once a client of its recipient has been '
+      + 'connected, and has not opted out, for `offline.waitMs` since the failures on its way have healed. That client '
+      + 'need not send presence, and nobody need write to it.',
+    unless: `the wait is switched off; another session may hold the message, as T3 says; ${GIVEN_UP}`,
+    excuses: [...LOSSES, 'error-not-kept', 'expired'],
+    spec: ['RFC 6121 §1.3', 'XEP-0160 §2', 'DESIGN D17'],
+  },
   firstPresence: {
     number: 'T1',
     name: 'a first presence counts from when it is read',
@@ -90,7 +101,8 @@ export const statements = {
     statement:
       'An accepted chat or normal message is read or bounced by the first rest at which the failures on its way have '
       + 'healed, and its recipient has a client that is available, or that was connected when it arrived and has not '
-      + 'opted out. That holds for stored messages too. A client that does not read may hold it until its session '
+      + 'opted out; any other client has T1.e. That holds for stored messages too. '
+      + 'A client that does not read may hold it until its session '
       + 'ends; from a client that logs in later, only while the server has its connection, and then only if it would '
       + 'be chosen for this message or an earlier one of the sender, or if the later client has newer messages. '
       + 'Without acknowledgements, it holds no message for the bare JID that was written before that login and is '

@@ -113,7 +113,7 @@ export interface Config extends OtherDomains {
   readonly unauthenticatedTimeoutMs: number;
   /** Two minutes where neither this nor `unauthenticatedTimeoutMs` is given. */
   readonly slowLoginTimeoutMs?: number;
-  readonly offline: { readonly limit: number; readonly asideDays: number };
+  readonly offline: { readonly limit: number; readonly asideDays: number; readonly waitMs?: number | false };
   /** The accounts whose archived messages don't wait for a client. */
   readonly archiveOnly?: readonly string[];
   /** Whose messages are archived, and for how long. */

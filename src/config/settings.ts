@@ -640,6 +640,10 @@ export interface ServerSettings {
          *  a script that logs in to send something. The first available client then gets the message too.
          *  offline.limit applies to these messages separately. With 0, the server keeps none. Default: `30`. */
         readonly asideDays?: number | undefined;
+        /** How long after its login a client gets the stored messages if it sends no presence, in milliseconds.
+         *  In that time it can finish its login, opt out by a negative priority, or leave. With false, stored
+         *  messages wait for its presence or for a newer message. Default: `3000`. */
+        readonly waitMs?: number | false | undefined;
       }
     | undefined;
   /** Accounts that read their messages in the archive, as a backend does. A message that finds no client of

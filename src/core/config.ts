@@ -146,6 +146,9 @@ export interface CoreConfig extends AccountLimits {
   /** Milliseconds for which a message is kept for the first available resource when only others have had it, and as many messages as `offlineLimit` says
    *  (decision 0022). Without it, or with 0, none is. */
   readonly asideTime?: number;
+  /** Milliseconds after which a resource that takes messages gets the stored ones, if no presence or live message has
+   *  brought them sooner (DESIGN D17); 3,000 in `defaultConfig`. Without it they wait for one of these. */
+  readonly offlineWait?: number | undefined;
   /** What is archived. Nothing without it; with it the core needs `secret`, and the store has to be an `ArchivingStore`. */
   readonly archive?: ArchiveConfig;
   /** The bare JIDs of accounts for which an archived message that finds no client doesn't wait (decision 0050). */
@@ -256,6 +259,7 @@ export const defaultConfig: Omit<CoreConfig, 'domain'> = {
   delays: defaultDelays,
   offlineLimit: 1_000,
   asideTime: 2_592_000_000,
+  offlineWait: 3_000,
   rosterLimit: 5_000,
   resourceLimit: 20,
   directedLimit: 1_000,

@@ -89,6 +89,8 @@ export interface Core {
   sight(watcher: string, contact: string): Sight | undefined;
   /** How much there is at the moment: at rest there is no more than there are clients. */
   census(): Census;
+  /** The `offlineWait` of its configuration, in milliseconds. Without it, monitors let stored messages wait. */
+  readonly offlineWait?: number | undefined;
 }
 
 /** Counts of what the core keeps in memory. */
@@ -200,6 +202,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     sessions: (account) => sessionsOf(kernel, account),
     links: () => federation.statuses(),
     sight: (watcher, contact) => sightOf(kernel, watcher, contact, () => federation.places()),
+    offlineWait: config.offlineWait,
     census: () => ({
       streams: kernel.streams.size,
       accounts: kernel.accounts.size,

@@ -1,4 +1,5 @@
 /** What the monitors of messages remember, and the verdicts that they come to. @module */
+import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import { Ledger } from '../judges/ledger.ts';
 import { Newest } from '../judges/newest.ts';
 import { OrderJudge } from '../judges/order.ts';
@@ -56,6 +57,19 @@ export class Memory {
   readonly storedAt = new Newest<number>(MOST_MESSAGES);
   /** What was written to a session after its client's last acknowledgement, which had this number. */
   readonly unacknowledged = new WeakMap<Session, { readonly acknowledgements: number; readonly messages: Message[] }>();
+}
+
+/** A request to the store, as far as it says for whom a message is kept. */
+export interface Storing {
+  readonly op: string;
+  readonly account?: string;
+  readonly entries?: readonly ArchiveEntry[];
+}
+
+/** The accounts for which a request has the store keep an offline message. */
+export function storedFor({ op, account = '', entries = [] }: Storing): readonly string[] {
+  if (op === 'offline.append') return [account];
+  return op === 'archive.append' ? entries.flatMap(({ owner, offline }) => (offline === undefined ? [] : owner)) : [];
 }
 
 export function note(verdict: Verdict, sentence: string | undefined, of: string): void {

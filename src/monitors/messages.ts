@@ -2,7 +2,6 @@
  *  (message-reach.ts), the rules themselves (src/judges), and order and repetition of what says that it is delayed
  *  (XEP-0203), which may come late or again for many reasons. @module */
 import type { Element } from 'ltx';
-import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { Effect } from '../core/effect.ts';
 import type { ShardRequest } from '../core/kernel/shard-request.ts';
 import type { AnyOrder, Input } from '../core/input.ts';
@@ -11,18 +10,11 @@ import { parseJid } from '../core/stanzas/jid.ts';
 import { childIn, ownChildren } from '../core/stanzas/stanza.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { unpack } from '../core/xml/packed.ts';
-import { Memory, MOST_MESSAGES, MOST_WAITING, note } from './message-memory.ts';
-import type { Message, Verdict } from './message-memory.ts';
+import { Memory, MOST_MESSAGES, MOST_WAITING, note, storedFor } from './message-memory.ts';
+import type { Message, Storing, Verdict } from './message-memory.ts';
 import { judgeReach } from './message-reach.ts';
 import type { Session, Sessions } from './sessions.ts';
 import { attributeIn, escaped } from './written.ts';
-
-/** A request to the store, as far as it says for whom a message is kept. */
-interface Storing {
-  readonly op: string;
-  readonly account?: string;
-  readonly entries?: readonly ArchiveEntry[];
-}
 
 const nameOf = (id: string, from: string): string => `${id} of ${from}`;
 
@@ -221,13 +213,10 @@ export class Messages {
     if (message.isAccepted && !message.isExcused && this.#memory.isComplete) note(this.fate, fault, to);
   }
 
-  #noteStored({ op, account = '', entries = [] }: Storing): void {
-    const { storedAt } = this.#memory;
-    if (op === 'offline.append') storedAt.set(account, this.#step);
+  #noteStored(operation: Storing): void {
+    for (const account of storedFor(operation)) this.#memory.storedAt.set(account, this.#step);
     // What was under way to an account goes with it.
-    if (op === 'account.remove') this.paused();
-    if (op !== 'archive.append') return;
-    for (const { owner, offline } of entries) if (offline !== undefined) storedAt.set(owner, this.#step);
+    if (operation.op === 'account.remove') this.paused();
   }
 
   #noteUnsent(stream: string, xml: string): void {

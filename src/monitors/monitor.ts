@@ -14,7 +14,7 @@ export interface Monitor {
   readonly statement: string;
   readonly spec: readonly string[];
   /** Begins to watch one core. */
-  readonly begin: (core: Pick<Core, 'standing' | 'census'>) => Watch;
+  readonly begin: (core: Pick<Core, 'standing' | 'census' | 'offlineWait'>) => Watch;
 }
 
 /** What is wrong, and whom it concerns: a stream, a full JID or an account.

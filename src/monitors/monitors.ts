@@ -100,6 +100,7 @@ export class Monitors {
       links: () => core.links?.() ?? [],
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
+      offlineWait: core.offlineWait,
     };
     this.#watched = theorems.map((monitor) => ({
       monitor,

@@ -13,6 +13,7 @@ import type { Verdict } from './message-memory.ts';
 import type { Fault, Monitor, Watch } from './monitor.ts';
 import { sessionsOf } from './sessions.ts';
 import type { Sessions } from './sessions.ts';
+import { StoredArrive } from './stored.ts';
 
 /** Milliseconds between two looks at what is held, and one more for each session, since a census visits them all. */
 const CENSUS_INTERVAL_MS = 100;
@@ -161,6 +162,12 @@ export const watchedTheorems: readonly Monitor[] = [
     statement: 'A message for a connected resource that takes messages is written to a client of its account.',
     spec: ['THEOREMS T1.a', 'RFC 6121 §8.5'],
     begin: (core) => new OfMessages(core, 'reach'),
+  },
+  {
+    name: 'stored messages need no presence',
+    statement: 'A resource that takes messages is sent the stored ones, or a timer runs at whose end it is.',
+    spec: ['THEOREMS T1.e', 'DESIGN D17'],
+    begin: (core) => new StoredArrive(core),
   },
   {
     name: "a stream ends with the resource's own goodbye",

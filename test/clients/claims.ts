@@ -113,6 +113,20 @@ export function claims(row: Row, server: () => TestServer): void {
       expect(await his.see({ kind: 'message' })).toEqual(hears('Art thou there?'));
     });
 
+    test('what comes while nobody is connected needs no presence, and comes once (DESIGN D17)', async () => {
+      await his.disconnect();
+      await hers.message(romeo, 'Sleep dwell upon thine eyes.');
+      await hers.roster();
+      await his.connect(login());
+      expect(await his.see({ kind: 'message' })).toMatchObject(hears('Sleep dwell upon thine eyes.'));
+      await his.presence();
+      await hers.see({ kind: 'presence', from: romeoFull, type: 'available' });
+      await hers.message(romeo, 'Peace in thy breast.');
+      expect(await his.see({ kind: 'message' })).toEqual(hears('Peace in thy breast.'));
+      await his.presence('unavailable');
+      await hers.see({ kind: 'presence', from: romeoFull, type: 'unavailable' });
+    });
+
     test('what comes while nobody is connected waits, and bears its time (XEP-0160, XEP-0203)', async () => {
       const since = Date.now();
       await his.disconnect();

@@ -53,7 +53,7 @@ const byDefault: Config = {
   slowLoginTimeoutMs: 120_000,
   streamManagement: true,
   resumption: { seconds: 600, pushSeconds: 259_200, longestSeconds: 3600, acrossRestarts: false, sessions: 10, queueBytes: 4_194_304, waitingBytes: 268_435_456 },
-  offline: { limit: 1000, asideDays: 30 },
+  offline: { limit: 1000, asideDays: 30, waitMs: 3000 },
   archive: { accounts: true, rooms: true, days: 30 },
   push: true,
   pubsub: { enabled: true, domain: 'pubsub.localhost', nodeLimit: 500, itemLimit: 1_000, itemLength: 131_072 },

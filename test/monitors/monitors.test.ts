@@ -80,6 +80,25 @@ test('a message that was on its way to the store before its recipient came break
   await world.dispose();
 });
 
+test.each([
+  ['is found', 3_000, ['stored messages need no presence']],
+  ['is left alone if it was configured so', undefined, []],
+])('a core whose stored messages wait for presence %s (THEOREMS T1.e)', async (_what, offlineWait, expected) => {
+  let monitors: Monitors | undefined;
+  const world = new InProcess({
+    config: { offlineWait: undefined },
+    around: (core) => (monitors = new Monitors({ ...core, offlineWait })).core,
+  });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  const romeo = await world.connect('romeo', 'orchard');
+  romeo.send('<message id="1" to="juliet@localhost" type="chat"><body>1</body></message>');
+  await world.settle();
+  await world.connect('juliet', 'balcony');
+  await world.settle();
+  expect(broken(monitors as Monitors)).toEqual(expected);
+  await world.dispose();
+});
+
 test('a core that says no goodbye is found, with the steps of whom it concerns (THEOREMS T2.b)', async () => {
   const monitors = await meet((core) => ({
     ...core,

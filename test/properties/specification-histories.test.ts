@@ -453,3 +453,14 @@ test('a message that arrives behind the closing tag of a blocked link may bounce
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a client that has used another name takes no messages while its room says goodbye', async () => {
+  const fault = await faultOf({ seed: 481774594, servers: 2 }, { [JULIET]: { presence: 1 } }, [
+    { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'rest' },
+    { do: 'login', by: ROMEO, then: 'rest' },
+    { do: 'login', by: JULIET_DESK, then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 20, then: 'none' },
+    { do: 'claim', by: JULIET, to: NURSE, who: 'a user', name: 'a user elsewhere', deed: 'message', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

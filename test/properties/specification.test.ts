@@ -55,7 +55,7 @@ function verdictsOf(judged: keyof typeof statements, log: (Event | Event[])[]): 
   const premises = {
     ...{ accounts: [JULIET, ROMEO], hasArchive: true, savesSessions: false, drainTimeoutMs: 5, lingerMs: 5, failures },
     ...{ hasRoomFor: () => true, longestAbsenceMs: () => 1_000, mayBlock: () => false, wasRemoved: () => false },
-    ...{ mayBeDismissed: () => false, admins: [ROMEO] },
+    ...{ mayBeDismissed: () => false, admins: [ROMEO], offlineWaitMs: 3, timerLatenessMs: 0 },
   };
   const specification = new Specification(premises, Object.fromEntries(ledgers));
   const logins = [
@@ -87,6 +87,18 @@ describe('the first guarantee', () => {
     ['delivered after an opt-out', [optOut, idle, sent, told(phone, item)], ['violated']],
     ['stored in a race with a logout', [sent, consumed(phone, closingTag), stored], ['judged']],
   ])('%s', (_what, log, verdicts) => expect(verdictsOf('reach', log)).toEqual(verdicts));
+});
+
+describe('a stored message', () => {
+  const absent = [consumed(phone, closingTag), idle, sent, stored, written(desk, { is: 'bound', jid: `${JULIET}/b` })];
+  // Each event takes a millisecond, and the wait three.
+  const waited = [rest(), idle, idle, idle, rest()];
+  test.each<[string, (Event | Event[])[], string[]]>([
+    ['read without presence', [rest(), idle, told(desk, item), rest()], ['judged']],
+    ['read only after a late presence', [waited, consumed(desk, presence(0)), told(desk, item)], ['violated']],
+    ['read after an early presence', [rest(), consumed(desk, presence(0)), told(desk, item), waited], []],
+    ['kept from a client that has opted out', [consumed(desk, presence(-1)), waited], []],
+  ])('%s', (_what, log, verdicts) => expect(verdictsOf('stored', [...absent, ...log])).toEqual(verdicts));
 });
 
 describe('the second guarantee', () => {

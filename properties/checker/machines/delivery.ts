@@ -1,13 +1,20 @@
-/** The delivery to one resource, alone: T3 and T4 for what is held back. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7,
- *  D8. Not here: the held stanzas themselves, which the schedules of the core follow. @module */
+/** The delivery to one resource, alone: T3 and T4 for what is held back, T1.e for the wait. Spec: RFC 6120 §10.1,
+ *  XEP-0160 §2, DESIGN D7, D8, D17. Not here: the held stanzas themselves, which the schedules of the core follow.
+ *  @module */
 import type { AnyDeliveryEvent } from '../../../machines/delivery.ts';
-import { checkAlone, nothing } from './alone.ts';
+import { checkAlone, nothing, timesOut } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
-/** `isAsked`: the store owes a page. `isUnconfirmed`: a page is on its way. `isFull`: the socket takes no more. */
-type Field = 'isAsked' | 'isUnconfirmed' | 'isFull' | 'isClosed';
+/** `isAsked`: the store owes a page. `isUnconfirmed`: a page is on its way. `isFull`: the socket takes no more.
+ *  `isLacking`: the resource lacks a message that nobody has received, and nothing else will bring it. */
+type Field = 'isAsked' | 'isUnconfirmed' | 'isFull' | 'isClosed' | 'isLacking' | 'offlineWait';
+
+const WAIT_OVER = 'xstate.after.offlineWait.delivery.waiting';
 
 const statements = {
+  'T1.e bounded wait':
+    'A timer runs exactly while a resource lacks a message that nobody has received. It never begins anew, and at its '
+    + 'end the message is delivered (DESIGN D17).',
   'T4 stored first':
     'Stored messages are read as soon as they are due and the socket takes them, before anything that '
     + 'was held back (RFC 6120 §10.1, DESIGN D8).',
@@ -39,8 +46,8 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
   about: 'The delivery to one resource, while its store is read and its socket fills and drains in any order.',
   statements,
   bounds: 'one resource; the store answers only when asked, and only a page that was sent is confirmed',
-  pinned: [9, 63, 4],
-  memory: { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 0 },
+  pinned: [10, 89, 4],
+  memory: { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 0, isLacking: 0, offlineWait: 0 },
   occurrences: [
     occurs('stored messages are due', { type: 'messages.stored' }),
     occurs('a page is sent, and more follow', { type: 'page.sent' }, ({ isAsked }) => isAsked === 1),
@@ -52,6 +59,9 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
     occurs('the socket drains', { type: 'socket.drained', isBehind: false }),
     occurs('the socket drains, and stored messages are due', { type: 'socket.drained', isBehind: true }),
     occurs('the route closes', { type: 'route.closed' }),
+    occurs('an earlier message is unreceived', { type: 'messages.unreceived' }),
+    occurs('nothing is left to wait for', { type: 'wait.ended' }),
+    timesOut(WAIT_OVER),
   ],
   remember(memory, { event: { type } }, orders) {
     if (memory.isClosed === 1) return;
@@ -61,11 +71,17 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
     if (type.startsWith('socket.')) memory.isFull = type === 'socket.congested' ? 1 : 0;
     if (orders.includes('readPage')) memory.isAsked = 1;
     if (type === 'route.closed') Object.assign(memory, { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 1 });
+    if (type === 'messages.unreceived') memory.isLacking = 1;
+    if (isPending(memory) || ['wait.ended', WAIT_OVER, 'route.closed'].includes(type)) memory.isLacking = 0;
   },
   due(occurrence, before) {
     if (before.isClosed === 1) return { statement: 'delivery closes once', oneOf: nothing };
+    if (occurrence.event.type === WAIT_OVER) return { statement: 'T1.e bounded wait', oneOf: [['deliverUnreceived']] };
     const event = occurrence.event as AnyDeliveryEvent;
     switch (event.type) {
+      case 'messages.unreceived':
+      case 'wait.ended':
+        return { statement: 'T1.e bounded wait', oneOf: nothing };
       case 'messages.stored':
         return { statement: 'T4 stored first', oneOf: isPending(before) ? nothing : read };
       case 'page.outdated':
@@ -88,7 +104,9 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
     }
   },
   always: {
+    'T1.e bounded wait': ({ before, after, started }) =>
+      after.offlineWait === after.isLacking && started.includes('offlineWait') === after.isLacking > before.isLacking,
     'T3 nothing stranded': ({ after, reads }) => reads === (isPending(after) ? 'holds back' : 'holds nothing'),
   },
-  reads: ({ value }) => (value === 'live' || value === 'closed' ? 'holds nothing' : 'holds back'),
+  reads: ({ value }) => (['live', 'waiting', 'closed'].includes(value as string) ? 'holds nothing' : 'holds back'),
 });

@@ -142,7 +142,9 @@ export const deadSocket: Model = {
   spec: ['RFC 6121 §8.5', 'XEP-0198 §4', 'XEP-0203', 'XEP-0280 §6'],
   histories: 50,
   async play(run) {
-    const scene = await new Scene(run).start({ bufferBytes: BUFFER, config: patient });
+    // Each client sends presence two rests after its login, and the model offers it nothing before that.
+    const config = { ...patient, 'offline.waitMs': 60_000 };
+    const scene = await new Scene(run).start({ bufferBytes: BUFFER, config });
     const names = NAMES.slice(0, run.random.pick([1, 2, 2, 3]));
     const last = run.random.fork();
     for (const name of names) await scene.arrive(run.random, `${JULIET}/${name}`);

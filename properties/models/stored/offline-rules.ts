@@ -1,5 +1,6 @@
 /** The rules for one account's offline messages, where each thing is over before the next begins. Spec: XEP-0160,
- *  XEP-0016 §2.2, docs/explanation/delivery.md, decision 0022. Not here: the histories (offline.ts). @module */
+ *  XEP-0016 §2.2, DESIGN D17, docs/explanation/delivery.md, decision 0022. Not here: the histories (offline.ts).
+ *  @module */
 import { chosenOf, hasOptedOut, isAvailable } from '../delivery/verdict.ts';
 
 /** A session of the account. */
@@ -38,6 +39,8 @@ export class OfflineRules {
   /** What follows, for the caller to take: what clients and senders read, and what observers are told. */
   readonly reads: (readonly [reader: Client | 'sender', summary: string])[] = [];
   readonly followUps: string[] = [];
+  /** The clients that get what is stored when their wait is over, in the order in which it began. */
+  readonly #waiting = new Set<Client>();
   readonly #limit: number;
   readonly #asideMs: number;
   #now = 0;
@@ -52,9 +55,26 @@ export class OfflineRules {
     this.stored = this.stored.filter(({ aside }) => aside === undefined || aside.at >= this.#now - this.#asideMs);
   }
 
+  connect(client: Client): void {
+    this.clients.add(client);
+    this.#beginWait(client);
+  }
+
   setPriority(client: Client, priority: number | undefined): void {
+    const hadOptedOut = hasOptedOut(client);
     client.priority = priority;
     if (priority === 0) this.#sendStored([client]);
+    else if (hasOptedOut(client)) this.#waiting.delete(client);
+    else if (hadOptedOut) this.#beginWait(client);
+  }
+
+  /** The waits of all clients run out. */
+  endWaits(): void {
+    for (const client of this.#waiting) if (this.clients.has(client)) this.#sendStored([client]);
+  }
+
+  #beginWait(client: Client): void {
+    if (this.stored.some(({ aside }) => aside === undefined)) this.#waiting.add(client);
   }
 
   readArchive(client: Client): void {
@@ -104,6 +124,7 @@ export class OfflineRules {
 
   #sendStored(readers: readonly Client[]): void {
     for (const client of readers) {
+      this.#waiting.delete(client);
       for (const message of this.stored) {
         if (client.has.has(message.id) || message.aside?.had.has(client.name) === true) continue;
         const isDenied = this.#denies(client, message);

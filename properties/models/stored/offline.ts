@@ -16,6 +16,9 @@ const CONTENTS: readonly Content[] = ['text', 'text', 'text', 'text', 'no-perman
 /** The server must not take a sender's stamp for its own. */
 const SENDERS_DELAY = `<delay xmlns="${NS.delay}" from="mantua.test" stamp="2020-01-01T00:00:00Z"/>`;
 
+/** Longer than all steps together, so that a wait ends only in the step that lets it. */
+const WAIT_MS = 240_000;
+
 type Connected = Client & { readonly session: Session };
 
 export const offlineMessages: Model = {
@@ -23,15 +26,18 @@ export const offlineMessages: Model = {
   name: 'offline messages wait for an available client',
   statement:
     'Up to the limit, messages for an absent user are stored, and go out once, stamped and before newer ones. What '
-    + 'only clients without presence have had is set aside. A client is spared what it has had or its lists deny.',
-  spec: ['XEP-0160 §2', 'XEP-0203', 'XEP-0016 §2.2', 'DESIGN D10'],
+    + 'only clients without presence have had is set aside. Such a client gets the stored ones after a wait, if no '
+    + 'client had received one when it came. A client is spared what it has had or its lists deny.',
+  spec: ['XEP-0160 §2', 'XEP-0203', 'XEP-0016 §2.2', 'DESIGN D10', 'DESIGN D17'],
   histories: 85,
   async play(run) {
     const limit = run.random.pick([0, 1, 2, 2, 3, 3, 1_000, 1_000]);
     const asideDays = run.random.pick([0, 1, 1, 1, 30, 30]);
     const hasArchive = run.random.chance(0.6);
     const hasLists = run.random.chance(0.4);
-    const config = { 'offline.limit': limit, 'offline.asideDays': asideDays, 'archive.accounts': hasArchive };
+    const waitMs = run.vary<number | false>('wait', WAIT_MS, false);
+    const offline = { 'offline.limit': limit, 'offline.asideDays': asideDays, 'offline.waitMs': waitMs };
+    const config = { ...offline, 'archive.accounts': hasArchive };
     const sizes = run.sizes('clientWindow', 'socketCopies');
     const scene = await new Scene(run).start({ config, sizes, store: run.vary('store', 'memory', 'batched') });
     const { romeo, site, world } = scene;
@@ -93,7 +99,7 @@ export const offlineMessages: Model = {
         has: new Set<string>(),
       };
       clients.set(name, client);
-      rules.clients.add(client);
+      rules.connect(client);
       if (hasLists && random.chance(0.6)) changeLists(random, client);
       if (random.chance(0.4)) show(client, random.pick([0, -1, -1]));
     }
@@ -133,6 +139,13 @@ export const offlineMessages: Model = {
       rules.pass(hours * 3_600_000);
     }
 
+    async function passWait(): Promise<void> {
+      run.say('the wait for stored messages passes');
+      await run.rest(WAIT_MS);
+      if (waitMs !== false) rules.endWaits();
+      await judge();
+    }
+
     for (const random of run.steps(run.has('stored messages') ? 2 : 0)) {
       send(random);
       await judge();
@@ -158,6 +171,7 @@ export const offlineMessages: Model = {
         ])();
       }
       await judge();
+      if (random.chance(0.1)) await passWait();
     }
     for (const client of clients.values()) {
       show(client, 0);

@@ -31,10 +31,12 @@ const priorityOf = (presence: Element): number | undefined =>
 const isAvailability = ({ name, attrs: { type = 'unavailable' } }: Element): boolean =>
   name === 'presence' && type === 'unavailable';
 
-/** What a client says. */
-export function requestIn(element: Element, messages: Messages): Item {
+/** What a client says.
+ *  @param jid its full JID, once it has one */
+export function requestIn(element: Element, messages: Messages, jid: string | undefined): Item {
   const { name } = element;
-  const { to, type, xmlns } = element.attrs;
+  const { from, to, type, xmlns } = element.attrs;
+  if (jid !== undefined && from !== undefined && from !== jid && from !== bareOf(jid)) return { is: 'invalid from' };
   if (name === 'message') return messageItemOf(element, messages) ?? OTHER;
   if (xmlns === NS.clientState) return { is: 'client state', isActive: name === 'active' };
   if (xmlns === NS.streams) return { is: 'closing tag' };

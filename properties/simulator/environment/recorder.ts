@@ -195,7 +195,8 @@ export class Recorder {
       this.record({ type: 'acknowledged', connection });
     const room = administeredBy(element);
     if (room !== undefined) this.record({ type: 'administered', room });
-    const item = peer === 'client' ? requestIn(element, this.#messages) : messageItemOf(element, this.#messages);
+    const item =
+      peer === 'client' ? requestIn(element, this.#messages, connection.jid) : messageItemOf(element, this.#messages);
     if (item !== undefined) this.record({ type: 'consumed', connection, item });
     if (peer === 'program') this.accepted(element.attrs.id ?? '');
   }

@@ -115,6 +115,8 @@ const change = fc.oneof(
     const weight = often.test(key) ? 6 : 1;
     // The schema has no default for this key; on a new store it is true.
     if (key === 'strangersMayAsk') return [{ weight, arbitrary: fc.constant([key, false]) }];
+    if (key === 'offline.waitMs')
+      return [{ weight, arbitrary: fc.constantFrom(false, 0, 20, 8_000).map((value) => [key, value]) }];
     if (node.type === 'boolean') return [{ weight, arbitrary: fc.constant([key, node.default !== true]) }];
     if (node.type !== 'integer' || node.default === undefined) return [];
     const least = Math.max(node.minimum ?? 0, floors.find(([pattern]) => pattern.test(key))?.[1] ?? 0);

@@ -29,6 +29,9 @@ function premisesOf(world: World): Premises {
     savesSessions: config.resumption?.acrossRestarts === true,
     drainTimeoutMs: config.drainTimeoutMs,
     lingerMs: lingerOf(config.limits),
+    offlineWaitMs: typeof config.offline.waitMs === 'number' ? config.offline.waitMs : Infinity,
+    // A timeout is rounded up to a whole millisecond.
+    timerLatenessMs: world.settings.timerLatenessMs + 1,
     hasRoomFor: (account) =>
       config.offline.limit >= 1_000 && config.offline.asideDays >= 30 && !conditions.flooded.has(account),
     longestAbsenceMs: (account) => world.longestAbsenceMs(account) + bounds.livenessSlackMs.value,

@@ -26,7 +26,7 @@ export function* acquire(kernel: Kernel, jid: BareJid): Task<Account> {
       if (guarded === true) yield* loadPrivacy(account);
       account.exists ??= exists;
       account.canSetAside = exists && aside !== undefined && kernel.config.offlineLimit > 0 && (kernel.config.asideTime ?? 0) > 0;
-      if (offline + (aside ?? 0) > 0) account.inbox.noteStored();
+      if (offline + (aside ?? 0) > 0) account.inbox.noteStored(offline > 0 ? 'unreceived' : 'aside');
     } catch (failure) {
       release(kernel, account);
       throw failure;

@@ -11,7 +11,7 @@ import { MOST_COPIED } from '../messages/carbons.ts';
 import { identified, wait } from '../messages/deliver.ts';
 import { admit } from '../messages/entries.ts';
 import { hold, schedule } from '../messages/held.ts';
-import { awaitStored } from '../messages/delivery.ts';
+import { awaitStored, beginWait } from '../messages/delivery.ts';
 import { mapEntries, packJid, refill, unpackJid } from '../kernel/moved.ts';
 import type { Entries, NoneUndecided } from '../kernel/moved.ts';
 import { admitLost } from '../messages/admission.ts';
@@ -114,7 +114,10 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   for (const session of sessions) session.admit();
   for (const holdAgain of backlog) holdAgain();
   return () => {
-    for (const resource of account.resources.values()) awaitStored(kernel, resource);
+    for (const resource of account.resources.values()) {
+      awaitStored(kernel, resource);
+      beginWait(kernel, resource);
+    }
     schedule(kernel, account);
     takeTurns(kernel);
   };

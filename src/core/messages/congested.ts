@@ -14,7 +14,7 @@ import { restoredKindOf } from '../stanzas/kind.ts';
 import { isCopy } from '../state/resources.ts';
 import { elementNameOf } from '../xml/start-tag.ts';
 import { admitLost } from './admission.ts';
-import { advanceDelivery } from './delivery.ts';
+import { advanceDelivery, beginWait } from './delivery.ts';
 import { releaseBeforeStored, withoutReleasing } from './held.ts';
 import { followSessions } from './inbox.ts';
 import { confirmWritten, settleCopy } from './receipts.ts';
@@ -40,6 +40,7 @@ export function relieve(kernel: InboxHost, resource: Resource | undefined): void
   const isDue = !resource.hasOptedOut && !resource.isDraining && resource.cursor.isDue(kernel.at);
   if (isDue) releaseBeforeStored(kernel, resource);
   advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
+  beginWait(kernel, resource);
 }
 
 /** A connection is gone, and these stanzas have not left the process. They are the last that were written, so they

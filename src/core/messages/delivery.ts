@@ -1,9 +1,10 @@
 /** Runs the delivery machine of a resource: sends it its stored messages page by page, and releases what was held back
- *  behind them. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10. Not here: the states (machines/delivery.ts), storing
- *  (offline.ts), what is held (held.ts), full and dead sockets (congested.ts). @module */
+ *  behind them. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10, D17. Not here: the states (machines/delivery.ts),
+ *  storing (offline.ts), what is held (held.ts), full and dead sockets (congested.ts). @module */
 import { parse } from 'ltx';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import type { AnyDeliveryEvent } from '../../../machines/delivery.ts';
+import type { TimerEvent } from '../../../machines/step.ts';
 import { release } from '../accounts/account.ts';
 import { textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
@@ -20,17 +21,41 @@ import { schedule } from './held.ts';
 import { followUp } from './report.ts';
 
 /** Advances the delivery to a resource by one event and carries out what follows. */
-export function advanceDelivery(host: InboxHost, resource: Resource, event: AnyDeliveryEvent): void {
+export function advanceDelivery(host: InboxHost, resource: Resource, event: AnyDeliveryEvent | TimerEvent): void {
   // The full JID may belong to another session by now, to which observers would attribute the step.
   if (resource.delivery.value === 'closed') return;
   const { state, effects } = host.transit('delivery', resource.jid, stepDelivery, resource.delivery, event);
   resource.delivery = state;
   if (state.value === 'closed') host.cancelTimer(timerOf(resource));
-  for (const { type } of effects) {
-    if (type === 'readPage') readPage(host, resource);
-    else if (type === 'releaseHeld') schedule(host, resource.account);
-    else if (type === 'requestAck') advanceOutbox(host, resource, { type: 'ack.wanted' });
+  for (const effect of effects) {
+    if (effect.type === 'readPage') readPage(host, resource);
+    else if (effect.type === 'releaseHeld') schedule(host, resource.account);
+    else if (effect.type === 'requestAck') advanceOutbox(host, resource, { type: 'ack.wanted' });
+    else if (effect.type === 'deliverUnreceived') host.inboxes.toCatchUp.add(resource);
+    else if (effect.type === 'cancelTimer') host.cancelTimer(waitOf(resource));
+    else if (effect.type === 'startTimer') {
+      const fired = (): void => advanceDelivery(host, resource, { type: effect.params.timer });
+      host.startTimer(waitOf(resource), effect.params.delay, fired, host.config.offlineWait);
+    }
   }
+}
+
+const waitOf = ({ generation }: Resource): string => `wait ${generation}`;
+
+/** Begins the wait after which a resource gets what no client has received, with or without presence (DESIGN D17). To
+ *  be called whenever the resource may have come to take messages, or to lack one. One that is held back needs no wait:
+ *  it reads the store to its end in any case. */
+export function beginWait(host: InboxHost, resource: Resource): void {
+  const { account, cursor, delivery } = resource;
+  if (host.config.offlineWait === undefined || delivery.value !== 'live' || !canFlush(resource)) return;
+  const lacksStored = cursor.lacksStored && account.inbox.mayHaveUnreceivedStored;
+  if (lacksStored || (!cursor.hasJoined && account.inbox.hasUnreceivedEntry))
+    advanceDelivery(host, resource, { type: 'messages.unreceived' });
+}
+
+/** Ends that wait, if there is one. */
+export function endWait(host: InboxHost, resource: Resource): void {
+  if (resource.delivery.value === 'waiting') advanceDelivery(host, resource, { type: 'wait.ended' });
 }
 
 /** Sends a resource the stored messages that it has not had, before anything newer (THEOREMS T4). Each resource reads
@@ -66,7 +91,8 @@ const endReading = (host: InboxHost, resource: Resource): void =>
   advanceDelivery(host, resource, { type: 'reading.ended' });
 
 /** Whether stored messages may go out on a route: it takes messages, and its client has not opted out. */
-const canFlush = (resource: Resource): boolean => !resource.isDraining && !resource.hasOptedOut && resource.isReachable;
+export const canFlush = (resource: Resource): boolean =>
+  !resource.isDraining && !resource.hasOptedOut && resource.isReachable;
 
 /** Reads the oldest messages. Only one page is on its way at a time, so a full store does not fill the memory. */
 function readPage(host: InboxHost, resource: Resource): void {
@@ -161,6 +187,7 @@ function forget(
   const forgotten = (): void => {
     if (all === undefined) turnPage(canFlush(resource));
     else if (aside === undefined) account.inbox.noteEmptied(all);
+    else account.inbox.noteSetAside(all);
     release(host, account);
   };
   const failed = (): void => {

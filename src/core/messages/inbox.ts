@@ -8,6 +8,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Account, HeldMessage, HeldStanza, Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 import { decide, decideAgain } from './deliver.ts';
+import { canFlush } from './delivery.ts';
 import { advanceEntry, noteRefused } from './entries.ts';
 import { ALL_HELD_LENGTH, schedule, unhold, writeHeld } from './held.ts';
 import { catchUp, noteArrival, offer, offerUnreceived } from './offer.ts';
@@ -22,7 +23,9 @@ type Returns = { readonly message: Element; readonly to: Jid }[];
  *  overtake the messages. Within a turn it does nothing, so turns never nest. */
 export function takeTurns(host: InboxHost): void {
   const { inboxes } = host;
-  if (inboxes.phase !== 'idle' || inboxes.due.size + inboxes.toAsk.size === 0) return;
+  if (inboxes.phase !== 'idle' || inboxes.due.size + inboxes.toAsk.size + inboxes.toCatchUp.size === 0) return;
+  for (const resource of inboxes.toCatchUp)
+    if (inboxes.toCatchUp.delete(resource) && canFlush(resource)) catchUp(host, resource, true);
   askSockets(host);
   for (const account of inboxes.due) {
     // Within the pass, two errors of one sender would queue behind each other for ever.

@@ -9,7 +9,7 @@ import { kinds } from '../stanzas/kind.ts';
 import { parcelAs, parcelOf } from '../state/parcel.ts';
 import type { Account, Copy, Entry, Resource } from '../state/resources.ts';
 import { takersOf } from './choose.ts';
-import { flush } from './delivery.ts';
+import { endWait, flush } from './delivery.ts';
 import { advanceEntry } from './entries.ts';
 import { schedule } from './held.ts';
 import { isForAside, stamp } from './offline.ts';
@@ -20,6 +20,7 @@ import { addCopy, sendCopies } from './receipts.ts';
 export function catchUp(host: InboxHost, resource: Resource, isForUser: boolean): void {
   const { account, cursor, hasOptedOut } = resource;
   if (!hasOptedOut) flush(host, resource);
+  if (isForUser) endWait(host, resource);
   const isFirst = cursor.join(isForUser && !hasOptedOut ? account.inbox.lastPosition : -Infinity);
   if (isFirst || account.inbox.isOfferDue) offerUnreceived(host, account);
 }

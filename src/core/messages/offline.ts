@@ -6,7 +6,7 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { numberIn } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { asideOf, flush } from './delivery.ts';
+import { asideOf, beginWait, flush } from './delivery.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
 import { OFFLINE_STORAGE } from '../stanzas/kind.ts';
@@ -59,14 +59,15 @@ function* hasExpired(owner: BareJid, id: number): Task<boolean> {
 
 /** To be called in the step in which the store is asked to keep messages for an account. */
 export function noteKept(host: InboxHost, account: BareJid): void {
-  host.accounts.get(account)?.inbox.noteStored();
+  host.accounts.get(account)?.inbox.noteStored('unreceived');
   host.inboxes.kept += 1;
 }
 
-/** Messages were stored late: the available resources of their account may have read the store already. */
+/** Messages were stored late: the resources of their account may have read the store already. */
 export function offerStored(host: InboxHost, account: BareJid): void {
   for (const resource of host.accounts.get(account)?.resources.values() ?? [])
     if (resource.isAvailable && !resource.hasOptedOut) flush(host, resource);
+    else beginWait(host, resource);
 }
 
 function stamped(host: InboxHost, message: Element, at = host.at): string {
@@ -109,7 +110,7 @@ export function setAside(host: InboxHost, { account, archived, receivers, xml: s
   // Those that have had all before it have had all with it, and need not read the store.
   const isUpToDate = ({ isHeldBack, cursor }: Resource): boolean => !isHeldBack && !cursor.lacksStored;
   const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
-  inbox.noteStored();
+  inbox.noteStored('aside');
   for (const { cursor } of upToDate) cursor.noteRead(inbox.storedVersion);
   inbox.asideLength += xml.length;
   const done = (): void => void (inbox.asideLength -= xml.length);

@@ -11,6 +11,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { outdate } from '../messages/coming.ts';
 import { put, releasePresence } from '../messages/held.ts';
 import { write } from '../kernel/write.ts';
+import { beginWait, endWait } from '../messages/delivery.ts';
 import { followSessions, takeOver } from '../messages/inbox.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import type { Resource } from '../state/resources.ts';
@@ -30,7 +31,7 @@ import { noteSeen } from './last-seen.ts';
 export function advancePresence(kernel: Kernel, resource: Resource, event: PresenceEvent, stanza?: Element): void {
   const wasShown = resource.isShown;
   const { state, effects } = kernel.transit('presence', resource.jid, stepPresence, resource.presence, event);
-  const { hearsPresence: hadHeard, isAvailable: wasAvailable, priority } = resource;
+  const { hearsPresence: hadHeard, isAvailable: wasAvailable, hasOptedOut: hadOptedOut, priority } = resource;
   resource.presence = state;
   if (hadHeard && !resource.hearsPresence) {
     forgetNeighbours(resource);
@@ -69,6 +70,8 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
         break;
     }
   }
+  if (resource.hasOptedOut || event.type === 'session.ended') endWait(kernel, resource);
+  else if (hadOptedOut) beginWait(kernel, resource);
   // What nobody has received follows the choice among the resources. The end of a session sees to that itself.
   const hasOtherRank = wasAvailable ? !resource.isAvailable || resource.priority !== priority : resource.hasOptedOut;
   if (hasOtherRank && event.type !== 'session.ended') followSessions(kernel, resource.account);

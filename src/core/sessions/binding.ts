@@ -9,6 +9,7 @@ import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { prepareResourcepart } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { beginWait } from '../messages/delivery.ts';
 import { noteArrival } from '../messages/offer.ts';
 import { NS } from '../xml/namespaces.ts';
 import { childElements, ownText } from '../stanzas/stanza.ts';
@@ -132,6 +133,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   stream.resource = resource;
   kernel.inboxes.sockets.set(stream.id, resource);
   noteArrival(resource);
+  beginWait(kernel, resource);
   // The program around the core may have made the account without a word.
   if (account.exists === true && kernel.groups.lacks(account.jid)) regroupAll(kernel);
   if (kernel.config.admins !== undefined) kernel.lastLogin.set(account.jid, kernel.at);

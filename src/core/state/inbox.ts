@@ -40,6 +40,8 @@ export class InboxOf<R extends Recipient> {
   #lastStored = -Infinity;
   #version = 0;
   #emptyAt = 0;
+  /** The last version that has brought a message which no client had received; 0 once all such are set aside. */
+  #unreceivedAt = 0;
 
   constructor(account: R['account']) {
     this.#account = account;
@@ -198,9 +200,27 @@ export class InboxOf<R extends Recipient> {
     return this.#version !== this.#emptyAt;
   }
 
+  /** Whether the store may have a message that no client has received, unlike those that are set aside. */
+  get mayHaveUnreceivedStored(): boolean {
+    return this.#unreceivedAt > this.#emptyAt;
+  }
+
+  /** Whether a message in memory has reached no client yet. */
+  get hasUnreceivedEntry(): boolean {
+    let entry = this.#newest;
+    while (entry?.state.value === 'seen') entry = entry.previous;
+    return entry !== undefined;
+  }
+
   /** To be called in the step in which the store is asked to keep something, or turns out to have something. */
-  noteStored(): void {
+  noteStored(kind: 'unreceived' | 'aside'): void {
     this.#version += 1;
+    if (kind === 'unreceived') this.#unreceivedAt = this.#version;
+  }
+
+  /** The store has set aside all that it had at a version. */
+  noteSetAside(version: number): void {
+    if (this.#unreceivedAt <= version) this.#unreceivedAt = 0;
   }
 
   /** The store has nothing left of what it had at a version. */

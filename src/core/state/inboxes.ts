@@ -8,6 +8,8 @@ export class Inboxes {
   readonly due = new Set<Account>();
   /** The sessions whose transports are to be asked for their counts. */
   readonly toAsk = new Set<Resource>();
+  /** The sessions whose wait for earlier messages is over. */
+  readonly toCatchUp = new Set<Resource>();
   /** `releasing`: a backlog is being gone through. `paused`: that has to wait until some work is done. */
   phase: 'idle' | 'releasing' | 'paused' = 'idle';
   /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route

@@ -276,7 +276,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   /** Stanzas for it are held back (messages/held.ts). */
   get isHeldBack(): boolean {
     const { value } = this.delivery;
-    return value !== 'live' && value !== 'closed';
+    return value !== 'live' && value !== 'waiting' && value !== 'closed';
   }
 
   /** The delivery machine knows that its socket takes no more. */

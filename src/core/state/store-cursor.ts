@@ -88,6 +88,11 @@ export class StoreCursor {
     return this.#fetched?.has(archived) === true;
   }
 
+  /** Whether the session has been offered what the inbox has for the user. */
+  get hasJoined(): boolean {
+    return this.#since !== undefined && this.#since !== -Infinity;
+  }
+
   /** Whether the session takes the user's messages, and began to after the one at a position was accepted. */
   hasJoinedAfter(position: number): boolean {
     return position <= (this.#since ?? -Infinity);

@@ -76,6 +76,7 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     links: () => core.links?.() ?? [],
     sight: (watcher, contact) => core.sight(watcher, contact),
     census: () => core.census(),
+    offlineWait: core.offlineWait,
   };
 }
 

@@ -125,6 +125,7 @@ export class Recorder {
       links: () => core.links?.() ?? [],
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
+      offlineWait: core.offlineWait,
     };
     core.observe({
       onFate: (fate) => this.#noteFate(fate),

@@ -130,7 +130,8 @@ function outcome({ fate: { fate, routes = [], condition }, request }: FateEntry)
   const step = 'fate';
   switch (fate) {
     case 'delivered': return { step, text: `Delivered to ${routes.join(', ')}.`, spec: '' };
-    case 'stored': return { step, text: 'Stored until a session can receive it.', spec: 'XEP-0160 §2' };
+    case 'stored':
+      return { step, text: 'Stored until a session takes messages, with or without presence.', spec: 'XEP-0160 §2' };
     case 'routed': return { step, text: 'Handed on. This server does no more about it.', spec: '' };
     case 'dropped': return { step, text: 'Dropped. Its sender gets no error.', spec: '' };
     case 'bounced': {

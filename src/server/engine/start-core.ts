@@ -60,6 +60,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     delays,
     offlineLimit: offline.limit,
     asideTime: offline.asideDays * 86_400_000,
+    ...(offline.waitMs !== undefined && { offlineWait: offline.waitMs === false ? undefined : offline.waitMs }),
     ...(archive !== undefined && {
       archive: { accounts: archive.accounts, rooms: archive.rooms, time: retentionMs(archive.days) },
     }),

@@ -208,6 +208,17 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     },
   );
 
+  test('goes on waiting for its stored messages at the next home (DESIGN D17)', async () => {
+    const { town, he } = await verona();
+    await town.does(he, chat(nurse, '0'));
+    const script = await town.come(nurse, 'script');
+    await town.moveOn(0);
+    expect(messages(script)).toEqual([]);
+    for (const timer of [...town.timers.keys()]) if (timer.includes(' wait ')) town.fire(timer);
+    await town.rest();
+    expect(messages(script)).toEqual(ids(1));
+  });
+
   test('leaves messages aside if it has opted out since it had them (decision 0022)', async () => {
     const { town, he } = await verona({ asideTime: 86_400_000 });
     await town.does(he, chat(nurse, '0'));

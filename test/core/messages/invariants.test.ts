@@ -52,6 +52,6 @@ test('4: no message is sent or stored while an earlier one of its sender waits',
 });
 
 test('5: no copy overtakes a stored message', () => {
-  phone.account.inbox.noteStored();
+  phone.account.inbox.noteStored('unreceived');
   expect(() => sendCopies(host, [copy(enter())])).toThrow('stored messages first');
 });

@@ -41,6 +41,7 @@ export const ruleNames = {
   D14: 'the real server is tested',
   D15: 'archiving is not delivery',
   D16: 'in doubt, repeat',
+  D17: 'stored messages need no presence',
 };
 
 /** A statement with the name of its theorem: `T3 queue` becomes `One fate for each message (T3 queue)`.

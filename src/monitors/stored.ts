@@ -1,0 +1,97 @@
+/** T1.e on a running core: a session that lacks a stored message is being sent it, or a timer runs that will send it.
+ *  It compares no times, since a machine that was suspended or a clock that was set would cause a false alarm. Not
+ *  here: what becomes of the messages once they are read (messages.ts). @module */
+import type { Effect } from '../core/effect.ts';
+import type { AnyOrder, Input } from '../core/input.ts';
+import type { Transition } from '../core/kernel/observer.ts';
+import type { Core } from '../core/server.ts';
+import type { StoreReply } from '../core/store/store.ts';
+import { Newest } from '../judges/newest.ts';
+import { bareOf } from '../judges/presence.ts';
+import { MOST_MESSAGES, storedFor } from './message-memory.ts';
+import type { Fault, Watch } from './monitor.ts';
+import { sessionsOf } from './sessions.ts';
+import type { Session, Sessions } from './sessions.ts';
+
+export class StoredArrive implements Watch {
+  premises = 0;
+  readonly #sessions: Sessions;
+  readonly #isOff: boolean;
+  /** The sessions whose delivery machines wait. */
+  readonly #waiting = new Set<string>();
+  /** The accounts for which the store was asked how many messages it has, by request. */
+  readonly #counting = new Map<number, string>();
+  /** The accounts to judge when the core is at rest. */
+  readonly #due = new Set<string>();
+  /** By account, whether the store has got a message since it was last read. */
+  #isUnread = new Newest<boolean>(MOST_MESSAGES);
+
+  constructor(core: Pick<Core, 'standing' | 'offlineWait'>) {
+    this.#sessions = sessionsOf(core);
+    this.#isOff = core.offlineWait === undefined;
+  }
+
+  moved(transition: Transition): void {
+    this.#sessions.moved(transition);
+    const { machine, of, from, to } = transition;
+    if (from === to || (machine !== 'delivery' && machine !== 'presence')) return;
+    if (to === 'waiting') this.#waiting.add(of);
+    else if (from === 'waiting') this.#waiting.delete(of);
+    this.#review(bareOf(of));
+  }
+
+  paused(): void {
+    this.#isUnread = new Newest(MOST_MESSAGES);
+    this.#counting.clear();
+    this.#due.clear();
+  }
+
+  stepped(input: Input | AnyOrder, effects: readonly Effect[]): Fault | undefined {
+    const sessions = this.#sessions;
+    sessions.stepped(input, effects);
+    if (this.#isOff) return undefined;
+    if (input.type === 'store.replied') this.#noteCount(input.request, input.reply);
+    for (const effect of effects) if (effect.type === 'store') this.#noteRequest(effect);
+    // After a failure the core reads the store again at a time of its own.
+    if (input.type === 'store.failed') this.paused();
+    for (const { account } of sessions.changed) this.#review(account);
+    if (this.#due.size === 0 || !sessions.isAtRest) return undefined;
+    const lacking = [...this.#due].flatMap((account) => this.#lackingOf(account));
+    this.#due.clear();
+    this.premises += lacking.length;
+    const forgotten = lacking.find(({ jid }) => !this.#waiting.has(jid));
+    if (forgotten === undefined) return undefined;
+    this.#isUnread.set(forgotten.account, false);
+    return { sentence: `stored messages wait for the presence of ${forgotten.jid}`, of: forgotten.jid };
+  }
+
+  #review(account: string): void {
+    if (this.#isUnread.get(account) === true) this.#due.add(account);
+  }
+
+  #lackingOf(account: string): readonly Session[] {
+    if (this.#isUnread.get(account) !== true) return [];
+    return this.#sessions.of(account).filter(({ optedInAt, isAwaited }) => optedInAt < Infinity && !isAwaited);
+  }
+
+  #noteRequest({ operation, request }: Extract<Effect, { type: 'store' }>): void {
+    if (operation.op === 'offline.read' || operation.op === 'account.remove')
+      this.#isUnread.set(operation.account, false);
+    // While the account has sessions, the count includes the messages that are on their way to one.
+    else if (operation.op === 'account.read' && this.#sessions.of(operation.account).length === 0)
+      this.#counting.set(request, operation.account);
+    else if (operation.op !== 'offline.append' || operation.aside === undefined) {
+      for (const account of storedFor(operation)) {
+        this.#isUnread.set(account, true);
+        this.#due.add(account);
+      }
+    }
+  }
+
+  #noteCount(request: number, reply: StoreReply): void {
+    const account = this.#counting.get(request);
+    if (account === undefined) return;
+    this.#counting.delete(request);
+    this.#isUnread.set(account, (reply as StoreReply<'account.read'>).offline > 0);
+  }
+}

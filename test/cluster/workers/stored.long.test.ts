@@ -1,0 +1,47 @@
+/** Stored messages need no presence, whichever worker or node has the connection. Spec: DESIGN D17. @module */
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { withBackend } from '../../backend/backend.ts';
+import type { Connection } from '../../world/connection.ts';
+import { eventually, secret, withNodes } from '../network/suite.ts';
+import { nameAt, Served, until } from './serving.ts';
+
+const devices = [nameAt(0, 'pump'), nameAt(1, 'valve')];
+const settings = { offline: { waitMs: 200 } };
+
+async function writeOrders(sender: Connection): Promise<void> {
+  for (const name of devices) sender.send(`<message to="${name}@localhost" type="chat"><body>Shut</body></message>`);
+  sender.send('<iq type="get" id="done"><ping xmlns="urn:xmpp:ping"/></iq>');
+  await until(sender, 'id="done"');
+}
+
+async function expectOrders(server: { connect(): Promise<Connection> }): Promise<void> {
+  for (const name of devices) {
+    const device = await server.connect();
+    await device.logIn(name, 'secret', 'controller');
+    expect((await until(device, 'Shut')).at(-1)?.getChild('delay')).toBeDefined();
+  }
+}
+
+test('devices of both workers get their orders', async () => {
+  const served = new Served(settings);
+  onTestFinished(() => served.remove());
+  await served.register('romeo', ...devices);
+  await writeOrders(await served.online('romeo'));
+  await expectOrders(served);
+});
+
+withNodes('stored messages', ({ database, nats }) => {
+  test('devices of both nodes get their orders at one of them', async () => {
+    const node = (name: string) => {
+      const nodes = { nats: nats.url, name, secret, shards: 2, leaseMs: 120_000 };
+      const data = join(database.directory, name);
+      return withBackend({ ...settings, data, store: database.url(), nodes, metrics: true }, name);
+    };
+    const [a, b] = [await node('a'), await node('b')];
+    await eventually(async () => (await b.server.metrics()).match(/^waystate_node_shards.* 1$/gm)).toHaveLength(2);
+    for (const name of devices) await a.server.accounts.create(name, 'secret');
+    await writeOrders(await a.online('romeo'));
+    await expectOrders(b);
+  });
+});
