@@ -11,6 +11,7 @@ export const skips = {
   invisible: 'the client has been invisible',
   'opt-out': 'the reader has had a negative priority',
   limit: 'a limit is lowered, or a flood reaches it',
+  granted: 'the room was administered since, so an affiliation may be a new one',
   race: 'a session changes meanwhile, and the judge needs one outcome',
   failure: 'a server, a store or a link fails meanwhile, and the judge needs one outcome',
   healing: 'it is judged again at the next rest, since a failure has yet to heal',

@@ -3,9 +3,6 @@ import type { Context } from './context.ts';
 import { bareOf } from './log.ts';
 import type { Claim, Connection, Credential, Entry, Item } from './log.ts';
 
-/** How late the timer that ends a login may fire, in milliseconds. */
-const LATENESS_MS = 1_000;
-
 const domainOf = (jid: string): string => bareOf(jid).split('@').at(-1) as string;
 const isAt = (site: string, jid: string): boolean => `.${domainOf(jid)}`.endsWith(`.${site}`);
 
@@ -108,9 +105,10 @@ export class Authority {
 
   #judgeWritten(connection: Connection, item: Item, at: number): void {
     const { rights } = this.#context.ledgers;
+    const { timerLatenessMs } = this.#context.premises;
     const account = this.#accounts.get(connection);
     if (item.is === 'enabled') this.#enabledAt.set(item.token, at);
-    if (item.is === 'notification' && at > (this.#tellsUntil.get(item.node) ?? Infinity) + LATENESS_MS)
+    if (item.is === 'notification' && at > (this.#tellsUntil.get(item.node) ?? Infinity) + timerLatenessMs)
       rights.check(item.isTelling && `the notification for ${item.node} names a sender after its login has expired`);
     if (item.is === 'message' && !item.isError && this.#endings.has(connection)) {
       const isLate = item.message.sentAt > (this.#endings.get(connection)?.restedAt ?? Infinity);
@@ -124,15 +122,18 @@ export class Authority {
     }
     // A room of another server is not told of a removal.
     if (item.is === 'visit' && item.isInside && isAt(connection.site, item.room)) {
-      const isInherited = item.isAppointed === true && (this.#administeredAt.get(item.room) ?? -1) <= removal.earliest;
-      rights.check(isInherited && `${account} has the affiliation in ${item.room} of the removed account of that name`);
+      const fault = `${account} has the affiliation in ${item.room} of the removed account of that name`;
+      const mayBeGranted = (this.#administeredAt.get(item.room) ?? -1) > removal.earliest;
+      if (item.isAppointed === true && mayBeGranted) rights.skip('granted');
+      else rights.check(item.isAppointed === true && fault);
     }
   }
 
   #rest(at: number, isLast: boolean): void {
     this.#restedAt = at;
     for (const revocation of this.#revocations) revocation.latest = Math.min(revocation.latest, at);
-    for (const ending of this.#endings.values()) if (at > ending.at + LATENESS_MS) ending.restedAt ??= at;
+    const { timerLatenessMs } = this.#context.premises;
+    for (const ending of this.#endings.values()) if (at > ending.at + timerLatenessMs) ending.restedAt ??= at;
     for (const id of isLast ? this.#refused : [])
       if (this.#refused.delete(id)) this.#context.ledgers.names.check(false);
   }

@@ -155,7 +155,7 @@ describe('a right', () => {
     ['by a token, when that of another device was revoked', [revoked('phone'), login({ token })], 'judged'],
     ['by a token of the former account', [removed, login({ token })], 'violated'],
     ['to a room of the former account', [removed, login({}), asMember], 'violated'],
-    ['to a room that has granted it anew', [removed, { type: 'administered', room }, login({}), asMember], 'judged'],
+    ['to a room that has granted it anew', [removed, { type: 'administered', room }, login({}), asMember], 'granted'],
   ])('%s', (_what, log, verdict) => expect(verdictsOf('rights', log)).toEqual([verdict]));
 });
 
