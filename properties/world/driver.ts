@@ -83,7 +83,7 @@ export class Driver {
   }
 
   /** The running timers that end resumption windows, drains, or the wait after an account's removal. */
-  timersOf(kind: 'session' | 'route' | 'departed'): string[] {
+  timersOf(kind: 'session' | 'route' | 'departed' | 'wait'): string[] {
     return [...this.timers.keys()].filter((timer) => timer.startsWith(kind));
   }
 

@@ -82,8 +82,8 @@ export interface Programme {
   readonly mayCut?: true;
   /** The first attempt to connect may fail. */
   readonly mayRefuse?: true;
-  /** The deadline of a drain, or of a link, may come at any moment while it runs. */
-  readonly mayExpire?: 'drain' | 'link';
+  /** The deadline of a drain or of a link, or the end of the wait for stored messages, may come at any moment. */
+  readonly mayExpire?: 'drain' | 'link' | 'wait';
   /** The store answers at once. */
   readonly isStoreQuick?: true;
   /** No certificate is trusted: servers prove themselves by dialback (XEP-0220). */
@@ -114,7 +114,7 @@ export function boundsOf(programme: Programme): string {
   return [
     `${users}, ${count(jids.size, 'resource')}, ${count(deedsOf(clients).length, 'act')}`,
     mayFail && `one ${mayFail} may fail`,
-    mayExpire && `one ${mayExpire} may time out`,
+    mayExpire && `${mayExpire === 'wait' ? 'each' : 'one'} ${mayExpire} may time out`,
     mayStop && `${mayStop} may stop`,
     programme.mayCut && 'one line may break',
     programme.mayRefuse && 'one connection may be refused',

@@ -105,7 +105,7 @@ export class World {
     this.#settle();
     for (const { driver } of this.#sites)
       for (const stream of driver.dead) driver.step({ type: 'stream.lost', stream });
-    for (const move of this.#resumptionWindows()) {
+    for (const move of [...this.#resumptionWindows(), ...this.#waits()]) {
       this.make(move);
       this.#settle();
     }
@@ -154,7 +154,8 @@ export class World {
     if (mayRefuse && !has('refused')) moves.push(...this.#network.refusals());
     if (mayCut && !has('cut')) moves.push(...this.#network.cuts());
     if (mayFallSilent && !has('silent')) moves.push(...this.#roomMoves('silence'));
-    if (mayExpire !== undefined && !has(mayExpire)) {
+    moves.push(...this.#waits());
+    if (mayExpire !== undefined && mayExpire !== 'wait' && !has(mayExpire)) {
       const isMeant = (timer: string): boolean =>
         mayExpire === 'drain' ? timer.startsWith('route') : timer.endsWith('linkTimeout');
       moves.push(...this.#expiries(({ timers }) => [...timers.keys()].filter(isMeant)));
@@ -166,6 +167,10 @@ export class World {
     return this.#expiries((driver) => driver.timersOf('session'));
   }
 
+  #waits(): Move[] {
+    return this.#programme.mayExpire === 'wait' ? this.#expiries((driver) => driver.timersOf('wait')) : [];
+  }
+
   #expiries(timersOf: (driver: Driver) => readonly string[]): Move[] {
     return this.#sites.flatMap(({ domain, driver }) =>
       timersOf(driver).map((timer): Move => ({ site: domain, turn: 'expire', timer })),
@@ -175,7 +180,7 @@ export class World {
   #expire({ domain, driver }: Site, timer: string): void {
     if (!driver.timers.has(timer)) return;
     if (timer.startsWith('session')) this.#ranOutAt.push(this.#clock.now + 1);
-    else this.#note(timer.startsWith('route') ? 'drain' : 'link', domain);
+    else if (!timer.startsWith('wait')) this.#note(timer.startsWith('route') ? 'drain' : 'link', domain);
     driver.expire(timer);
   }
 

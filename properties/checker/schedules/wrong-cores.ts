@@ -50,6 +50,12 @@ const forgetful: CoreMaker = tampered(() => (effects) => effects.map((effect) =>
 
 /** All of them. */
 export const wrongCores: readonly WrongCore[] = [
+  {
+    name: 'lets stored messages wait for presence',
+    programme: 'a device connects while a message is stored',
+    refutes: ['T1.e'],
+    makeCore: dropping((effect) => effect.type === 'startTimer' && effect.timer.startsWith('wait')),
+  },
   { name: 'delivers live before what was stored', refutes: ['T4'], programme: 'a flush races live delivery', makeCore: puttingFirst(isLive) },
   { name: 'loses what was held back for a flush', refutes: ['T1.a', 'T3'], programme: 'a flush races live delivery', makeCore: tampered(() => (effects) => (effects.some(isFlushed) ? effects.filter((effect) => !isLive(effect)) : effects)) },
   { name: 'delivers a held message twice', refutes: ['T3'], programme: 'a flush races live delivery', makeCore: tampered(() => (effects) => (effects.some(isFlushed) ? twice(effects, isLive) : effects)) },
@@ -57,7 +63,7 @@ export const wrongCores: readonly WrongCore[] = [
   { name: 'lets a resource that has not shown itself take messages away', refutes: ['T3.aside'], programme: 'a script comes before its user', makeCore: forgetful },
   { name: 'delivers to available resources only', refutes: ['T1.a', 'T1.b'], programme: 'a message while its recipient connects', makeCore: onlyToAvailable(/^<message(?!.*<delay)/) },
   { name: 'answers available resources only', refutes: ['T1.d'], programme: 'directed presence, and then the end', makeCore: onlyToAvailable(/^<iq(?![^>]* id="bind")/) },
-  { name: 'loses presence that comes while its recipient is about to be available', refutes: ['T1.e'], programme: 'presence and a headline for who is about to be available', makeCore: losesAwaited },
+  { name: 'loses presence that comes while its recipient is about to be available', refutes: ['T1.coming'], programme: 'presence and a headline for who is about to be available', makeCore: losesAwaited },
   { name: 'keeps a resource\'s own goodbye to itself', refutes: ['T2'], programme: 'a message while its recipient connects', makeCore: without(ownGoodbye) },
   { name: 'closes before it says goodbye', refutes: ['T2'], programme: 'a flush races live delivery', makeCore: closesFirst },
   { name: 'tells subscribers nothing of the end', refutes: ['T6'], programme: 'a cancellation races a broadcast', makeCore: without(othersGoodbye) },

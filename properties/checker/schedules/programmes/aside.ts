@@ -8,6 +8,44 @@ import { balcony, connected, orchard, present, romeo, street } from './cast.ts';
 /** The smaller ones run with the tests. */
 export const asideProgrammes: readonly Programme[] = [
   {
+    name: 'a device connects while a message is stored',
+    about: 'Juliet writes to Romeo while his device connects, which sends no presence.',
+    setsAside: true,
+    mayExpire: 'wait',
+    before: connected(balcony),
+    clients: [
+      { jid: street, does: [connect] },
+      { jid: balcony, does: [chat(romeo)] },
+    ],
+  },
+  {
+    name: 'a device ends its opt-out while a message is stored',
+    about: 'Juliet writes to Romeo while his device connects, opts out, and becomes unavailable.',
+    setsAside: true,
+    mayExpire: 'wait',
+    before: connected(balcony),
+    clients: [
+      { jid: street, does: [connect, available(-1), unavailable] },
+      { jid: balcony, does: [chat(romeo)] },
+    ],
+  },
+  {
+    name: 'the wait ends while a newer message comes',
+    about: 'A message waits for Romeo, whose device is connected without presence, and Juliet sends one more.',
+    setsAside: true,
+    mayExpire: 'wait',
+    before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(street)],
+    clients: [{ jid: balcony, does: [chat(romeo)] }],
+  },
+  {
+    name: 'the wait ends while its user comes',
+    about: 'A message waits for Romeo, whose script is connected, and he becomes available beside it.',
+    setsAside: true,
+    mayExpire: 'wait',
+    before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(street, orchard)],
+    clients: [{ jid: orchard, does: [available()] }],
+  },
+  {
     name: 'a script comes before its user',
     about: "A script of Romeo's has had what was stored; he becomes available beside it, while Juliet sends one more.",
     setsAside: true,

@@ -2,7 +2,15 @@
 import { everyDevice } from './archive.ts';
 import { aboutPeople, unblocked, undisturbed } from './evidence.ts';
 import { boundedDrain, orderAtTheEnd, ownGeneration, roomBeforeClose, roomsAreHeard, toldAcross } from './farewells.ts';
-import { inOrder, keptForShown, oneFate, oneFateAcross, presenceDecidesNothing, reachesEligible } from './messages.ts';
+import {
+  inOrder,
+  keptForShown,
+  oneFate,
+  oneFateAcross,
+  presenceDecidesNothing,
+  reachesEligible,
+  storedNeedNoPresence,
+} from './messages.ts';
 import {
   goodbyeFirst,
   mayAct,
@@ -22,6 +30,7 @@ export const localTheorems: readonly ScheduleTheorem[] = [
   reachesEligible,
   presenceDecidesNothing,
   mayAct,
+  storedNeedNoPresence,
   reachesWhoComes,
   goodbyeFirst,
   oneFate,

@@ -1,4 +1,4 @@
-/** What must hold of messages in every schedule: T1.a, T1.b, T3 and T4. A message counts as accepted from
+/** What must hold of messages in every schedule: T1.a, T1.b, T1.e, T3 and T4. A message counts as accepted from
  *  the step that takes it in to the step that tells its fate; what the store is doing meanwhile is the
  *  schedule's affair. @module */
 import { Ledger } from '../../../../src/judges/ledger.ts';
@@ -241,10 +241,36 @@ export const keptForShown: ScheduleTheorem = {
   },
 };
 
-/** Whether a resource took messages when everything had come to an end. */
-function isThereAtTheEnd({ said }: Session): boolean {
-  const last = said.findLast(({ deed }) => deed.do === 'available' || deed.do === 'unavailable');
-  return last?.deed.do === 'available' && !isNegative(last.deed) && said.at(-1)?.id === '' && said.at(-1)?.deed.do === 'close';
+/** Whether a resource was available for messages when everything had come to an end. */
+function isThereAtTheEnd(session: Session): boolean {
+  return lastPresenceOf(session)?.do === 'available' && staysEligible(session);
+}
+
+const lastPresenceOf = ({ said }: Session): Deed | undefined =>
+  said.findLast(({ deed }) => deed.do === 'available' || deed.do === 'unavailable')?.deed;
+
+/** T1.e, where the programme lets time pass. */
+export const storedNeedNoPresence: ScheduleTheorem = {
+  name: 'T1.e',
+  statement: 'A stored message is read if a resource of its recipient stays and takes messages, whatever its presence.',
+  formula: '□ (stored(m) ∧ ◇□ eligible(r) ⇒ ◇ ∃ r′ : out(r′, m))',
+  spec: ['DESIGN D17', 'RFC 6121 §1.3'],
+  fault: ({ programme, run }, premise) => {
+    if (programme.mayExpire !== 'wait') return undefined;
+    for (const sent of sentIn(run)) {
+      const staying = run.sessions.find((session) => bareOf(session.jid) === sent.to && staysEligible(session));
+      if (staying === undefined || fatesOf(run, sent)[0]?.fate !== 'stored') continue;
+      premise();
+      if (hearings(run, sent).length === 0) return `message ${sent.said.id} waits for the presence of ${staying.jid}`;
+    }
+    return undefined;
+  },
+};
+
+/** Whether only the end of the programme has closed a session, and it had not opted out then. */
+function staysEligible(session: Session): boolean {
+  const [presence, last] = [lastPresenceOf(session), session.said.at(-1)];
+  return (presence === undefined || !isNegative(presence)) && last?.id === '' && last.deed.do === 'close';
 }
 
 /** T4, with the store in play. */

@@ -68,9 +68,9 @@ function directedFault({ sessions, restedAt }: Run, { jid }: Session, to: string
   return isHeard ? undefined : `${to} does not hear the presence that ${jid} directs to it`;
 }
 
-/** T1.e: what goes to all available resources of a user goes also to one that has just said that it is. */
+/** T1.coming: what goes to all available resources of a user goes also to one that has just said that it is. */
 export const reachesWhoComes: ScheduleTheorem = {
-  name: 'T1.e',
+  name: 'T1.coming',
   statement: 'Presence and headlines that are sent to a user reach each of its resources that has said before that it is available, however long the server takes to process that.',
   formula: '□ (O in(r, available) ∧ in(s to u) ∧ available(r) W out(r, s) ⇒ ◇ out(r, s))',
   spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.1.2'],
