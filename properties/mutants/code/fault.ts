@@ -11,7 +11,7 @@ export interface CodeFault {
   readonly theorem: string;
   /** What a user would suffer. */
   readonly harm: string;
-  /** The base name of a file under `src/`; of all files of that name, one has the old text. */
+  /** The base name of a file in `src` or `machines`; of all files of that name, one has the old text. */
   readonly file: string;
   /** Matched whatever the white space and the trailing commas are, so that reformatting keeps the list valid. */
   readonly old: string;
@@ -48,12 +48,13 @@ export const withFault = (source: string, fault: Pick<CodeFault, 'old' | 'new'>)
 /** The absolute path of the file that a fault changes.
  *  @throws Error unless its old text occurs exactly once in the files of its name */
 export function pathOf({ name, file, old }: CodeFault): string {
-  const sources = join(root, 'src');
-  const paths = readdirSync(sources, { recursive: true, encoding: 'utf8' })
-    .filter((path) => basename(path) === file)
-    .map((path) => join(sources, path));
+  const paths = ['src', 'machines'].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .filter((path) => basename(path) === file)
+      .map((path) => join(root, folder, path)),
+  );
   const places = paths.flatMap((path) => [...readFileSync(path, 'utf8').matchAll(patternOf(old))].map(() => path));
   const [path] = places;
   if (path !== undefined && places.length === 1) return path;
-  throw new Error(`the fault "${name}" applies ${places.length} times in src/**/${file}; update it in faults.json`);
+  throw new Error(`the fault "${name}" applies ${places.length} times in the files ${file}; update it in faults.json`);
 }
