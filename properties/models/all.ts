@@ -4,6 +4,7 @@ import { nothingInherited } from './authority/removal.ts';
 import { rightsOfHolders } from './authority/rights.ts';
 import { nobodyLeftBelieving } from './beliefs/told.ts';
 import { boshRequests } from './bosh/requests.ts';
+import { decisions } from './decisions/all.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
 import { placesOfUsers } from './homes/places.ts';
 import { goodbyesAfterRestart, outboundAfterRestart } from './homes/recovered.ts';
@@ -142,4 +143,7 @@ export const models: readonly Model[] = [
   outboundAfterRestart,
   repeatedOnce,
   requestsInOrder,
+
+  // The functions that programs embed
+  ...decisions,
 ];

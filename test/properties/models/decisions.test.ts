@@ -1,0 +1,82 @@
+/** Each function of `waystate/machines` has a model that holds, and that refutes a wrong variant of it. @module */
+import { describe, expect, test } from 'vitest';
+import * as real from '../../../machines/index.ts';
+import type { CatalogueEntry, ResourceEffect } from '../../../machines/index.ts';
+import { checkModel } from '../../../properties/models/check.ts';
+import { decisions } from '../../../properties/models/decisions/all.ts';
+import type { Decision, Machines } from '../../../properties/models/decisions/decision.ts';
+
+type Step = CatalogueEntry['step'];
+
+const withoutEffects = (step: Step): Step =>
+  Object.assign((...given: Parameters<Step>) => ({ ...step(...given), effects: [] }), step);
+
+const stepWithout =
+  (type: ResourceEffect['type']): Machines['stepResource'] =>
+  (...given) => {
+    const step = real.stepResource(...given);
+    return { ...step, effects: step.effects.filter((effect) => effect.type !== type) };
+  };
+
+const nothing = () => {};
+const lostEffects = ['closeRoute', 'speakForRoom', 'sendUnavailable', 'echoUnavailable', 'redistributeQueue'] as const;
+
+/** By export: a variant that does nothing, or too little, and where it helps, one that does too much. */
+const wrong: { readonly [Name in keyof Machines]?: readonly Machines[Name][] } = {
+  whetherToBare: [() => ({ reach: 'store' }), (_, routes) => real.whetherToBare('chat', routes)],
+  whetherToFull: [() => ({ reach: 'bounce' }), (type, _, routes) => real.whetherToBare(type, routes)],
+  which: [(_, [first]) => [first], (_, eligible) => eligible],
+  recipientsOf: [() => ({ reach: 'store' }), ({ type }, resources) => real.recipientsOf({ type }, resources)],
+  isAvailable: [() => false, ({ route }) => route.value === 'open'],
+  initialResource: [() => real.initialResource()],
+  stepResource: [(state) => ({ state, effects: [], ignored: true }), ...lostEffects.map(stepWithout)],
+  fromResource: [(_, delays) => real.fromResource(nothing, delays), (perform) => real.fromResource(perform)],
+  inspectResource: [() => nothing],
+  watch: [() => nothing],
+  routeStaysOpen: [true, false].map((holds) => ({ statement: '', holds: () => holds })),
+  routeWaitsForRoom: [true, false].map((holds) => ({ statement: '', holds: () => holds })),
+  isWithin: [() => false, ({ acked, sent }, h) => h >= acked && h <= sent],
+  createConnection: [
+    (calls, options) => real.createConnection({ ...calls, say: nothing }, options),
+    (calls, options) => real.createConnection({ ...calls, keep: nothing }, options),
+  ],
+  createHub: [
+    ((options) => {
+      const hub = real.createHub(options);
+      return { ...hub, accept: (user, socket) => hub.accept(user, { ...socket, send: nothing }) };
+    }) as Machines['createHub'],
+  ],
+  createMemoryHubStore: [() => ({ ...real.createMemoryHubStore(), add: async () => true })],
+  stepOf: [((machine) => withoutEffects(real.stepOf(machine))) as Machines['stepOf']],
+  ...Object.fromEntries(
+    Object.entries(real).flatMap(([name, value]) =>
+      real.catalogue.some(({ step }) => step === value) ? [[name, [withoutEffects(value as Step)]]] : [],
+    ),
+  ),
+};
+
+async function faultOf(model: Decision, machines: Machines, histories: number): Promise<string | undefined> {
+  for (let seed = 1; seed <= histories; seed += 1) {
+    const found = await checkModel({ ...model, play: async (run) => model.judge(run, machines) }, seed);
+    if (found !== undefined) return found.fault;
+  }
+  return undefined;
+}
+
+test('each exported function has a model', () => {
+  const judged: string[] = decisions.flatMap(({ exports }) => exports);
+  const functions = Object.entries(real).flatMap(([name, value]) => (typeof value === 'function' ? name : []));
+  // A class of errors decides nothing.
+  expect(functions.filter((name) => !judged.includes(name))).toEqual(['HubError']);
+});
+
+describe.each(decisions)('$name', (model) => {
+  test('holds', async () => expect(await faultOf(model, real, Math.min(model.histories, 3))).toBeUndefined());
+
+  test.each(model.exports)('refutes a wrong %s', async (name) => {
+    expect(wrong[name]?.length).toBeGreaterThan(0);
+    const narrowed = { ...model, exports: [name] };
+    for (const [index, variant] of (wrong[name] ?? []).entries())
+      expect(await faultOf(narrowed, { ...real, [name]: variant }, model.histories), `variant ${index}`).toBeDefined();
+  });
+});
