@@ -124,8 +124,8 @@ function playGuarantees({ seed, runs }: GuaranteesJob): Finding[] {
 }
 
 async function playServer(job: ServerJob, counts: Counts): Promise<Finding[]> {
-  const { wrapCore, onOutcome, onTransition } = counts;
-  const options = { onOutcome, ...(job.isCounted === true && { wrapCore, onTransition }) };
+  const { wrapCore, onOutcome, onTransition, onInterruption } = counts;
+  const options = { onOutcome, ...(job.isCounted === true && { wrapCore, onTransition, onInterruption }) };
   const findings: Finding[] = [];
   for (let seed = job.seed; seed < job.seed + job.runs; seed += 1) {
     const history = drawnHistory(seed, job);
@@ -218,9 +218,10 @@ async function playCluster({ seed: first, runs, isUnreduced }: ClusterJob, count
   const findings: Finding[] = [];
   for (let seed = first; seed < first + runs; seed += 1) {
     let text = '';
-    const { failure, premises } = await (isUnreduced === true
+    const { failure, premises, interruptions } = await (isUnreduced === true
       ? playNodes(randomPlan(seed))
       : simulateCluster(seed, (said) => (text = said.trim())));
+    interruptions.forEach(counts.onInterruption);
     for (const [name, times] of Object.entries(premises)) counts.onPremises(`nodes: ${name}`, times);
     if (failure) findings.push({ name: `${seed}`, cause: `${failure.theorem.name} ${failure.theorem.title}`, text });
   }

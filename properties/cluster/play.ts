@@ -32,6 +32,8 @@ export interface Outcome {
   readonly steps: readonly number[];
   /** How often each theorem was met, as `C5`, and each waiver was used, as `C5 excused: clocks differ`. */
   readonly premises: Readonly<Record<string, number>>;
+  /** The faults that have met a frame that was sent and not acknowledged. */
+  readonly interruptions: World['interruptions'];
   /** All that has happened, up to the failure. */
   log(): readonly string[];
 }
@@ -80,7 +82,7 @@ export async function play(
     simulation.events
       .slice(0, eventCount)
       .flatMap(([ms, event]) => lineOf(event)?.replace(/^/, `${String(ms).padStart(8)} ms  `) ?? []);
-  return { failure, steps, premises, log };
+  return { failure, steps, premises, interruptions: world.interruptions, log };
 }
 
 /** Dead machines start, everybody logs in, and the operator changes an account. */

@@ -2,6 +2,7 @@
  *  happens to it (plan.ts), what must hold (theorems/), how the two meet (play.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Node } from '../../src/cluster/node/node.ts';
+import type { Interruption } from '../simulator/environment/unconfirmed.ts';
 import { credentials } from '../simulator/world.ts';
 import { writeContact, writeRoom } from '../world/contents.ts';
 import { BYSTANDER } from './operator.ts';
@@ -24,6 +25,12 @@ export interface Parts {
   readonly Database?: typeof Database;
 }
 
+const causes: Partial<Record<Fault['does'], 'cut' | 'crash' | 'stop'>> = {
+  'is cut off': 'cut',
+  dies: 'crash',
+  'stops in order': 'stop',
+};
+
 export class World {
   readonly simulation: Simulation;
   readonly database: Database;
@@ -33,6 +40,8 @@ export class World {
   readonly clients = new Map<string, Client>();
   /** What has come of the plan's change of an account, once that is over. */
   consequences: Consequences | undefined;
+  /** The faults that have hit a machine while a frame of it was sent and not acknowledged. */
+  readonly interruptions: Interruption[] = [];
   readonly plan: Plan;
   readonly #parts: Parts;
 
@@ -81,6 +90,9 @@ export class World {
     const { machine: name } = fault;
     const machine = this.machines.get(name);
     if (machine?.isDead !== false) return void (fault.does === 'starts' && this.#start(name));
+    const cause = causes[fault.does];
+    if (cause !== undefined && machine.node.snapshot().frames > 0)
+      this.interruptions.push(`link between nodes: ${cause}`);
     switch (fault.does) {
       case 'dies':
         return machine.die();

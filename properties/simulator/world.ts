@@ -30,6 +30,8 @@ import { Recorder } from './environment/recorder.ts';
 import { EPOCH } from './environment/server.ts';
 import type { CoreWrapper, Peer } from './environment/server.ts';
 import { Site, configOf } from './environment/site.ts';
+import { UnconfirmedWrites } from './environment/unconfirmed.ts';
+import type { Interruption } from './environment/unconfirmed.ts';
 import { Failures, siteOf } from './failures.ts';
 import type { Failure } from './failures.ts';
 import { DEVICE_NAMES, PEOPLE, lastsDays, plainProfile } from './generator/settings.ts';
@@ -67,6 +69,8 @@ export interface Wrappers {
   readonly extensions?: readonly AsyncFeature[];
   /** Told of each step of each machine, in cores and connections. */
   readonly onTransition?: (transition: Transition) => void;
+  /** Told of each failure that falls between a write and its confirmation. */
+  readonly onInterruption?: (interruption: Interruption) => void;
 }
 
 /** One time that a client has read a message. */
@@ -81,6 +85,8 @@ export class World implements DeviceHost {
   readonly failures = new Failures();
   readonly blocks = new Blocks(this.loop);
   readonly recorder = new Recorder(this.loop, this.failures);
+  /** Only where somebody counts interruptions. */
+  readonly unconfirmed: UnconfirmedWrites | undefined;
   readonly settings: Settings;
   readonly network: Network;
   readonly sites: readonly Site[];
@@ -117,11 +123,13 @@ export class World implements DeviceHost {
   readonly #random: Random;
   #numbers = 0;
 
-  constructor(settings: Settings, { wrapCore = (core) => core, wrapStore, extensions, onTransition }: Wrappers) {
+  constructor(settings: Settings, wrappers: Wrappers) {
+    const { wrapCore = (core) => core, wrapStore, extensions, onTransition, onInterruption } = wrappers;
     const { loop } = this;
     const random = new Random(settings.seed);
     const domains = DOMAINS.slice(0, settings.servers);
     this.settings = settings;
+    this.unconfirmed = onInterruption && new UnconfirmedWrites(onInterruption);
     this.conditions = new Conditions(loop, this.logins, Object.keys(settings.config));
     this.#random = random.fork();
     this.network = new Network(loop, random.fork(), settings, this.failures, (domain) => this.siteOf(domain));
@@ -163,10 +171,11 @@ export class World implements DeviceHost {
         observer: { ...(onTransition && { onTransition }) },
         wrapCore: (core, ...rest) => {
           if (onTransition !== undefined) core.observe({ onTransition });
-          return this.recorder.watch(
-            domain,
-            this.reports.watch(domain, wrapCore(core, ...rest), () => loop.now),
-          );
+          const reported = this.reports.watch(domain, wrapCore(core, ...rest), () => loop.now);
+          const watched = this.unconfirmed?.watch(domain, reported, (stream) => {
+            return this.siteOf(domain)?.server.driver.connectionOf(stream)?.transport;
+          });
+          return this.recorder.watch(domain, watched ?? reported);
         },
         onError: (source, sentence) => void this.errors[source].push(sentence),
       });

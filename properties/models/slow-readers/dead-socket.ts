@@ -2,6 +2,7 @@
  *  here: the rule (receipts.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
+import type { CoreWrapper } from '../../simulator/environment/server.ts';
 import type { Random } from '../../world/random.ts';
 import { JULIET, NURSE, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
@@ -16,6 +17,12 @@ const SENDER = `${ROMEO}/phone`;
 /** The kernel takes `BUFFER` bytes, so what follows a longer answer stays in the process. All of a history is
  *  too little to be held back. */
 const BUFFER = 4_096;
+
+/** A node that dies with its sockets gives nothing back, so the core has only the confirmations (decision 0045). */
+const withoutReturns: CoreWrapper = (core) => ({
+  ...core,
+  order: (order, at) => (order.type === 'stream.unsent' ? [] : (core.order?.(order, at) ?? [])),
+});
 
 type Client = Holder & { readonly session: Session };
 
@@ -144,7 +151,8 @@ export const deadSocket: Model = {
   async play(run) {
     // Each client sends presence two rests after its login, and the model offers it nothing before that.
     const config = { ...patient, 'offline.waitMs': 60_000 };
-    const scene = await new Scene(run).start({ bufferBytes: BUFFER, config });
+    const options = run.vary('sockets at another node', false, true) ? { wrapCore: withoutReturns } : {};
+    const scene = await new Scene(run).start({ bufferBytes: BUFFER, config }, options);
     const names = NAMES.slice(0, run.random.pick([1, 2, 2, 3]));
     const last = run.random.fork();
     for (const name of names) await scene.arrive(run.random, `${JULIET}/${name}`);

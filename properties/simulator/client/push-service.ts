@@ -57,6 +57,11 @@ export class PushService {
     );
   }
 
+  /** Its connection is reset. */
+  cut(): void {
+    this.#stream?.cut('reset');
+  }
+
   /** Sends a stanza of its own. */
   send(stanza: string): void {
     this.#stream?.send(stanza);

@@ -7,6 +7,8 @@ import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { inputTypes, tell } from '../../../src/core/traces/recording.ts';
 import { EMBEDDING_ONLY, embeddingOf } from '../../../src/machine-formats/model.ts';
 import type { CoreWrapper } from '../environment/server.ts';
+import { interruptions } from '../environment/unconfirmed.ts';
+import type { Interruption } from '../environment/unconfirmed.ts';
 import type { Outcome } from '../obligations.ts';
 import type { Statement } from '../theorem.ts';
 
@@ -54,6 +56,8 @@ export const embeddingOnly: readonly string[] = defined.flatMap((each) => (each.
 /** All counts, as data that a thread can send. */
 export interface Tallies {
   readonly inputs: Tally;
+  /** The failures between a write and its confirmation. */
+  readonly interruptions: Tally;
   /** By theorem of the simulation, and outcome. */
   readonly outcomes: Tally;
   /** By theorem of the core or of a cluster. */
@@ -66,6 +70,7 @@ export interface Tallies {
 export class Counts {
   readonly tallies: Tallies = {
     inputs: new Map(inputTypes.map((type) => [type, 0])),
+    interruptions: new Map(interruptions.map((name) => [name, 0])),
     outcomes: new Map(),
     premises: new Map(),
     steps: new Map(),
@@ -78,6 +83,8 @@ export class Counts {
     bump(this.tallies.outcomes, `${name}: ${outcome}`);
 
   readonly onPremises = (name: string, times: number): void => bump(this.tallies.premises, name, times);
+
+  readonly onInterruption = (name: Interruption): void => bump(this.tallies.interruptions, name);
 
   readonly onTransition = ({ machine, from, event, to, effects, ignored }: Transition): void => {
     if (ignored) return;

@@ -20,6 +20,7 @@ function talliesOf(counts: Counts): [title: string, Tally][] {
   return [
     ['input types', counts.tallies.inputs],
     ['machine transitions', counts.transitions],
+    ['failures between a write and its confirmation', counts.tallies.interruptions],
     ['theorems with an obligation that was met', byName],
   ];
 }

@@ -111,6 +111,8 @@ const parameters = {
   read: { by: device, speed: oneOf('stopped', 'stopped', 'stopped', 'crawling', 'slow', 'brisk', 'full') },
   /** The oldest connection of a device dies. */
   cut: { by: device, how: oneOf('reset', 'reset', 'silence', 'hang-up') },
+  /** The connection of a server's push service is reset. */
+  cutComponent: { server },
   /** A connection dies so many half round trips after its login began. */
   abort: { by: device, after: fc.integer({ min: 2, max: 14 }) },
   link: { how: oneOf('reset', 'reset', 'silence', 'partition', 'unanswered'), forMs: oneOf(500, 8_000, 120_000) },
@@ -195,7 +197,17 @@ const options = {
 export type Pause = 'none' | 'moment' | 'rest' | 10 | 130 | 700;
 
 /** What an act can wait for: an effect of a core whose answer is then still to come (../perform/cues.ts). */
-export type Cue = 'any step' | 'store' | 'connect' | 'authenticated' | 'bound' | 'ack request' | 'ping' | 'probe';
+export type Cue =
+  | 'any step'
+  | 'store'
+  | 'connect'
+  | 'authenticated'
+  | 'bound'
+  | 'ack request'
+  | 'ping'
+  | 'probe'
+  | 'message'
+  | 'notification';
 
 interface Timing {
   readonly cue?: Cue;
@@ -203,11 +215,12 @@ interface Timing {
 }
 
 type Values<Model> = { readonly [Key in keyof Model]: Model[Key] extends fc.Arbitrary<infer Value> ? Value : never };
+/** With `isStopped` the operator stops the server for a removal, and makes the account again before the start
+ *  (authority.ts). */
 export type ActOf<K extends Kind> = { readonly do: K } & Timing
   & Values<(typeof parameters)[K]>
   & (K extends keyof typeof options ? Partial<Values<(typeof options)[K]>> : unknown)
-  & // The operator stops the server for a removal, and makes the account again before the start (authority.ts).
-  (K extends 'remove' ? { readonly isStopped?: boolean } : unknown);
+  & (K extends 'remove' ? { readonly isStopped?: boolean } : unknown);
 export type Act = { [K in Kind]: ActOf<K> }[Kind];
 
 export const kinds = Object.keys(parameters) as Kind[];

@@ -9,6 +9,7 @@ import type { Opening } from './openings.ts';
 import { races } from './races.ts';
 import { lastsDays, oneOf, settings } from './settings.ts';
 import type { Profile, Settings } from './settings.ts';
+import { withUnconfirmedWrites } from './unconfirmed.ts';
 
 /** All that decides a run. It is plain JSON, and the same history gives the same bytes. */
 export interface History {
@@ -145,7 +146,8 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withQuotedMarkup)
     .map(withSavedSessions)
     .map(withFewPages)
-    .map(withBosh);
+    .map(withBosh)
+    .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts));
 }
 
 function settingsFor(drawn: Settings, { settings: own, isResumable }: Opening): Settings {

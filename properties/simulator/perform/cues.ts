@@ -13,6 +13,8 @@ const cues: Readonly<Record<Cue, readonly [effect: RegExp, patienceMs: number]>>
   'ack request': [/^<r /, 1_200],
   ping: [new RegExp(NS.ping), 30_000],
   probe: [/^<presence[^>]* type=.probe/, 30_000],
+  message: [/^<message/, 1_000],
+  notification: [/^<iq[^>]* to=.push\./, 1_000],
 };
 
 /** Lets time pass until a core has had the effect, or is not expected to any more. Nobody has answered it by then. */

@@ -23,6 +23,7 @@ export function restart(world: World, site: Site, signal: Signal, whileDown?: ()
     const online = world.sessions.filter((session) => !world.hasEnded(session));
     const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
     world.failures.add({ kind, at: site.domain, from: world.loop.now, until: Infinity });
+    world.unconfirmed?.signal(site.domain, kind);
     for (const session of online)
       if (kind === 'stop' && world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
     changeAll(world);
@@ -30,13 +31,14 @@ export function restart(world: World, site: Site, signal: Signal, whileDown?: ()
   site.restart(signal, onSignal, whileDown);
 }
 
-export const injected: Performers<'cut' | 'abort' | 'link' | 'deny' | 'disk' | 'clock' | 'restart'> = {
+export const injected: Performers<'cut' | 'cutComponent' | 'abort' | 'link' | 'deny' | 'disk' | 'clock' | 'restart'> = {
   cut: (world, { by, how }) => {
     const { sessions, account } = deviceOf(world, by);
     const streams = sessions.flatMap((session) => session.streams);
     world.noteUnresponsive(account);
     streams.find(({ releasedAt, line }) => releasedAt === undefined && line.state !== 'reset')?.cut(how);
   },
+  cutComponent: (world, { server }) => world.pushServiceOf(serverOf(world, server).domain)?.cut(),
   abort: (world, { by, after }) => {
     const device = deviceOf(world, by);
     const { length } = world.logins;
