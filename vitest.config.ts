@@ -22,6 +22,23 @@ const waiting = [
   'clients/returning.long.test.ts',
   'faults/restarts.long.test.ts',
   'peers/in-doubt.test.ts',
+  'package/hub.long.test.ts',
+  'operations/changes.long.test.ts',
+  'peers/waystate.long.test.ts',
+  'clients/family.long.test.ts',
+  'browser/browser-arrival.long.test.ts',
+];
+
+/** Files that compute for over a minute. They follow, since vitest would begin those with little source last. */
+const computing = [
+  'properties/simulate.test.ts',
+  'package/package.long.test.ts',
+  'released/data.long.test.ts',
+  'properties/campaign.test.ts',
+  'released/suites.long.test.ts',
+  'test/command-line.long.test.ts',
+  'properties/federated-schedules.test.ts',
+  'package/node.long.test.ts',
 ];
 
 /** The files of `npm test` that take longest. Without recorded times, vitest would order them by their size. */
@@ -34,7 +51,8 @@ const longestOfShort = [
 function rankOf({ moduleId, project }: TestSpecification): number {
   const isIn = (names: readonly string[]): boolean => names.some((name) => moduleId.endsWith(name));
   // A worker that is shared ends when the next file is isolated, so those go before the files of `npm test`.
-  return [isIn(longest), isIn(waiting), project.config.isolate, isIn(longestOfShort), true].indexOf(true);
+  const early = [longest, waiting, computing].map(isIn);
+  return [...early, project.config.isolate, isIn(longestOfShort), true].indexOf(true);
 }
 
 class LongestFirst extends BaseSequencer {

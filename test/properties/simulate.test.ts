@@ -27,6 +27,7 @@ const needs: readonly (readonly [about: RegExp, (act: Act) => boolean])[] = [
   [/wake|frozen|sleep/, (act) => act.do === 'doze'],
   [/certificate/, (act) => act.do === 'peer' && /dialback/.test(act.stage) && /somebody else/.test(act.ending)],
   [/without a deadline/, (act) => act.do === 'link' && act.how !== 'reset' && act.forMs > 500],
+  [/item without its name/, (act) => act.do === 'roster' && act.change === 'set'],
   [/program/, (act) => act.do === 'announce'],
   [/forges an address/, (act) => act.do === 'foreign'],
 ];
