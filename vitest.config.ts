@@ -183,8 +183,8 @@ export default defineConfig(({ mode }) => {
         {
           test: {
             ...common, ...native, name: 'guarantees', maxWorkers, testTimeout: 0,
-            include: mode === 'rest' ? [] : ['properties/guarantees.property.ts'],
-            setupFiles: [...common.setupFiles, 'properties/guarantees/setup.ts'],
+            // Unless a command names them, the two properties run in test/properties/guarantees.test.ts.
+            include: process.argv.some((word) => word.includes('guarantees')) ? ['properties/guarantees.property.ts'] : [],
           },
         },
         ...(isFull ? [{ test: { ...common, name: 'alone', include: [alone], maxWorkers: 1, sequence: { groupOrder: 1 } } }] : []),

@@ -1,119 +1,143 @@
-/** The two guarantees of Waystate. Four clients act at once, on two real servers and in a room of the second.
- *  fast-check chooses what they do and the order of all packets and store requests, and shrinks what fails. Only what
- *  clients read is judged. Nothing fails here, so nothing is exempt.
+/** The two guarantees of Waystate. Four clients act at once, on two real servers and in three rooms. fast-check chooses
+ *  what they are like and do (guarantees/history.ts) and the order of all packets and store requests, and shrinks what
+ *  fails. Only what clients read is judged, each time that everything has come to rest.
  *
  *      npm run guarantees                  # both hold
  *      npm run guarantees -- --openfire    # both fail, where a route lasts only as long as presence
  *  @module */
 import fc from 'fast-check';
-import { assert, expect, test } from 'vitest';
-import { startServers } from './guarantees/servers.ts';
-import type { Client, Servers } from './guarantees/servers.ts';
+import { expect, test } from 'vitest';
+import { Obligations, check } from './guarantees/check.ts';
+import { ROOMS, histories, withoutPresence } from './guarantees/history.ts';
+import type { History } from './guarantees/history.ts';
+import { play } from './guarantees/play.ts';
+import type { Message, Rest, Session } from './guarantees/play.ts';
+import { contentOf, isDelayed, messagesOf, presenceFrom, readersOf, roomsOf, usersWith } from './guarantees/reading.ts';
+import type { ServersOptions } from './guarantees/servers.ts';
+import { SILENT_ROOM } from './guarantees/silent-room.ts';
 
-const CLIENTS = [
-  'juliet@verona.test/phone',
-  'romeo@verona.test/phone',
-  'juliet@verona.test/desk',
-  'nurse@mantua.test/desk',
-];
-const USERS = ['romeo@verona.test', 'juliet@verona.test', 'nurse@mantua.test'];
-const ROOM = 'hall@rooms.mantua.test';
+test('Presence may choose which of your resources gets a message; it never decides whether you get it', () =>
+  check(first(), delivery));
 
-const userOf = (jid: string): string => jid.replace(/\/.*/, '');
-const occupantOf = (jid: string): string => `${ROOM}/${CLIENTS.indexOf(jid)}`;
+test("Nobody's route closes before they have been told that they left", () => check(second(), farewell));
 
-/** What a client can do; after `close`, its next step begins with a login. The first client does most. */
-const by = fc.oneof(fc.constant('juliet@verona.test/phone'), fc.constantFrom(...CLIENTS));
-const step = fc.oneof(
-  fc.record({ by, does: fc.constant('message'), to: fc.constantFrom(...USERS, ...CLIENTS) }),
-  fc.record({ by, does: fc.constant('available'), priority: fc.constantFrom(0, 1, -1) }),
-  fc.record({ by, does: fc.constantFrom('join', 'join', 'leave') }),
-  fc.record({ by, does: fc.constantFrom('unavailable', 'unavailable', 'close') }),
-);
-type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
+const delivery = new Obligations('arrivals', 'unchanged', 'once', 'in order', 'independent');
 
-/** The steps of one round race with each other. Between two rounds everything comes to rest. */
-const rounds = fc.array(fc.array(step, { maxLength: 10 }), { maxLength: 8 });
+/** A history is played with its presence and without. Both times all arrives, and the same users have the same. */
+export const first = (options?: ServersOptions) =>
+  fc.asyncProperty(histories('messages'), fc.scheduler(), async (history, scheduler) => {
+    delivery.beginPlay('with presence');
+    const one = await deliver(history, { ...options, scheduler });
+    delivery.beginPlay('without presence');
+    const other = await deliver(withoutPresence(history), { ...options, scheduler });
+    // Timing decides about a message that is not stored, if it races with a login, a logout or an opt-out.
+    for (const message of one.messages.filter((each) => isStored(each) || !each.hasRaced))
+      delivery.expect('independent', message.id, usersWith(message, other)).toEqual(usersWith(message, one));
+    fc.pre(delivery.hasAny); // A history that owes nothing doesn't count.
+  });
 
-function perform(client: Client, step: Step, id: string): void {
-  const occupant = occupantOf(client.jid);
-  if (step.does === 'message') client.send(`<message to="${step.to}" type="chat" id="${id}"><body>Hi</body></message>`);
-  if (step.does === 'available') client.send(`<presence><priority>${step.priority}</priority></presence>`);
-  if (step.does === 'unavailable') client.send('<presence type="unavailable"/>');
-  if (step.does === 'join')
-    client.send(`<presence to="${occupant}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
-  if (step.does === 'leave') client.send(`<presence to="${occupant}" type="unavailable"/>`);
-  if (step.does === 'close') client.close();
+/** At the end, whoever is away or has opted out by a negative priority logs in again, and sends no presence. */
+const deliver = (history: History, options: ServersOptions): Promise<Rest> =>
+  play(history, {
+    ...options,
+    lastStep: ({ hasOptedOut }) => (hasOptedOut ? 'replace' : 'logIn'),
+    atRest(rest) {
+      for (const message of rest.messages) arrives(message, rest);
+      for (const session of rest.sessions) readsWhatWasSent(session, rest);
+    },
+  });
+
+/** Whether a message waits for a user who is away (RFC 6121 §8.5). */
+const isStored = ({ type, to, user, content }: Message): boolean =>
+  content !== 'no-store' && (type === 'chat' || (type === 'normal' && to === user));
+
+/** A message reaches the client that it names. Otherwise it reaches its user, as soon as a client can take it. */
+function arrives(message: Message, rest: Rest): void {
+  const { id, to, user, type, steady, willing } = message;
+  const sessions = rest.sessions.filter((session) => session.user === user);
+  // A session that has lost its connection keeps what is for it alone, and what is not stored, until it resumes.
+  if (sessions.some(({ state, client }) => state === 'detached' && (client === to || !isStored(message)))) return;
+  const isOwed = isStored(message)
+    ? sessions.some(({ state, hasOptedOut }) => state === 'connected' && !hasOptedOut)
+    : willing.length > 0 && (type === 'chat' || (to === user && (type === 'normal' || type === 'headline')));
+  const clients = readersOf(message, rest).map(({ client }) => client);
+  if (steady.includes(to)) delivery.expect('arrivals', `the readers of ${id}`, clients).toContain(to);
+  else if (isOwed) delivery.expect('arrivals', `the readers of ${id}`, usersWith(message, rest)).toContain(user);
 }
 
-/** Plays one round, and returns its messages. */
-async function play(servers: Servers, round: readonly Step[], number: number) {
-  const steps = round.map((each, index) => ({ ...each, id: `${number}.${index}` }));
-  for (const each of steps) perform(servers.client(each.by), each, each.id);
-  await servers.settle();
-  return steps.filter((each) => each.does === 'message');
+/** Each message that a session reads was sent to its user just so, comes once, and comes in its sender's order. */
+function readsWhatWasSent(session: Session, rest: Rest): void {
+  const read = messagesOf(session);
+  const lastOf = new Map<string, number>();
+  for (const stanza of read) {
+    const { id } = stanza.attrs;
+    const subject = `${id} at ${session.nick}`;
+    const sent = rest.messages.find((each) => each.id === id && each.user === session.user);
+    delivery.expect('unchanged', subject, contentOf(stanza)).toEqual(sent && contentOf(sent.stanza));
+    delivery.expect('once', subject, read.filter(({ attrs }) => attrs.id === id).length).toBe(1);
+    if (sent === undefined || sent.type === 'error') continue;
+    // A message comes late, and says so, if an opt-out has held it back or it is taken over from another session.
+    if (isDelayed(stanza) && (session.hasEverOptedOut || readersOf(sent, rest).length > 1)) continue;
+    const last = lastOf.get(sent.sender);
+    if (last !== undefined) delivery.expect('in order', subject, sent.number).toBeGreaterThan(last);
+    lastOf.set(sent.sender, sent.number);
+  }
 }
 
-/** The last step of a client that is of one of these kinds. */
-const lastOf = (steps: readonly Step[], jid: string, ...kinds: Step['does'][]): Step | undefined =>
-  steps.findLast((each) => each.by === jid && kinds.includes(each.does));
+const farewell = new Obligations('welcomes', 'goodbyes of rooms', 'echoes', 'own goodbyes', 'closing tags');
 
-test('Presence may choose which of your resources gets a message; it never decides whether you get it', async () => {
-  const optsOut = (step: Step | undefined): boolean => step?.does === 'available' && step.priority < 0;
-  const property = fc.asyncProperty(rounds, fc.scheduler(), async (history, scheduler) => {
-    await using servers = await startServers(CLIENTS, { scheduler });
-    const readersOf = (id: string): string[] =>
-      servers.clients
-        .filter(({ read }) => read.some(({ attrs }) => attrs.id === id && attrs.type === 'chat'))
-        .map(({ jid }) => jid);
-    const sent = [];
-    for (const [number, round] of history.entries()) {
-      const before = history.slice(0, number).flat();
-      // Who stays connected through this round, with or without presence. Only a negative priority opts out.
-      const connected = CLIENTS.filter((jid) => servers.client(jid).isConnected && !lastOf(round, jid, 'close'));
-      const willing = connected.filter((jid) => {
-        const presence = lastOf(before, jid, 'available', 'unavailable', 'close');
-        return ![presence, ...round.filter((each) => each.by === jid)].some(optsOut);
-      });
-      for (const { id, to } of await play(servers, round, number)) {
-        sent.push({ id, to });
-        if (connected.includes(to)) expect(readersOf(id), `the readers of message ${id}`).toEqual([to]);
-        if (willing.map(userOf).includes(userOf(to)))
-          expect(readersOf(id).map(userOf), `the readers of message ${id}`).toContain(userOf(to));
-      }
-    }
-    // Any other message has found nobody, or has raced with a login, a logout or an opt-out. It comes now.
-    for (const client of servers.clients) client.send('<presence/>');
-    await servers.settle();
-    for (const { id, to } of sent)
-      expect(readersOf(id).map(userOf), `the readers of message ${id}`).toContain(userOf(to));
+/** Each session reads exactly what it is owed of itself and of its place in each room. At the end, all log out. */
+export const second = (options?: ServersOptions) =>
+  fc.asyncProperty(histories('visits'), fc.scheduler(), async (history, scheduler) => {
+    await play(history, {
+      ...options,
+      scheduler,
+      lastStep: ({ state }) => (state === 'closed' ? undefined : 'close'),
+      atRest: ({ sessions }) => sessions.filter(({ state }) => state !== 'detached').forEach(isToldAll),
+    });
   });
-  await fc.assert(property);
-});
 
-test("Nobody's route closes before they have been told that they left", async () => {
-  const property = fc.asyncProperty(rounds, fc.scheduler(), async (history, scheduler) => {
-    await using servers = await startServers(CLIENTS, { scheduler });
-    for (const [number, round] of history.entries()) {
-      await play(servers, round, number);
-      const steps = history.slice(0, number + 1).flat();
-      for (const { jid, streams } of servers.clients) {
-        const hasLeft = {
-          [jid]: lastOf(steps, jid, 'available', 'unavailable', 'close')?.does !== 'available',
-          [occupantOf(jid)]: lastOf(steps, jid, 'join', 'leave', 'unavailable', 'close')?.does !== 'join',
-        };
-        // The last that a stream has brought of the client itself, and of its place in the room, is that it has left.
-        for (const { read, hasEnded } of streams) {
-          for (const from of [jid, occupantOf(jid)].filter((each) => hasEnded || hasLeft[each])) {
-            const told = read.filter(
-              ({ name, attrs }) => name === 'presence' && attrs.from === from && attrs.type !== 'error',
-            );
-            const last = told.map(({ attrs }) => attrs.type ?? 'available').at(-1);
-            assert(last !== 'available', `${jid} was never told that ${from} has left`);
-          }
-        }
-      }
-    }
-  });
-  await fc.assert(property);
-});
+function isToldAll(session: Session): void {
+  isTold(session, session.jid, ownPresence(session));
+  for (const room of ROOMS) isTold(session, `${room}/${session.nick}`, answersOf(room, session));
+  if (session.state === 'connected') return;
+  // Only what has come before the closing tag counts as read.
+  farewell.expect('closing tags', session.nick, session.hasClosingTag).toBe(true);
+  expect(roomsOf(session), `the rooms that ${session.nick} has not been told of leaving`).toEqual([]);
+}
+
+type Answer = 'echoes' | 'own goodbyes' | 'welcomes' | 'goodbyes of rooms';
+
+/** A client reads each presence that it broadcasts, and its goodbye if it is available when its session ends. */
+function ownPresence({ steps }: Session): Answer[] {
+  const owed: Answer[] = [];
+  for (const { does } of steps) {
+    if (does === 'unavailable' || does === 'invisible') owed.push('own goodbyes');
+    if (does === 'available' || does === 'invisible') owed.push('echoes');
+    if ((does === 'close' || does === 'replace') && owed.at(-1) === 'echoes') owed.push('own goodbyes');
+  }
+  return owed;
+}
+
+/** A room welcomes each join, and says one goodbye. For a silent room the server says it, when the session ends. */
+function answersOf(room: string, session: Session): Answer[] {
+  const exits = ['close', 'replace', ...(room === SILENT_ROOM ? [] : ['leave', 'unavailable', 'invisible'])];
+  const owed: Answer[] = [];
+  for (const { does } of session.steps.filter((step) => !('room' in step) || step.room === room)) {
+    if (does === 'join') owed.push('welcomes');
+    if (exits.includes(does) && owed.at(-1) === 'welcomes') owed.push('goodbyes of rooms');
+  }
+  if (session.state !== 'replaced' || owed.length === 0) return owed;
+  // A replaced session waits for no room: one goodbye stands for all the answers that are still under way.
+  const answered = Math.max(0, presenceFrom(session, `${room}/${session.nick}`).length - 1);
+  return [...owed.slice(0, -1).slice(0, answered), 'goodbyes of rooms'];
+}
+
+function isTold(session: Session, from: string, owed: readonly Answer[]): void {
+  const told = presenceFrom(session, from);
+  for (const [index, kind] of owed.entries()) {
+    const type = kind.includes('goodbyes') ? 'unavailable' : 'available';
+    farewell.expect(kind, `presence ${index + 1} from ${from} at ${session.nick}`, told[index]).toBe(type);
+  }
+  expect(told.slice(owed.length), `more presence from ${from} at ${session.nick}`).toEqual([]);
+}

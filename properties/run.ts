@@ -127,7 +127,7 @@ await campaign.play(
   undefined,
   ({ kind }) => {
     if (kind !== 'guarantees' || campaign.failed > 0) return;
-    console.log(`    Both hold in ${historiesOf(kind)} histories each, with no exemption (properties/guarantees.property.ts).`);
+    console.log(`    Both hold in ${historiesOf(kind)} histories each (properties/guarantees.property.ts).`);
   },
 );
 await campaign.report({ traces, ...reporting }, console.log, 1);

@@ -14,7 +14,5 @@ const { values } = readCommandLine({
 });
 
 const { seed = randomInt(2 ** 31), runs, openfire } = values;
-console.log(`seed ${seed}, ${runs} histories for each property\n`);
-const { isHolding, output } = runGuarantees(seed, runs, openfire);
-console.log(output);
-process.exitCode = isHolding ? 0 : 1;
+console.log(`seed ${seed}, ${runs} histories for each property; a dot is one history`);
+process.exitCode = runGuarantees(seed, runs, openfire, true).isHolding ? 0 : 1;

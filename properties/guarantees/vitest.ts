@@ -7,11 +7,18 @@ export const GUARANTEE_HISTORIES = 60;
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** @returns whether both hold, and what vitest has printed */
-export function runGuarantees(seed: number, runs: number, isOpenfire = false): { isHolding: boolean; output: string } {
-  const command = ['node_modules/vitest/vitest.mjs', 'run', '--project=guarantees', '--reporter=tree'];
+/** @param isShown the output goes to the terminal as it comes, and is not returned
+ *  @returns whether both hold, and what vitest has printed */
+export function runGuarantees(
+  seed: number,
+  runs: number,
+  isOpenfire = false,
+  isShown = false,
+): { isHolding: boolean; output: string } {
+  const command = ['node_modules/vitest/vitest.mjs', 'run', '--project=guarantees', '--reporter=minimal'];
   const chosen = { WAYSTATE_SEED: `${seed}`, WAYSTATE_RUNS: `${runs}`, WAYSTATE_OPENFIRE: isOpenfire ? '1' : '' };
-  const env = { ...process.env, NO_COLOR: '1', ...chosen };
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: root, env, encoding: 'utf8' });
-  return { isHolding: status === 0, output: `${stdout}${stderr}`.trim() };
+  const env = { ...process.env, NO_COLOR: '1', WAYSTATE_PROGRESS: '1', ...chosen };
+  const stdio = isShown ? 'inherit' : 'pipe';
+  const { status, output } = spawnSync(process.execPath, command, { cwd: root, env, stdio, encoding: 'utf8' });
+  return { isHolding: status === 0, output: output.join('').trim() };
 }

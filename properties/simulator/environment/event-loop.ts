@@ -40,15 +40,16 @@ export class EventLoop {
     return this.#agenda.now;
   }
 
-  /** Schedules I/O. The world is not at rest before it has run. */
-  io(delayMs: number, task: () => void): void {
+  /** Schedules I/O. The world is not at rest before it has run.
+   *  @param isTimed it takes its time under a scheduler too */
+  io(delayMs: number, task: () => void, isTimed = false): void {
     this.#pending += 1;
     const run = (): void => {
       this.#pending -= 1;
       this.#done += 1;
       task();
     };
-    if (this.scheduler === undefined) this.after(delayMs, run);
+    if (this.scheduler === undefined || isTimed) this.after(delayMs, run);
     else void this.scheduler.schedule(Promise.resolve()).then(run);
   }
 
@@ -118,7 +119,7 @@ export class EventLoop {
     this.#hasRun = true;
     do {
       if (this.#hasRun) await this.#drain();
-      while (this.scheduler !== undefined && this.#pending > 0) {
+      while (this.scheduler !== undefined && this.scheduler.count() > 0) {
         await this.scheduler.waitNext(1);
         await this.#drain();
       }

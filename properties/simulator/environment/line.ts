@@ -99,11 +99,12 @@ export class Pipe {
     if (this.#isScheduled || !this.#canDeliver) return;
     const { loop, random, options } = this.#line;
     this.#isScheduled = true;
-    const delayMs = this.bytesPerSecond === Infinity ? 1 + random.below(options.latencyMs + 1) : SLOW_READ_MS;
-    loop.io(delayMs, () => {
+    const isSlow = this.bytesPerSecond < Infinity;
+    const arrive = (): void => {
       this.#isScheduled = false;
       if (this.#canDeliver) this.#deliver();
-    });
+    };
+    loop.io(isSlow ? SLOW_READ_MS : 1 + random.below(options.latencyMs + 1), arrive, isSlow);
   }
 
   get #canDeliver(): boolean {

@@ -1,0 +1,197 @@
+/** A device of the simulation, as a plain property needs it: it does one thing after the other, and keeps what it has
+ *  read. It loses nothing that it has sent. @module */
+import type { Element } from 'ltx';
+import { NS } from '../../src/core/xml/namespaces.ts';
+import { Device } from '../simulator/client/device.ts';
+import type { Session } from '../simulator/client/session.ts';
+import { ping } from '../simulator/client/stanzas.ts';
+import type { Heard } from '../simulator/client/stream.ts';
+import { plainProfile } from '../simulator/generator/settings.ts';
+import type { Profile } from '../simulator/generator/settings.ts';
+import { close, speeds } from '../simulator/perform/clients.ts';
+import type { World } from '../simulator/world.ts';
+import { isStanza } from '../world/acknowledging.ts';
+
+/** The acts of a slow client come while its socket is full, and before and after the server's timeouts. */
+const SLOW_ACT_MS = 700;
+
+const profiles = {
+  acknowledges: { management: 'acks' },
+  resumes: { management: 'resumption' },
+  slow: {},
+  halfCloses: {},
+  carbons: { carbons: true },
+  sasl2: { login: 'sasl2' },
+  websocket: { transport: 'websocket' },
+} satisfies Record<string, Partial<Profile>>;
+
+/** How a client differs from one that has TLS, PLAIN and no extension. A `slow` one reads 10 kB a second, and
+ *  waits before each act. One that `halfCloses` shuts down its side of the socket behind its closing tag. */
+export type Trait = keyof typeof profiles;
+
+/** What one session has brought. A resumption continues it. */
+export interface Stream {
+  /** The stanzas before the server's closing tag. */
+  readonly read: Element[];
+  hasClosingTag: boolean;
+  /** The server has sent its closing tag, or has hung up. */
+  hasEnded: boolean;
+}
+
+/** A client that sends no presence by itself. It acts while its servers settle, and logs in first if need be. */
+export class Client {
+  readonly jid: string;
+  readonly #world: World;
+  readonly #device: Device;
+  readonly #traits: readonly Trait[];
+  readonly #streams = new Map<Session, Stream>();
+  readonly #acts: ((session: Session) => void)[] = [];
+  /** The session whose end the present act waits for. */
+  #closing: Session | undefined;
+  /** The server may not have handled all that the client has sent. */
+  #isUnconfirmed = false;
+
+  constructor(world: World, jid: string, traits: readonly Trait[] = []) {
+    const [account = '', resourcepart = ''] = jid.split('/');
+    const profile = traits.reduce<Profile>((sum, trait) => ({ ...sum, ...profiles[trait] }), plainProfile);
+    this.jid = jid;
+    this.#world = world;
+    this.#traits = traits;
+    this.#device = new Device(world, account, resourcepart, profile);
+    world.judges = [
+      ...world.judges,
+      {
+        loggedIn: ({ stream }, session) => {
+          if (session === undefined || session !== this.#device.sessions.at(-1)) return;
+          if (!this.#streams.has(session))
+            this.#streams.set(session, { read: [], hasClosingTag: false, hasEnded: false });
+          if (traits.includes('slow')) stream.readAt(speeds.crawling);
+        },
+        heard: (session, heard) => this.#hear(session, heard),
+      },
+    ];
+    this.logIn();
+  }
+
+  /** The full JID that the server has bound. It is `jid`, unless the server chooses the resourcepart (`sasl2`). */
+  get address(): string {
+    return this.#device.jid;
+  }
+
+  /** One for each session, the oldest first. */
+  get streams(): Stream[] {
+    return [...this.#streams.values()];
+  }
+
+  /** All stanzas that it has read, session by session. */
+  get read(): Element[] {
+    return this.streams.flatMap(({ read }) => read);
+  }
+
+  get isConnected(): boolean {
+    return this.#device.session !== undefined;
+  }
+
+  get isBusy(): boolean {
+    return this.#acts.length > 0;
+  }
+
+  /** Nothing is under way, so the server has handled all that the client has sent. */
+  noteRest(): void {
+    this.#isUnconfirmed = false;
+  }
+
+  /** Logs in or resumes, unless it is connected. */
+  logIn(): void {
+    this.#enqueue(() => this.#finishAct());
+  }
+
+  /** Sends a stanza. */
+  send(xml: string): void {
+    this.#enqueue((session) => {
+      session.send(xml);
+      this.#isUnconfirmed = true;
+      this.#finishAct();
+    });
+  }
+
+  /** Says whether its user is looking at it (XEP-0352). */
+  indicate(state: 'active' | 'inactive'): void {
+    this.#enqueue(({ stream }) => {
+      stream.send(`<${state} xmlns="${NS.clientState}"/>`);
+      this.#finishAct();
+    });
+  }
+
+  /** Sends the closing tag, and reads on until the server has hung up (RFC 6120 §4.4). */
+  close(): void {
+    this.#enqueue((session) => {
+      this.#closing = session;
+      close(this.#world, session, this.#traits.includes('halfCloses') ? 'half-close' : 'tag');
+    });
+  }
+
+  /** Binds its full JID anew over a second connection, and reads on over the first (RFC 6120 §7.7.2.2). */
+  replace(): void {
+    this.#enqueue((session) => {
+      const logIn = (): void => {
+        this.#device.logIn(false);
+        this.#device.online(() => this.#finishAct());
+      };
+      if (this.#isUnconfirmed) this.#confirm(session, logIn);
+      else logIn();
+    });
+  }
+
+  /** Loses its connection, and resumes the session with its next act. Only for a client that `resumes`. */
+  disconnect(): void {
+    this.#enqueue((session) => this.#confirm(session, () => this.#cut(session)));
+  }
+
+  /** Loses its connection with whatever is under way, and resumes at once. Only for a client that `resumes`. */
+  reconnect(): void {
+    this.#enqueue((session) => {
+      if (session.counts?.id === undefined) this.#confirm(session, () => this.#cut(session));
+      else this.#cut(session);
+    });
+    this.logIn();
+  }
+
+  #cut({ stream }: Session): void {
+    stream.cut('reset');
+    this.#finishAct();
+  }
+
+  /** The answer to a ping shows that the server has handled all before it (RFC 6120 §10.1). */
+  #confirm(session: Session, then: () => void): void {
+    this.#isUnconfirmed = false;
+    session.request(['get', ping], () => this.#world.loop.io(1, then));
+  }
+
+  #hear(session: Session, heard: Heard): void {
+    const stream = this.#streams.get(session);
+    if (stream === undefined) return;
+    if (heard === 'closing tag') stream.hasClosingTag = stream.hasEnded = true;
+    else if (heard === 'disconnected') stream.hasEnded ||= !session.stream.wasDeaf;
+    else if (!stream.hasEnded && isStanza(heard.name)) stream.read.push(heard);
+    if (heard !== 'disconnected' || session !== this.#closing) return;
+    this.#closing = undefined;
+    this.#isUnconfirmed = false;
+    this.#finishAct();
+  }
+
+  #enqueue(act: (session: Session) => void): void {
+    if (this.#acts.push(act) === 1) this.#beginAct();
+  }
+
+  #beginAct(): void {
+    const [act] = this.#acts;
+    const isSlow = this.#traits.includes('slow');
+    if (act !== undefined) this.#world.loop.io(isSlow ? SLOW_ACT_MS : 1, () => this.#device.online(act), isSlow);
+  }
+
+  #finishAct(): void {
+    this.#acts.shift();
+    this.#beginAct();
+  }
+}

@@ -1,0 +1,64 @@
+/** What a client makes of the stanzas that it has read. @module */
+import type { Element } from 'ltx';
+import { NS } from '../../src/core/xml/namespaces.ts';
+import { bareOf, presenceOf } from '../../src/judges/presence.ts';
+import { messageIn } from '../world/copies.ts';
+import type { Message, Rest, Session } from './play.ts';
+
+/** Whether a message is neither a room's subject nor one that a server has returned (RFC 6121 §8.5). */
+const isOfUser = (message: Element): boolean =>
+  !message.attrs.from?.includes('@rooms.') && message.getChild('error')?.getChild('service-unavailable') === undefined;
+
+/** The messages of users that a session has read, in that order, without carbons. */
+export const messagesOf = ({ read, user }: Session): Element[] =>
+  read.filter((stanza) => messageIn(stanza, user)?.how === 'live' && isOfUser(stanza));
+
+/** Whether a session has read a message, or a carbon of it as its recipient (XEP-0280). */
+const has = ({ read, user }: Session, id: string): boolean =>
+  read.some((stanza) => {
+    const heard = messageIn(stanza, user);
+    return heard?.message.attrs.id === id && heard.how !== 'sent' && isOfUser(heard.message);
+  });
+
+/** The sessions that have a message. */
+export const readersOf = ({ id }: Message, { sessions }: Rest): Session[] => sessions.filter((each) => has(each, id));
+
+/** The bare JIDs of the users who have a message. */
+export const usersWith = (message: Message, rest: Rest): string[] => [
+  ...new Set(readersOf(message, rest).map(({ user }) => user)),
+];
+
+/** Whether a message says that it has waited (XEP-0203). */
+export const isDelayed = (message: Element): boolean => message.getChild('delay', NS.delay) !== undefined;
+
+/** A message without what a server may add: its language, its delay and its id in the archive. */
+export function contentOf(message: Element): object {
+  const { from, to, type, id } = message.attrs;
+  const isAdded = (child: Element): boolean => child.is('delay', NS.delay) || child.is('stanza-id', NS.stanzaIds);
+  return {
+    from,
+    to,
+    type,
+    id,
+    children: message
+      .getChildElements()
+      .filter((child) => !isAdded(child))
+      .map(String),
+  };
+}
+
+/** The types of the presence that a session has read from an address, in that order. */
+export const presenceFrom = ({ read }: Session, address: string): string[] =>
+  read
+    .filter(({ name, attrs }) => name === 'presence' && attrs.from === address && attrs.type !== 'error')
+    .map(({ attrs }) => attrs.type ?? 'available');
+
+/** The rooms whose last word to a session, under any nick, is that it is in them (XEP-0045 §7.2.2). */
+export function roomsOf({ read }: Session): string[] {
+  const own = read
+    .filter(({ name }) => name === 'presence')
+    .map(presenceOf)
+    .filter(({ codes }) => codes?.includes('110'));
+  const last = new Map(own.map(({ from, type }) => [bareOf(from), type]));
+  return [...last].flatMap(([room, type]) => (type === undefined ? room : []));
+}

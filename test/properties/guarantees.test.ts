@@ -1,0 +1,107 @@
+/** The two guarantees hold, and refute servers that do too little or too much. The import of the properties adds their
+ *  own two tests to this file. @module */
+import fc from 'fast-check';
+import { parse } from 'ltx';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { first, second } from '../../properties/guarantees.property.ts';
+import { Obligations, check } from '../../properties/guarantees/check.ts';
+import type { Property } from '../../properties/guarantees/check.ts';
+import { histories, withoutPresence } from '../../properties/guarantees/history.ts';
+import type { History, Step } from '../../properties/guarantees/history.ts';
+import type { ServersOptions } from '../../properties/guarantees/servers.ts';
+
+type Tamper = NonNullable<ServersOptions['tamper']>;
+type Stanza = Readonly<Record<'name' | 'type' | 'from' | 'to' | 'id', string>>;
+
+/** Replaces the stanzas of one kind. */
+const where =
+  (isHit: (stanza: Stanza) => boolean, change: Tamper): Tamper =>
+  (xml) => {
+    const { name, attrs } = parse(xml);
+    return isHit({ name, type: '', from: '', to: '', id: '', ...attrs }) ? change(xml) : [xml];
+  };
+
+const never: Tamper = () => [];
+const twice: Tamper = (xml) => [xml, xml];
+const withoutBody: Tamper = (xml) => [xml.replace(/<body>.*<\/body>/, '')];
+
+// What passes between the two servers stays as it is, since they count it.
+const isLocal = ({ from, to }: Stanza): boolean => from.includes('verona') && to.includes('verona');
+const isMessage = (stanza: Stanza): boolean => stanza.name === 'message' && isLocal(stanza);
+const isPresence = (type: string, isOfRoom: boolean) => (stanza: Stanza) =>
+  stanza.name === 'presence' && stanza.type === type && stanza.from.includes('@rooms.') === isOfRoom && isLocal(stanza);
+
+/** No presence, and no iq but the answer to a binding, without which clients could not log in. */
+const mute: Tamper = (xml) => {
+  if (xml.startsWith('<message')) return withoutBody(xml).flatMap(twice);
+  return parse(xml).attrs.id === 'bind' ? [xml] : [];
+};
+
+/** Sends the first message behind the second. */
+function overtaking(): Tamper {
+  const seen: string[] = [];
+  return (xml) => (seen.push(xml) > 2 ? [xml] : seen.length === 2 ? seen.toReversed() : []);
+}
+
+const by = 'juliet@verona.test/phone';
+
+/** One history for all wrong servers, so that each fails by the obligation that it breaks. */
+const visit: Step[][] = [
+  [
+    { by, does: 'available', priority: 0 },
+    { by, does: 'join', room: 'garden@rooms.verona.test' },
+    { by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' },
+    { by, does: 'message', to: 'romeo@verona.test', type: 'headline', content: 'text' },
+  ],
+];
+
+/** The message with which a property fails for one history of plain clients. */
+async function faultOf(property: Property, rounds: Step[][]): Promise<string | undefined> {
+  const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 }) as [fc.Scheduler];
+  const examples: [History, fc.Scheduler][] = [[{ traits: {}, rounds }, scheduler]];
+  const { errorInstance } = await fc.check(property, { examples, numRuns: 1, endOnFailure: true });
+  return (errorInstance as Error | null)?.message;
+}
+
+test('the real server passes the history of the wrong ones', async () => {
+  expect([await faultOf(first(), visit), await faultOf(second(), visit)]).toEqual([undefined, undefined]);
+});
+
+test.for<[string, typeof first, Tamper, RegExp]>([
+  ['sends only messages, twice and without their bodies', first, mute, /^unchanged/],
+  ['sends only messages, twice and without their bodies', second, mute, /^echoes/],
+  ['sends no message', first, where(isMessage, never), /^arrivals/],
+  ['sends no headline', first, where((each) => isMessage(each) && each.type === 'headline', never), /^arrivals/],
+  ['sends each message twice', first, where(isMessage, twice), /^once/],
+  ['drops the body', first, where(isMessage, withoutBody), /^unchanged/],
+  ['lets a message overtake another', first, where(isMessage, overtaking()), /^in order/],
+  ['welcomes nobody', second, where(isPresence('', true), never), /^welcomes/],
+  ['keeps a room’s goodbye', second, where(isPresence('unavailable', true), never), /^goodbyes of rooms/],
+  ['repeats a room’s goodbye', second, where(isPresence('unavailable', true), twice), /^more presence from garden/],
+  ['keeps an own goodbye', second, where(isPresence('unavailable', false), never), /^own goodbyes/],
+  ['repeats an own goodbye', second, where(isPresence('unavailable', false), twice), /^more presence from juliet/],
+])('a server that %s is refuted (%$)', async ([, property, tamper, fault]) => {
+  expect(await faultOf(property({ tamper }), visit)).toMatch(fault);
+});
+
+test.for(['unavailable', 'invisible', 'close'] as const)('Openfire loses a goodbye after %s', async (does) => {
+  vi.stubEnv('WAYSTATE_OPENFIRE', '1');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const arrival: Step[] = [
+    { by, does: 'available', priority: 0 },
+    { by, does: 'join', room: 'hall@rooms.mantua.test' },
+  ];
+  expect(await faultOf(second(), [arrival, [{ by, does }]])).toMatch(/^goodbyes of rooms/);
+});
+
+test('a property that judges nothing fails', async () => {
+  const idle = fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
+  await expect(check(idle, new Obligations('welcomes'))).rejects.toThrow('No obligation was judged of: welcomes');
+});
+
+test('a history without presence keeps only its opt-outs and their ends', () => {
+  const [optOut, optIn] = [-1, 0].map((priority) => ({ by, does: 'available', priority }) as const);
+  const steps = [optIn, { by, does: 'invisible' }, optOut, { by, does: 'join', room: 'hall' }, optIn, optIn] as Step[];
+  const [erased = []] = withoutPresence({ traits: {}, rounds: [steps] }).rounds;
+  expect(erased.map(({ does }) => does)).toEqual(['logIn', 'logIn', 'available', 'logIn', 'unavailable', 'logIn']);
+});
