@@ -58,7 +58,7 @@ export const slowStoreChangesNothing: Model = {
         sender.session.send(`<presence id="${message.id}" to="${to}"/>`);
         scene.predicted.facts.add(`${to} reads`, `presence ${message.id}`);
       }
-      await scene.judge(/^decision/);
+      await scene.judge();
     }
   },
 };

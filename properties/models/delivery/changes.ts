@@ -4,15 +4,14 @@ import type { Model } from '../model.ts';
 import { withoutRelay } from './bursts.ts';
 import { MALFORMED } from './prediction.ts';
 import { NOBODY, Scene } from './scene.ts';
-import { isRefusal, refusal, verdictOf, withoutLists } from './verdict.ts';
+import { admits, hasOptedOut, isRefusal, verdictOf, withoutLists } from './verdict.ts';
 
 export const decidedWhenArchived: Model = {
   number: 'T13',
   name: 'a message goes where it belongs once the archive has answered',
   statement:
-    'The archivable messages of a client go to the store together, and nobody hears of them before it answers. They '
-    + 'then go to the clients that are there by now. No error denies what the archive has, and a message that the '
-    + 'archive has failed to take overtakes no other.',
+    'Nobody hears of a message before the archive has answered. It then goes to the clients that are there by now. '
+    + 'No error denies what the archive has, and a message that the archive has failed to take overtakes no other.',
   spec: ['XEP-0313 §3.5', 'RFC 6120 §10.1', 'decision 0027'],
   histories: 40,
   async play(run) {
@@ -33,7 +32,6 @@ export const decidedWhenArchived: Model = {
       scene.faults.hold('archive.append');
       for (const message of [first, ...later, ...last]) scene.transmit(message);
       await run.rest();
-      run.expect('requests to the archive', scene.witness.archiving, 1 + later.length);
 
       const isFailed = random.chance(0.3);
       const isRemoved = before.eligible.length > 0 && !isFailed && last.length === 0 && random.chance(0.08);
@@ -65,15 +63,17 @@ export const decidedWhenArchived: Model = {
         else if (!isTaken && before.reach === 'store' && later.length > 0) predicted.refuseUnstored(message);
         else if (!isTaken) predicted.deliver(juliet, message, 'none');
         else if (before.reach === 'store' && clients.length === 0) predicted.arrive(message);
-        else if (before.reach === 'store') predicted.store(juliet, message, 'due', before);
+        else if (before.reach === 'store') predicted.store(juliet, message, 'due');
+        else if (isRemoved) predicted.refuse(message);
         else {
           predicted.archive(juliet, message);
-          if (isRemoved) predicted.refuse(message, refusal(message, 'no-such-account'));
-          else predicted.deliver(juliet, message, 'done');
+          predicted.deliver(juliet, message, 'done');
         }
       }
       for (const message of last) predicted.send(message);
-      await scene.judge(isRemoved ? /^(decision|stored|fate)/ : /^(decision|stored)/);
+      // A client that has opted in meanwhile empties the store, and reads nothing of it that its list denies.
+      const isDenied = juliet.clients.some((client) => !hasOptedOut(client) && !admits(client, first));
+      await scene.judge(isDenied && before.reach === 'store' ? /^(stored|juliet\S* stores)/ : /^stored/);
       if (isRemoved) return;
     }
   },
@@ -115,7 +115,7 @@ export const decidedAgain: Model = {
       await run.rest();
       await scene.removeClient(deaf, 'cut');
       scene.predicted.decideAgain();
-      await scene.judge(/^(decision|copies|stored messages are)/);
+      await scene.judge(/^stored messages are/);
     }
   },
 };

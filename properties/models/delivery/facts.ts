@@ -4,13 +4,13 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { shortName } from '../../simulator/dialogue.ts';
 import type { ModelRun } from '../run.ts';
 
-type Name = { readonly type?: string | undefined; readonly id?: string | undefined };
+type Name = Readonly<Partial<Record<'type' | 'id' | 'condition', string | undefined>>>;
 
-export const nameOf = ({ type = 'normal', id }: Name): string => `${type} ${id}`;
+export const nameOf = ({ type = 'normal', id, condition }: Name): string => [type, id, condition].join(' ').trim();
 
 /** Errors have no order, nor have the copies of what is sent or stored. All else keeps the order of its sender. */
 export const subjectOf = (place: string, message: Name, isOrdered = true): string =>
-  isOrdered && message.type !== 'error' ? place : `${place} (${nameOf(message)})`;
+  isOrdered && message.type !== 'error' ? place : `${place} (${message.id})`;
 
 /** Where a client's reading of a message is noted. */
 export function readingOf(facts: Facts, client: string, how: string, message: Name): string {
@@ -24,11 +24,6 @@ export class Facts {
 
   add(subject: string, ...sentences: readonly string[]): void {
     this.#sentences.set(subject, [...this.of(subject), ...sentences]);
-  }
-
-  /** Replaces what was said of a subject. */
-  set(subject: string, sentence: string): void {
-    this.#sentences.set(subject, [sentence]);
   }
 
   /** At least one of these sentences is true of the subject, and no other. */

@@ -68,6 +68,8 @@ export interface Message {
   readonly claims?: readonly string[];
   /** What the filter of the embedding program does with it. */
   readonly filter?: 'waits' | 'refuses';
+  /** Of an error: its condition. */
+  readonly condition?: string;
   /** Of an error of the server: the message that it returns. */
   readonly returns?: Message;
 }

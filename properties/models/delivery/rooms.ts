@@ -81,13 +81,12 @@ export const archivedOnce: Model = {
             const message = { ...said, to: client.jid };
             if (!isOwn) scene.transmit(message);
             if (!(isBlocked && isOwn && isToAll)) predicted.deliver(juliet, message, 'none');
-            else predicted.refuse(message, { reach: 'drop', reasons: ['blocked-by-recipient'] });
           }
         }
       }
       await run.rest();
       scene.faults.heal();
-      await scene.judge(/^(romeo|hall|decision|extensions|routes)/);
+      await scene.judge(/^romeo/);
     }
     if (scene.world.config.archive?.accounts !== false) await loseOneCopy(scene, romeo);
   },

@@ -1,18 +1,20 @@
 /** The scene of a model of delivery: it changes clients and accounts, both really and in the model, sends messages,
  *  and compares what has happened with the prediction. @module */
 import { parse } from 'ltx';
-import type { MessageType } from '../../../machines/vocabulary.ts';
+import type { BareJid, MessageType } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Site } from '../../simulator/environment/site.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
 import { JULIET, ROMEO } from '../cast.ts';
 import { Stage } from '../stage.ts';
+import type { Facts } from './facts.ts';
 import { drawParts, xmlOf } from './message.ts';
 import type { Message } from './message.ts';
 import { Prediction } from './prediction.ts';
 import type { Premises } from './prediction.ts';
-import { Account, LISTS } from './verdict.ts';
+import { Account, LISTS, isAvailable } from './verdict.ts';
 import type { Client } from './verdict.ts';
 import { Witness, filter } from './witness.ts';
 
@@ -20,6 +22,7 @@ export const NOBODY = 'nobody@verona.test';
 export const RESOURCES = ['phone', 'desk', 'tablet'];
 
 export interface SceneOptions extends Partial<Settings> {
+  /** All clients acknowledge what they read (XEP-0198). */
   readonly hasAcks?: boolean;
   /** The embedding program filters messages. */
   readonly hasFilter?: boolean;
@@ -31,6 +34,7 @@ export class Scene extends Stage {
   /** Of the present step. */
   predicted!: Prediction;
   #premises!: Premises;
+  #hasAcks = false;
   #sent: Message[] = [];
   #count = 0;
 
@@ -38,12 +42,12 @@ export class Scene extends Stage {
     const { witness, accounts } = this;
     const extensions = hasFilter === true ? [witness.extension, filter] : [witness.extension];
     const contacts = this.run.vary('contacts', 'none', 'both');
-    await super.start({ contacts, ...settings }, { wrapStore: witness.wrapStore, extensions });
-    for (const { server } of this.world.sites) server.core.observe(witness.observer);
+    await super.start({ contacts, ...settings }, { extensions });
     for (const jid of [...this.world.accounts, NOBODY])
       accounts.set(jid, Object.assign(new Account(jid, jid === ROMEO ? JULIET : ROMEO), { exists: jid !== NOBODY }));
     const hasArchive = settings.config?.['archive.accounts'] !== false;
-    this.#premises = { accounts, hasAcks, hasArchive, offlineLimit: this.world.config.offline.limit };
+    this.#hasAcks = hasAcks;
+    this.#premises = { accounts, hasArchive, offlineLimit: this.world.config.offline.limit };
     this.predicted = new Prediction(this.#premises);
     return this;
   }
@@ -62,7 +66,7 @@ export class Scene extends Stage {
     const account = this.account(jid);
     const presence = random.pick([null, null, 0, 0, 1, -1]);
     const carbons = random.chance(0.6);
-    const management = this.#premises.hasAcks ? 'acks' : 'none';
+    const management = this.#hasAcks ? 'acks' : 'none';
     const session = await this.logIn(jid, { presence, carbons, management });
     const client = { jid, account, session, priority: presence ?? undefined, hasCarbons: carbons };
     account.clients.push(client);
@@ -120,11 +124,11 @@ export class Scene extends Stage {
 
   /** Forgets what the changes have caused; what follows is judged. */
   async begin(): Promise<void> {
-    for (const session of this.world.sessions) this.run.take(session);
-    this.witness.take();
+    const facts = await this.#observe();
     this.#sent = [];
     this.predicted = new Prediction(this.#premises);
-    for (const account of this.accounts.values()) account.stored = await this.storedCount(account.jid);
+    for (const account of this.accounts.values())
+      account.stored = Number(facts.of(`stored messages of ${account.jid}`));
   }
 
   /** Until the step is judged. */
@@ -155,32 +159,39 @@ export class Scene extends Stage {
     this.predicted.send(message);
   }
 
-  /** Comes to rest, where all must be as predicted, and the server must have let go of all else.
+  /** Comes to rest, where all must be as predicted.
    *  @param unless the subjects of which the model says nothing */
   async judge(unless?: RegExp): Promise<void> {
-    const run = this.run;
+    const { run, predicted } = this;
     await run.rest();
-    for (const session of this.world.sessions)
-      for (const heard of this.stanzas(session, 'message', 'presence'))
-        this.witness.noteRead(session, heard, this.#sent);
     this.faults.heal();
-    for (const account of this.accounts.values()) {
-      this.predicted.facts.add(`stored messages of ${account.jid}`, String(account.stored));
-      this.witness.facts.add(`stored messages of ${account.jid}`, String(await this.storedCount(account.jid)));
+    for (const { jid, stored, clients } of this.accounts.values()) {
+      // A client without presence gets the stored messages after a wait (DESIGN D17), which may end in any step.
+      const counts = clients.every(isAvailable) ? [stored] : [stored, 0];
+      predicted.facts.allow(`stored messages of ${jid}`, counts.map(String));
     }
-    // The server's own errors are judged by where they end up.
-    const isOwnError = (subject: string): boolean =>
-      / (of|about) error/.test(subject) && !this.#sent.some(({ type, id }) => subject.endsWith(` ${type} ${id}`));
-    this.predicted.facts.judge(
-      run,
-      this.witness.take(),
-      (subject) => isOwnError(subject) || unless?.test(subject) === true,
-    );
-    for (const { domain, server } of this.world.sites) {
-      const { accounts, held } = server.core.census();
-      const present = [...this.accounts.values()].filter(({ jid, clients }) => jid.endsWith(domain) && clients[0]);
-      run.expect(`in the memory of ${domain}`, { accounts, held }, { accounts: present.length, held: 0 });
+    predicted.facts.judge(run, await this.#observe(), (subject) => unless?.test(subject) === true);
+  }
+
+  /** What has been read, archived and stored since the last call. */
+  async #observe(): Promise<Facts> {
+    const { world, witness } = this;
+    for (const account of this.accounts.keys() as Iterable<BareJid>) {
+      const { direct } = (world.siteOf(account) as Site).disk;
+      const read = world.sessions
+        .filter((session) => session.account === account)
+        .flatMap((session) => this.stanzas(session, 'message', 'presence').map((stanza) => ({ session, stanza })));
+      await witness.noteArchive(direct, account);
+      await witness.noteStore(
+        direct,
+        account,
+        read.map(({ stanza }) => stanza),
+      );
+      for (const { session, stanza } of read) witness.noteRead(session, stanza, this.#sent);
     }
+    for (const heard of this.takeElsewhere())
+      if (typeof heard !== 'string' && heard.name === 'message') witness.noteRouted(heard);
+    return witness.take();
   }
 }
 

@@ -11,7 +11,7 @@ export const followsTheTables: Model = {
   name: 'each message goes where the tables of delivery say',
   statement:
     'Type, content and address of a message, and the priorities, lists and carbons of clients, decide who reads it or '
-    + 'a copy, which archives have it, whether it is stored or returned, and what observers are told.',
+    + 'a copy, which archives have it, and whether it is stored or returned, with which error.',
   spec: ['RFC 6121 §8.5', 'XEP-0016 §2.2', 'XEP-0280 §6', 'XEP-0313 §6.1', 'XEP-0334', 'XEP-0359'],
   histories: 45,
   async play(run) {
@@ -65,6 +65,7 @@ async function errorFor({ id, from, to }: Message, scene: Scene, random: Random)
   return scene.draw(random, {
     origin: 'client',
     type: 'error',
+    condition: 'gone',
     from: jid,
     to: address,
     ...(random.chance(0.85) && { id }),

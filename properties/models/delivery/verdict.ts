@@ -28,13 +28,13 @@ export class Account {
   clients: Client[] = [];
   readonly blocked = new Set<string>();
   hasLists = false;
-  /** How many messages are stored, and whether any has ever been stored or set aside. */
+  /** How many messages are stored, and whether any may ever have been stored or set aside. */
   stored = 0;
   hasStored = false;
   /** The messages of which its clients have had copies, by direction, other side and `id`. */
   readonly copied = new Set<string>();
-  /** Its own messages that no error has returned: archived ones by other side and `id`, and those for a room of
-   *  another server also by sender. */
+  /** Its own messages that no error has returned, by other side and `id`: archived ones, and with their sender those
+   *  for a room of another server. */
   readonly unreturned = new Set<string>();
 
   constructor(jid: string, foe: string) {
@@ -46,8 +46,6 @@ export class Account {
 export interface Verdict {
   readonly reach: 'route' | 'eligible' | 'store' | 'bounce' | 'drop';
   readonly eligible: readonly Client[];
-  /** Of a refusal, each reason that is true. */
-  readonly reasons: readonly string[];
 }
 
 type Ranked = Pick<Client, 'priority'>;
@@ -67,21 +65,21 @@ export const admits = (who: Client | Account, message: Message): boolean =>
   ![message.from, relayedFor(message)].some((peer) => peer !== undefined && denies(who, 'messages', peer));
 
 /** Nobody answers a headline or an error. */
-export function refusal({ type }: Message, ...reasons: string[]): Verdict {
-  return { reach: type === 'headline' || type === 'error' ? 'drop' : 'bounce', eligible: [], reasons };
+export function refusal({ type }: Message): Verdict {
+  return { reach: type === 'headline' || type === 'error' ? 'drop' : 'bounce', eligible: [] };
 }
 
 /** @param isArchived the account has it, so it is for the user, whichever client it names */
 export function withoutLists(clients: readonly Client[], message: Message, isArchived = false): Verdict {
   const { to, type } = message;
   const named = clients.filter(({ jid }) => jid === to);
-  if (named.length > 0) return { reach: 'route', eligible: named, reasons: [] };
+  if (named.length > 0) return { reach: 'route', eligible: named };
   const isForUser = type === 'chat' || (type === 'normal' && message.parts.includes('receipt'));
-  if (!isArchived && to.includes('/') && !isForUser) return refusal(message, 'no-such-session');
-  if (!isArchived && (type === 'groupchat' || type === 'error')) return refusal(message, 'needs-full-jid');
+  if (!isArchived && to.includes('/') && !isForUser) return refusal(message);
+  if (!isArchived && (type === 'groupchat' || type === 'error')) return refusal(message);
   const eligible = clients.filter((client) => !hasOptedOut(client));
-  if (eligible.length > 0) return { reach: 'eligible', eligible, reasons: [] };
-  return type === 'headline' ? refusal(message, 'not-storable headline') : { reach: 'store', eligible, reasons: [] };
+  if (eligible.length > 0) return { reach: 'eligible', eligible };
+  return type === 'headline' ? refusal(message) : { reach: 'store', eligible };
 }
 
 export function verdictOf(account: Account, message: Message, isArchived = false): Verdict {
@@ -91,13 +89,12 @@ export function verdictOf(account: Account, message: Message, isArchived = false
   const [asked = account] = open.eligible;
   if (admits(asked, message)) return open;
   // The lists of an absent user are read only for a message that would be stored.
-  const reasons = ['blocked-by-recipient'];
   const isLost = open.reach !== 'store' || !isStorable(message);
-  if (account.clients.length === 0 && isLost) return { ...open, reasons: [...open.reasons, ...reasons] };
+  if (account.clients.length === 0 && isLost) return open;
   // Who is denied gets the answer of an account that does not exist. A room that relays for somebody gets none.
   const isUnstorable = withoutLists([], message).reach === 'store' && !isStorable(message);
   const isSilent = isUnstorable || !denies(asked, 'messages', message.from);
-  return isSilent ? { reach: 'drop', eligible: [], reasons } : refusal(message, ...reasons);
+  return isSilent ? { reach: 'drop', eligible: [] } : refusal(message);
 }
 
 /** The available clients of the highest priority, or for a headline all available ones; if there is none, all. */

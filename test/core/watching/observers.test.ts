@@ -1,5 +1,7 @@
 /** Who watches the core: several at a time, each until it leaves; and what they are told of a decision. @module */
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { standardFeatures } from '../../../src/core/features/all.ts';
+import type { Feature } from '../../../src/core/kernel/feature.ts';
 import type { Decision, Fate } from '../../../src/core/kernel/observer.ts';
 import { observing } from '../../../src/core/watching/observers.ts';
 import type { Watched } from '../../../src/core/watching/observers.ts';
@@ -79,4 +81,34 @@ test('standing: every stream with its full JID and the states of its machines', 
     states: { stream: 'bound', session: 'connected', presence: 'connected', roster: 'connected', route: 'open', delivery: 'live' },
   }]);
   expect(world.core.standing('nobody')).toEqual([]);
+});
+
+test('an extension hears once of each message that reaches an account, and whether it is for one client', async () => {
+  const heard: string[] = [];
+  const listener: Feature = {
+    name: 'listener',
+    reached: (_host, { account, message, only }) => void heard.push(`${message.attrs.id} ${only?.jid ?? account}`),
+  };
+  const extended = new InProcess({ features: [...standardFeatures, listener] });
+  for (const name of ['juliet', 'romeo', 'nurse']) await extended.account(name);
+  await extended.connect('juliet', 'phone');
+  const sender = await extended.connect('romeo', 'orchard');
+  for (const [id, type, to] of [
+    ['bare', 'normal', 'juliet@localhost'],
+    ['chat', 'chat', 'juliet@localhost/phone'],
+    ['full', 'normal', 'juliet@localhost/phone'],
+    ['stored', 'chat', 'nurse@localhost'],
+    ['returned', 'chat', 'tybalt@localhost'],
+  ]) {
+    sender.send(`<message to="${to}" type="${type}" id="${id}"><body>o</body></message>`);
+    await extended.settle();
+  }
+  await extended.dispose();
+  expect(heard).toEqual([
+    'bare juliet@localhost',
+    'chat juliet@localhost',
+    'full juliet@localhost/phone',
+    'stored nurse@localhost',
+    'returned romeo@localhost/orchard',
+  ]);
 });
