@@ -5,8 +5,9 @@ import type { Act } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
 import { plainProfile, plainSettings } from './generator/settings.ts';
 import type { Settings } from './generator/settings.ts';
-import { compare, independence, noteOutcomes, withOtherPresence } from './independence.ts';
-import type { Outcomes } from './independence.ts';
+import { compare, independence, withOtherPresence } from './independence.ts';
+import { noteOutcomes } from './outcomes.ts';
+import type { Outcomes } from './outcomes.ts';
 import { play } from './play.ts';
 import type { PlayOptions, Violation } from './play.ts';
 import type { Skip } from './skips.ts';
@@ -31,14 +32,14 @@ export interface Counterexample extends Violation {
 export async function check(history: History, options: CheckOptions = {}): Promise<Counterexample | undefined> {
   const { only = statements } = options;
   const judged = theorems.filter((theorem) => only.includes(theorem));
-  const onSkip = (skip: Skip): void => void (only.includes(independence) && options.onOutcome?.(independence, skip));
+  const onSkip = (skip: Skip): void => options.onOutcome?.(independence, skip);
   const both: Outcomes[] = [];
   for (const each of only.includes(independence) ? [history, withOtherPresence(history)] : [history]) {
     const outcomes: Outcomes = new Map();
     const failure = await play(each, {
       ...options,
       theorems: judged,
-      watch: (world) => noteOutcomes(world, outcomes, each === history ? onSkip : undefined),
+      ...(only.includes(independence) && { watch: (world, context) => noteOutcomes(world, context, outcomes) }),
     });
     if (failure !== undefined) return { ...failure, history: each };
     both.push(outcomes);

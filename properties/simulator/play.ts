@@ -1,6 +1,7 @@
 /** Plays one history and judges it: the acts; then healing, as in the liveness mode of TigerBeetle's simulator; a last
  *  login of every account; and everybody's leaving. @module */
 import { NS } from '../../src/core/xml/namespaces.ts';
+import type { Context } from '../specification/context.ts';
 import { bounds } from './bounds.ts';
 import { Device } from './client/device.ts';
 import type { Session } from './client/session.ts';
@@ -37,12 +38,18 @@ export interface Violation {
   readonly after?: FailureKind | undefined;
 }
 
+/** Sees all that the judges see, after the specification has, and each act. */
+export interface Watcher extends Judge {
+  act?(act: Act): void;
+  /** The last devices have waited for their stored messages, and now send presence (`Settings.isLastPresenceLate`). */
+  beforeLastPresence?(): void;
+}
+
 export interface PlayOptions extends Wrappers {
   readonly theorems: readonly Theorem[];
   /** Told of each obligation that is met, excused or skipped. */
   readonly onOutcome?: (theorem: Statement, outcome: Outcome, excuse?: Excuse) => void;
-  /** Sees all that the judges see, and each act. */
-  readonly watch?: (world: World) => Judge & { act?(act: Act): void };
+  readonly watch?: (world: World, context: Context) => Watcher;
 }
 
 /** Ends a run at its first violation. */
@@ -67,7 +74,7 @@ class Run {
   readonly world: World;
   violation: Violation | undefined;
   readonly #history: History;
-  readonly #watcher: ReturnType<NonNullable<PlayOptions['watch']>> | undefined;
+  readonly #watcher: Watcher | undefined;
 
   constructor(history: History, options: PlayOptions) {
     const world = new World(history.settings, options);
@@ -87,11 +94,10 @@ class Run {
         ? [{ ...judge, rested: (phase) => (judge.rested?.(phase), ledger.rested(phase, world.loop.now)) }]
         : [];
     });
-    const judges = [specification, ...others];
     this.world = world;
     this.#history = history;
-    this.#watcher = options.watch?.(world);
-    world.judges = this.#watcher === undefined ? judges : [this.#watcher, ...judges];
+    this.#watcher = options.watch?.(world, specification.context);
+    world.judges = [specification, this.#watcher ?? {}, ...others];
   }
 
   async play(): Promise<void> {
@@ -154,13 +160,24 @@ class Run {
     const rooms = new Set(world.sessions.flatMap((session) => [...session.rooms, ...session.view.rooms.keys()]));
     for (const session of world.connected) close(world, session, 'tag');
     await this.#rest('acts');
-    const profile = { ...plainProfile, login: 'scram', presence: 0, roster: true } as const;
+    const { waitMs = false } = world.config.offline;
+    const isLate = world.settings.isLastPresenceLate === true && waitMs !== false;
+    const profile = { ...plainProfile, login: 'scram', presence: isLate ? null : 0, roster: true } as const;
     const devices = world.accounts.map((account) => new Device(world, account, 'last', profile));
     for (const device of devices) device.logIn(false);
     await this.#rest('acts');
     // At the limit of resources a login waits for a route that drains.
     if (devices.some(({ session }) => session === undefined)) await this.#wait(world.config.drainTimeoutMs, 'acts');
     const sessions = devices.flatMap(({ session }) => session ?? []);
+    if (isLate) {
+      await this.#wait(waitMs, 'acts');
+      this.#watcher?.beforeLastPresence?.();
+      for (const session of sessions) {
+        world.conditions.change(session.account);
+        session.broadcast(0);
+      }
+      await this.#rest('acts');
+    }
     // What is said finds the occupants that a failure has left behind (XEP-0045 §18.1.2).
     for (const session of rooms.size > 0 ? sessions : []) {
       for (const room of rooms) enter(session, room, `${session.account.split('@')[0]}-last`);

@@ -47,6 +47,12 @@ export const mayFindNobody = (context: Context, tracked: Tracked): boolean =>
     (step) => !hasRecipient(tracked.message, context.sessions.of(tracked.account), step, 'every'),
   );
 
+/** Whether it can have found one. */
+export const mayFindSomebody = (context: Context, tracked: Tracked): boolean =>
+  stepsOf(context, tracked).some((step) =>
+    hasRecipient(tracked.message, context.sessions.of(tracked.account), step, 'some'),
+  );
+
 /** Safety: a session reads only what may go to it. A message for a connected session goes to another only while that
  *  one is blocked, and only if the states of another have changed since it began (decision 0045). */
 export function misdeliveryOf(
@@ -113,11 +119,10 @@ function skipOf({ premises, sessions }: Context, { message, account, itself, isA
  *  @param isLast nothing may be put off any more
  *  @returns false while it may still be on its way */
 export function judgeReach(context: Context, tracked: Tracked, isLast: boolean): boolean {
-  const { premises, sessions, ledgers } = context;
-  const { message, account, itself, error } = tracked;
+  const { premises, ledgers } = context;
+  const { message, itself, error } = tracked;
   if (!isLast && isUnderWay(context, tracked)) return false;
-  const isOwed = stepsOf(context, tracked).some((step) => hasRecipient(message, sessions.of(account), step, 'some'));
-  if (itself.holder === undefined || !isOwed) return true;
+  if (itself.holder === undefined || !mayFindSomebody(context, tracked)) return true;
   const isDelivered =
     isRead(context, tracked)
     && itself.copies.some(({ written }) => written.step <= (itself.diverted?.step ?? Infinity));

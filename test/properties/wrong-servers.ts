@@ -29,7 +29,7 @@ export const backwards = (pattern: RegExp) =>
   });
 
 /** What Openfire 4.6.0 did (OF-2012): unavailable presence takes the route away. */
-const deafAfterUnavailable = tampered(() => {
+export const deafAfterUnavailable = tampered(() => {
   const deaf = new Set<string>();
   return (effects, input) => {
     if (input.type === 'stream.element' && input.element.name === 'presence' && input.element.attrs.to === undefined) {

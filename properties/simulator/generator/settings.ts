@@ -57,6 +57,8 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly hasJwt?: boolean;
   /** Failed logins are counted, and disabled accounts refused. */
   readonly guardsLogins?: boolean;
+  /** The devices of the last login send presence only when the wait for stored messages is over. */
+  readonly isLastPresenceLate?: boolean;
   readonly profiles: readonly Profile[];
 }
 

@@ -1,0 +1,45 @@
+/** T1.b of the simulation gives verdicts where clients are away or don't read, and refutes wrong servers. @module */
+import { expect, test } from 'vitest';
+import { check } from '../../properties/simulator/check.ts';
+import type { CheckOptions } from '../../properties/simulator/check.ts';
+import type { Act } from '../../properties/simulator/generator/acts.ts';
+import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
+import { independence } from '../../properties/simulator/independence.ts';
+import { withOpenfireRoutes } from '../../src/inspector/play/guarantees/openfire.ts';
+import { JULIET, ROMEO } from './written-history.ts';
+import { deafAfterUnavailable, deafTo } from './wrong-servers.ts';
+
+const available: Act = { do: 'presence', by: JULIET, priority: 0, then: 'rest' };
+const message: Act = {
+  do: 'message',
+  by: ROMEO,
+  to: JULIET,
+  isFull: false,
+  type: 'chat',
+  content: 'text',
+  then: 'rest',
+};
+const burst: Act = { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 8, then: 'rest' };
+
+/** The fault, and how each obligation has ended. An even seed removes presence, and an odd one reverses it. */
+async function verdictOf(seed: number, acts: readonly Act[], wrong?: CheckOptions) {
+  const outcomes: string[] = [];
+  const settings = { ...plainSettings, seed, profiles: Array.from({ length: DEVICES }, () => plainProfile) };
+  const onOutcome = (_theorem: unknown, outcome: string): void => void outcomes.push(outcome);
+  const found = await check({ settings, acts }, { ...wrong, only: [independence], onOutcome });
+  return { fault: found?.fault, outcomes };
+}
+
+test.each<[string, CheckOptions, number, Act[], string]>([
+  ['has no route before initial presence', { wrapCore: withOpenfireRoutes }, 2, [available, message], 'at once'],
+  ['ends a route with unavailable presence', deafAfterUnavailable, 1, [available, message], 'at once'],
+  ['lets stored messages wait for presence', deafTo(/^wait /), 2, [message], 'in the end'],
+])('a server that %s is refuted', async (_about, wrong, seed, acts, when) => {
+  expect((await verdictOf(seed, acts, wrong)).fault).toContain(`with other presence it is not read ${when}`);
+  expect(await verdictOf(seed, acts)).toEqual({ fault: undefined, outcomes: ['judged', 'judged'] });
+});
+
+test('messages for a client that has stopped reading are compared in the end', async () => {
+  const acts: Act[] = [available, { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' }, burst];
+  expect(await verdictOf(2, acts)).toEqual({ fault: undefined, outcomes: Array(8).fill('judged') });
+});
