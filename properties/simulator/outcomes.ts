@@ -32,9 +32,23 @@ export type Outcomes = Map<string, MessageOutcome>;
 const waits = ({ message: { isDurable, type, to }, account }: Tracked): boolean =>
   isDurable && (type === 'chat' || to === account);
 
+/** Whether earlier messages have filled the store, and the account has had no session since that could empty it. */
+function findsNoRoom({ config }: World, { sessions, custodies }: Context, { account, itself }: Tracked): boolean {
+  const { limit } = config.offline;
+  const step = itself.arrived?.step ?? -Infinity;
+  const arrivals = [...custodies.all.values()]
+    .flatMap((other) => (other.account === account && other.itself.isStored ? (other.itself.arrived?.step ?? []) : []))
+    .filter((other) => other < step);
+  const since = limit === 0 ? itself.arrived?.step : arrivals.sort((a, b) => a - b).at(-limit);
+  if (since === undefined || itself.isResent) return false;
+  const states = sessions.of(account).flatMap((session) => session.statesIn(since, itself.diverted?.step ?? step));
+  return states.every(({ route }) => route === 'ended');
+}
+
 /** What has hit a message so far, and can keep it from its account. Presence decides to which socket a message goes and
  *  for how long it is stored, so another run may be spared. A client that merely doesn't read keeps it from nobody. */
-function obstacleOf({ failures, reports }: World, { premises }: Context, tracked: Tracked): Skip | undefined {
+function obstacleOf(world: World, context: Context, tracked: Tracked): Skip | undefined {
+  const [{ failures, reports }, { premises }] = [world, context];
   const { message, account, itself, isAccepted } = tracked;
   const { id, from, sentAt } = message;
   // A block or a refusal of the store spares most messages, so it counts only for one that a server has given up.
@@ -47,7 +61,7 @@ function obstacleOf({ failures, reports }: World, { premises }: Context, tracked
     'not-accepted': isAccepted !== true && itself.readings.length === 0,
     block: isGivenUp && (premises.mayBlock(account, from, sentAt) || premises.mayBlock(from, account, sentAt)),
     removal: premises.wasRemoved(account, sentAt),
-    limit: itself.stored === 'full',
+    limit: itself.stored === 'full' && !findsNoRoom(world, context, tracked),
     'not-reading': itself.loss?.name === 'dead-socket',
     failure:
       itself.loss
@@ -97,7 +111,8 @@ export function noteOutcomes(world: World, context: Context, outcomes: Outcomes)
       if (!isEnd && !isRead && (waits(tracked) || !isDecided)) continue;
       open.delete(message);
       const skip = obstacleOf(world, context, tracked) ?? (waits(tracked) ? undefined : raceOf(context, tracked));
-      const premise = waits(tracked) || mayFindSomebody(context, tracked) ? 'a recipient' : 'none';
+      const hasPlace = waits(tracked) ? !findsNoRoom(world, context, tracked) : mayFindSomebody(context, tracked);
+      const premise = hasPlace ? 'it has a place to go' : 'it has none';
       note({ message, when: 'in the end', isRead, premise, skip });
     }
   }
