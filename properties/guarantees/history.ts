@@ -57,20 +57,29 @@ const isPossible = ({ by, does }: Step, { traits }: History): boolean =>
   (does !== 'disconnect' && does !== 'reconnect') || traits[by]?.includes('resumes') === true;
 
 /** Goodbyes must also reach a client whose socket is full. */
-const asBurst = (step: MessageStep): MessageStep => ({ ...step, to: PHONE, type: 'chat', content: 'burst' });
+const exitAfterBurst = fc
+  .tuple(fc.constantFrom(...CLIENTS), fc.constantFrom('close', 'replace'))
+  .map(([sender, does]): Step[] => [
+    { by: sender, does: 'message', to: PHONE, type: 'chat', content: 'burst' },
+    { by: PHONE, does },
+  ]);
 
 /** Histories with all kinds of steps, and most of one kind. */
 export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> {
   const step = fc.oneof(
     { weight: mostly === 'messages' ? 7 : 1, arbitrary: message },
-    { weight: mostly === 'messages' ? 0 : 1, arbitrary: message.map(asBurst) },
     { weight: mostly === 'messages' ? 1 : 6, arbitrary: visit },
     { weight: 3, arbitrary: presence },
     { weight: 4, arbitrary: connection },
   );
+  const steps = fc.oneof(
+    { weight: 14, arbitrary: step.map((each): Step[] => [each]) },
+    { weight: mostly === 'visits' ? 1 : 0, arbitrary: exitAfterBurst },
+  );
+  const round = fc.array(steps, { maxLength: 12 }).map((lists) => lists.flat());
   return fc
     .record({
-      rounds: fc.array(fc.array(step, { maxLength: 12 }), { maxLength: 6 }),
+      rounds: fc.array(round, { maxLength: 6 }),
       traits: fc.record(Object.fromEntries(CLIENTS.map((jid) => [jid, traits]))),
     })
     .map((all) => ({ ...all, rounds: all.rounds.map((steps) => steps.filter((each) => isPossible(each, all))) }));
