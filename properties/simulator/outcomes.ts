@@ -41,7 +41,9 @@ function findsNoRoom({ config }: World, { sessions, custodies }: Context, { acco
     .filter((other) => other < step);
   const since = limit === 0 ? itself.arrived?.step : arrivals.sort((a, b) => a - b).at(-limit);
   if (since === undefined || itself.isResent) return false;
-  const states = sessions.of(account).flatMap((session) => session.statesIn(since, itself.diverted?.step ?? step));
+  // A session that begins while the archive takes the message may still get it.
+  const until = itself.diverted?.step ?? Infinity;
+  const states = sessions.of(account).flatMap((session) => session.statesIn(since, until));
   return states.every(({ route }) => route === 'ended');
 }
 
