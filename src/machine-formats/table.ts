@@ -115,6 +115,7 @@ function deedOf(effect: unknown): Deed {
 
 /** How long a machine's timers run, by name. */
 export function delaysOf({ step }: CatalogueEntry): Readonly<Record<string, number>> {
-  const defaults: Readonly<Record<string, number>> = { ...defaultConfig.delays, ...lingerDelays, ...boshDelays };
+  const { delays, offlineWait } = defaultConfig;
+  const defaults: Partial<Record<string, number>> = { ...delays, offlineWait, ...lingerDelays, ...boshDelays };
   return Object.fromEntries(Object.keys(step.machine.implementations.delays).map((name) => [name, defaults[name] ?? 0]));
 }
