@@ -184,7 +184,9 @@ export default defineConfig(({ mode }) => {
           test: {
             ...common, ...native, name: 'guarantees', maxWorkers, testTimeout: 0,
             // Unless a command names them, the two properties run in test/properties/guarantees.test.ts.
-            include: process.argv.some((word) => word.includes('guarantees')) ? ['properties/guarantees.property.ts'] : [],
+            include: process.argv.some((word) => word.includes('guarantees'))
+              ? ['properties/guarantees.property.ts']
+              : [],
           },
         },
         ...(isFull ? [{ test: { ...common, name: 'alone', include: [alone], maxWorkers: 1, sequence: { groupOrder: 1 } } }] : []),

@@ -1,8 +1,8 @@
 /** Whether stanzas for one connected resource are written at once or held back: behind its stored messages, or because
  *  its socket is full. Every way out of a state that holds back releases what was held. Stored messages go out after a
- *  wait at the latest. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17. Not here: who gets a message (whether.ts,
- *  which.ts), acknowledgements (acknowledged.ts), the held stanzas and the position in the store, which the core keeps.
- *  @module */
+ *  wait at the latest. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17. Not here: who gets a message
+ *  (whether.ts, which.ts), acknowledgements (acknowledged.ts), the held stanzas and the position in the store, which
+ *  the core keeps. @module */
 import { assign, setup } from 'xstate';
 import { stepOf } from './step.ts';
 import type { Cite } from './step.ts';

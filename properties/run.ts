@@ -96,7 +96,8 @@ function printCore(): string[] {
 /** @returns what can occur, and has not */
 async function printRun(): Promise<string[]> {
   if (ofServer.length > 0) {
-    printDetail(`\nThe whole server, judged by what its clients read: the obligations in ${historiesOf('server')} histories`);
+    const judged = `the obligations in ${historiesOf('server')} histories`;
+    printDetail(`\nThe whole server, judged by what its clients read: ${judged}`);
     printDetail(`\n${obligationsOf(counts, ofServer)}`);
   }
   if (chosenModels.length > 0) {

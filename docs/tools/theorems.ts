@@ -33,8 +33,8 @@ export function theoremsPage(data: TheoremsSheet): string {
     'proofs and checks work, and what they are not, is told in [what is proved](../explanation/what-is-proved.md). The statements have',
     'the numbers T1 to T18; a statement that is checked in several ways stands in several tables.', '',
     '## Proved', '',
-    '`npm run prove`, for any number of steps of one resource or message. For any number of users, rooms and messages they',
-    'hold as far as the assumptions below do.', '',
+    '`npm run prove`, for any number of steps of one resource or message. For any number of users, rooms and',
+    'messages they hold as far as the assumptions below do.', '',
     table(['Theorem', 'In words'], provedTheorems.map(({ name, statement }) => [name, statement])), '',
     table(['Assumption', 'Of', 'Check'], [...new Set(provedTheorems.flatMap(assumptionsOf))].map((assumption) => [
       assumption.words,

@@ -63,7 +63,12 @@ export const wrongCores: readonly WrongCore[] = [
   { name: 'lets a resource that has not shown itself take messages away', refutes: ['T3.aside'], programme: 'a script comes before its user', makeCore: forgetful },
   { name: 'delivers to available resources only', refutes: ['T1.a', 'T1.b'], programme: 'a message while its recipient connects', makeCore: onlyToAvailable(/^<message(?!.*<delay)/) },
   { name: 'answers available resources only', refutes: ['T1.d'], programme: 'directed presence, and then the end', makeCore: onlyToAvailable(/^<iq(?![^>]* id="bind")/) },
-  { name: 'loses presence that comes while its recipient is about to be available', refutes: ['T1.coming'], programme: 'presence and a headline for who is about to be available', makeCore: losesAwaited },
+  {
+    name: 'loses presence that comes while its recipient is about to be available',
+    programme: 'presence and a headline for who is about to be available',
+    refutes: ['T1.coming'],
+    makeCore: losesAwaited,
+  },
   { name: 'keeps a resource\'s own goodbye to itself', refutes: ['T2'], programme: 'a message while its recipient connects', makeCore: without(ownGoodbye) },
   { name: 'closes before it says goodbye', refutes: ['T2'], programme: 'a flush races live delivery', makeCore: closesFirst },
   { name: 'tells subscribers nothing of the end', refutes: ['T6'], programme: 'a cancellation races a broadcast', makeCore: without(othersGoodbye) },
