@@ -208,6 +208,7 @@ const wrong: readonly (readonly [about: string, mutant: string, statement: strin
   ['keeps what it held for a closed route', 'delivery: congested on route.closed: drop releaseHeld', 'T3 released', 3],
   ['waits for a socket that has drained', 'delivery: reading on socket.drained: drop noteDrained', 'T3 nothing stranded', 5],
   ['outlives its route', 'delivery: live on route.closed: drop the transition', 'delivery closes once', 3],
+  ['lets stored messages wait for ever', 'delivery: waiting after offlineWait: drop the timer', 'T1.e bounded wait', 2],
   ['forgets a message whose last copy is lost', 'inbox: sent on copy.lost #1: drop requeue', 'T3 never nowhere', 3],
   ['lets a script take a message away', 'inbox: sent on copy.seen #1: drop setAside', 'T3.aside', 3],
   ['keeps a message from a later client', 'inbox: sent on turn.begun: drop offer', 'follows the sessions', 4],
