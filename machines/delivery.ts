@@ -32,7 +32,7 @@ export type AnyDeliveryEvent =
   | { readonly type: 'ack.delayed' }
   /** The resource takes messages, and its account has an earlier one that no client has received. */
   | { readonly type: 'messages.unreceived' }
-  /** Nothing is left to wait for: the resource has been offered these messages, has opted out, or is leaving. */
+  /** Nothing is left to wait for: the resource has been offered these messages, or has opted out. */
   | { readonly type: 'wait.ended' };
 
 /** What is kept while stored messages go out. */

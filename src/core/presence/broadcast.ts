@@ -70,8 +70,8 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
         break;
     }
   }
-  if (resource.hasOptedOut || event.type === 'session.ended') endWait(kernel, resource);
-  else if (hadOptedOut) beginWait(kernel, resource);
+  if (resource.hasOptedOut) endWait(kernel, resource);
+  else if (hadOptedOut && event.type !== 'session.ended') beginWait(kernel, resource);
   // What nobody has received follows the choice among the resources. The end of a session sees to that itself.
   const hasOtherRank = wasAvailable ? !resource.isAvailable || resource.priority !== priority : resource.hasOptedOut;
   if (hasOtherRank && event.type !== 'session.ended') followSessions(kernel, resource.account);
