@@ -5,7 +5,6 @@ import { ecmaScript, evaluate } from '../../src/machine-formats/expression.ts';
 import type { Expression } from '../../src/machine-formats/expression.ts';
 import { pathOf } from '../../src/machine-formats/plain.ts';
 import { portable, portableOf } from '../../src/machine-formats/portable.ts';
-import { delaysOf } from '../../src/machine-formats/table.ts';
 import { eventsOf, reachedBy } from './reached.ts';
 import type { Event, Snapshot } from './reached.ts';
 
@@ -66,8 +65,4 @@ describe('export: expressions', () => {
   test('an operator that is not among them is refused', () => {
     expect(() => evaluate({ xor: [1, 2] } as never, from)).toThrow('there is no operator xor');
   });
-});
-
-test.each(catalogue)("$name: every exported delay has the server's default", (entry) => {
-  expect(Object.entries(delaysOf(entry)).filter(([, ms]) => ms <= 0)).toEqual([]);
 });

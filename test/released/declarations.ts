@@ -156,6 +156,8 @@ function isProtected(member: ts.ClassElement): boolean {
 
 /** Types that programs make and hand over, and nothing hands back: these may take more than they did. */
 const made: readonly string[] = [
+  // Its release said that later ones may add events.
+  'AnyDeliveryEvent',
   'BoshEvent',
   'ComponentEvent',
   'DirectedPresenceEvent',
