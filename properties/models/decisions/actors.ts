@@ -1,4 +1,4 @@
-/** The exports for programs that run XState's actors. Spec: DESIGN D18, THEOREMS T2. @module */
+/** The exports for programs that run XState's actors. Spec: DESIGN D5, THEOREMS T2. @module */
 import { SimulatedClock, createActor } from 'xstate';
 import type { ResourceEffect, ResourceSnapshot } from '../../../machines/index.ts';
 import { decision } from './decision.ts';
@@ -12,7 +12,7 @@ export const actorsLikeSteps = decision({
   statement:
     'The actor has the effects of `stepResource`, and an inspector sees its states. A timer fires after its delay and '
     + 'not before, also in an actor that was restored from JSON.',
-  spec: ['DESIGN D5', 'DESIGN D18'],
+  spec: ['DESIGN D5'],
   histories: 30,
   exports: ['fromResource', 'inspectResource'],
   judge(run, machines) {

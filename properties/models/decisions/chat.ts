@@ -96,7 +96,7 @@ export const hubKeepsItsTheorems = decision({
   number: 'T1',
   name: 'the hub keeps the theorems of a chat server',
   statement: 'The hub, its store and its client pass `checkChat`: both guarantees, no loss, no duplicates, and order.',
-  spec: ['DESIGN D7', 'DESIGN D18'],
+  spec: ['DESIGN D7'],
   histories: 10,
   exports: ['createHub', 'createMemoryHubStore'],
   async judge(run, machines) {

@@ -34,7 +34,7 @@ export const stepsOfMachines = decision({
   statement:
     'Each machine keeps the statements of its check above, in every order of its events, up to 300 states. So does '
     + 'one that `stepOf` makes anew.',
-  spec: ['DESIGN D18'],
+  spec: ['THEOREMS T12'],
   // The one history tries every order.
   histories: 1,
   exports: ['stepOf', ...catalogue.map(exportOf)],
