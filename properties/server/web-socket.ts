@@ -132,7 +132,7 @@ class Line implements TestedClient {
   }
 
   /** Says something, and waits for an answer.
-   *  @param hearNext gets what follows the answer, which may be read before the promise is resolved */
+   *  @param hearNext gets all but the answer, also what is read before the promise is resolved */
   ask(xml: string, isAnswer: (element: Element) => boolean, hearNext?: Line['hear']): Promise<Element> {
     // What is inside may be a password.
     const [question = ''] = /^<[\w:]+/.exec(xml) ?? [];
@@ -140,7 +140,8 @@ class Line implements TestedClient {
       const timer = setTimeout(() => reject(new Error(`the server does not answer ${question}>`)), patienceMs);
       this.hear = (answer) => {
         const element = parse(answer.startsWith('</') ? '<closed/>' : answer);
-        if (!isAnswer(element) && !['closed', 'failure', 'stream:error'].includes(element.name)) return;
+        if (!isAnswer(element) && !['closed', 'failure', 'stream:error'].includes(element.name))
+          return hearNext?.(answer);
         clearTimeout(timer);
         if (hearNext !== undefined) this.hear = hearNext;
         if (isAnswer(element)) resolve(element);

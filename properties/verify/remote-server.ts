@@ -118,7 +118,9 @@ export class RemoteServer implements TestedServer {
     // Before the binding, so that `stop` ends this connection if that fails.
     this.#lines.push(line);
     this.#addresses.bound(jid, await stream.bind(this.#addresses.resource(resource)));
-    stream.hear = (item) => this.#hear(line, item);
+    stream.listen((item) => this.#hear(line, item));
+    // What the binding brings about may come in a later read, and the next act may cut the connection.
+    await this.#reach([[line, line]]);
     return {
       send: (xml) => {
         if (/ type="(un)?subscribed?"|jabber:iq:roster/.test(xml)) this.isMarked = true;

@@ -54,8 +54,6 @@ export class ServerFault extends Error {
 
 /** A stream, from its opening on. */
 export class ClientStream {
-  /** Called with every element that arrives, once it is set. */
-  hear: ((item: Element | 'closed') => void) | undefined;
   /** Resolves when the server has ended the connection. */
   readonly gone: Promise<void>;
   /** The server has ended the connection. */
@@ -63,7 +61,9 @@ export class ClientStream {
   readonly #access: Access;
   #socket: Socket;
   #reader = new StreamReader(limits);
-  readonly #waiting: Element[] = [];
+  /** What has arrived and was no answer to a step of the login, until somebody listens. */
+  readonly #waiting: (Element | 'closed')[] = [];
+  #hear: ((item: Element | 'closed') => void) | undefined;
   #wake: (() => void) | undefined;
   #end = (): void => {};
   #fault: string | undefined;
@@ -72,7 +72,7 @@ export class ClientStream {
     this.#access = access;
     this.#socket = socket;
     this.gone = new Promise((resolve) => (this.#end = resolve));
-    this.#listen(socket);
+    this.#attach(socket);
   }
 
   /** Connects, and secures the connection.
@@ -174,17 +174,20 @@ export class ClientStream {
     return jid;
   }
 
+  /** Ends the login. `hear` gets all that has arrived beside the answers to its steps, and then whatever follows. */
+  listen(hear: (item: Element | 'closed') => void): void {
+    this.#hear = hear;
+    for (const item of this.#waiting.splice(0)) hear(item);
+  }
+
   /** Asks the server something, and waits for the result.
    *  @throws (rejects) ServerFault with what the server answers instead */
   async request(type: 'get' | 'set', payload: string): Promise<Element> {
     const id = `ask-${(this.#asked += 1)}`;
     this.send(`<iq id="${id}" type="${type}">${payload}</iq>`);
-    for (;;) {
-      const answer = await this.#next(payload);
-      if (answer.name !== 'iq' || answer.attrs.id !== id) continue;
-      if (answer.attrs.type === 'result') return answer;
-      throw new ServerFault(`the server answers <${nameIn(payload)}> with ${quoted(answer)}`);
-    }
+    const answer = await this.#next(payload, ({ name, attrs }) => name === 'iq' && attrs.id === id);
+    if (answer.attrs.type === 'result') return answer;
+    throw new ServerFault(`the server answers <${nameIn(payload)}> with ${quoted(answer)}`);
   }
 
   #asked = 0;
@@ -213,11 +216,16 @@ export class ClientStream {
     this.#socket.destroy();
   }
 
-  async #next(question: string): Promise<Element> {
-    if (this.#waiting.length === 0 && this.#fault === undefined)
-      await within(new Promise<void>((resolve) => (this.#wake = resolve)), patienceMs);
-    const next = this.#waiting.shift();
-    if (next !== undefined) return next;
+  /** Takes the first element that answers a question, and leaves the others waiting. */
+  async #next(question: string, isAnswer: (element: Element) => boolean = () => true): Promise<Element> {
+    const find = (): number => this.#waiting.findIndex((item) => item !== 'closed' && isAnswer(item));
+    const settled = new Promise<void>((resolve) => {
+      this.#wake = () => void ((find() >= 0 || this.#fault !== undefined) && resolve());
+      this.#wake();
+    });
+    await within(settled, patienceMs);
+    const place = find();
+    if (place >= 0) return this.#waiting.splice(place, 1)[0] as Element;
     // The element's content may be a password.
     const asked = nameIn(question);
     if (this.#fault === undefined) throw new ServerFault(`the server does not answer <${asked}>`);
@@ -242,10 +250,10 @@ export class ClientStream {
     socket.on('session', (session) => void sessions.set(this.#access, session));
     await arrival(socket, 'secureConnect', `no TLS with ${host}:${port}`);
     this.#socket = socket;
-    this.#listen(socket);
+    this.#attach(socket);
   }
 
-  #listen(socket: Socket): void {
+  #attach(socket: Socket): void {
     socket.on('data', (bytes) => this.#read(bytes as Buffer));
     socket.on('error', () => {});
     socket.on('close', () => {
@@ -258,14 +266,15 @@ export class ClientStream {
   }
 
   #read(bytes: Uint8Array): void {
-    if (this.hear !== undefined && this.#access.target.isHere) this.send(keepalive);
+    if (this.#hear !== undefined && this.#access.target.isHere) this.send(keepalive);
     for (const event of this.#reader.push(bytes)) {
       if (event.type === 'header') continue;
       if (event.type === 'error') this.#fault = `the server's XML is wrong: ${event.condition}`;
       if (event.type === 'end') this.#fault = 'the server has closed the stream';
-      if (this.hear !== undefined) this.hear(event.type === 'element' ? event.element : 'closed');
+      const item = event.type === 'element' ? event.element : 'closed';
+      if (this.#hear !== undefined) this.#hear(item);
       else {
-        if (event.type === 'element') this.#waiting.push(event.element);
+        this.#waiting.push(item);
         this.#wake?.();
       }
     }
