@@ -14,12 +14,13 @@ export type { Exploration, ExploreOptions, Move, System } from './checker/explor
 export { replayers } from './replay.ts';
 export type { Replayer } from './replay.ts';
 export { checkServer, serverTheorems, serverTheoremsWith } from './server/check.ts';
-export type { ServerCheckOptions } from './server/check.ts';
+export type { ServerCheckOptions, ServerReportOptions } from './server/check.ts';
+export type { ServerPart, ServerReport } from './server/report.ts';
 export { webSocketServer } from './server/web-socket.ts';
 export type { WebSocketServerOptions } from './server/web-socket.ts';
 export { checkStore } from './store/check.ts';
 export type { StoreCheckOptions, StoreCheckFailure, StoreVerdict } from './store/check.ts';
-export type { Awaitable, TestedClient, TestedServer } from './server/tested-server.ts';
+export type { Awaitable, ServerOffers, TestedClient, TestedServer } from './server/tested-server.ts';
 export { checkChat } from './chat/check.ts';
 export type { ChatCheckOptions, ChatVerdict } from './chat/check.ts';
 export type {

@@ -74,7 +74,16 @@ class Declarations {
     let text = '';
     this.#program.emit(source, (_, written) => (text = written), undefined, true);
     const parsed = ts.createSourceFile('declarations.d.ts', text, ts.ScriptTarget.ESNext, true);
-    return new Map(parsed.statements.flatMap((statement) => namesOf(statement).map((name) => [name, statement.getText().replace(/^export (declare )?/, '')] as const)));
+    const found = new Map<string, string>();
+    for (const statement of parsed.statements) {
+      const own = statement.getText().replace(/^export (declare )?/, '');
+      for (const name of namesOf(statement)) {
+        // Each overload of a function is a statement of its own.
+        const before = ts.isFunctionDeclaration(statement) ? found.get(name) : undefined;
+        found.set(name, before === undefined ? own : `${before}\n${own}`);
+      }
+    }
+    return found;
   }
 }
 

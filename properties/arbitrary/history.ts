@@ -45,6 +45,13 @@ export type DeedWithArchive =
   /** So much time passes that nobody can come back to a session any more. */
   | { readonly do: 'wait' };
 
+/** What is done only on a server that `checkServer` checks. */
+export type DeedOfConnection =
+  /** Binds its full JID anew over another connection, and does not resume (RFC 6120 §7.7.2.2). */
+  | { readonly do: 'replace' }
+  /** If it can resume, its connection dies without the server's knowing, and loses all that is written to it. */
+  | { readonly do: 'stall' };
+
 /** How a room on another server takes it that somebody leaves: it says so (XEP-0045 §7.14), it says nothing, or its server's connections break. */
 export type RoomManner = 'answers' | 'silent' | 'dies';
 
@@ -164,7 +171,7 @@ function privacyDeeds(privacy: 'blocks' | 'all'): { weight: number; arbitrary: f
 }
 
 /** Whatever may be done. */
-export type AnyDeed = Deed | DeedWithArchive | DeedElsewhere | DeedAtNodes | DeedOfPresence;
+export type AnyDeed = Deed | DeedWithArchive | DeedElsewhere | DeedAtNodes | DeedOfPresence | DeedOfConnection;
 
 /** Makes histories of users who write to each other, each from two clients, which want copies, read their archives, come back or don't.
  *  @param options the number of steps at most, and what may be in them */
@@ -235,6 +242,11 @@ export function labelsOf(history: History): readonly string[] {
       away.clear();
       return 'time passes, and nobody can come back any more';
     }
+    if (deed.do === 'replace' && (away.delete(who) || connected.has(who))) {
+      connected.add(who);
+      counting.delete(who);
+      return `${who}: ${wordsOf(deed)}`;
+    }
     if (away.delete(who)) {
       connected.add(who);
       return `${who} comes back to its session`;
@@ -247,7 +259,8 @@ export function labelsOf(history: History): readonly string[] {
     if (deed.do === 'enable') counting.add(who);
     if (deed.do === 'close' || deed.do === 'cut') connected.delete(who);
     if (deed.do === 'renew') for (const each of connected) if (each.startsWith(`${by.name}/`)) connected.delete(each);
-    if (deed.do === 'cut' && counting.has(who)) away.add(who);
+    if ((deed.do === 'cut' || deed.do === 'stall') && counting.has(who)) away.add(who);
+    if (away.has(who)) connected.delete(who);
     return `${who}: ${wordsOf(deed)}`;
   });
 }
@@ -278,6 +291,8 @@ export function wordsOf(deed: AnyDeed): string {
     case 'renew': return 'its account is removed, and made anew';
     case 'close': return 'closes its stream';
     case 'cut': return 'is cut off';
+    case 'stall': return 'loses its connection, and the server does not know';
+    case 'replace': return 'logs in anew, over another connection';
     case 'unavailable': case 'roster': case 'hold': case 'answer': case 'wait': return deed.do;
     default: return wordsAtNodes(deed);
   }

@@ -8,9 +8,12 @@ import { goodbyeFirst, noGhosts, noLeak } from '../presence.property.ts';
 import { list, shrinkAsync } from '../shrink.ts';
 import type { Theorem, Verdict } from '../theorem.ts';
 import type { Run } from '../world/run.ts';
+import { hidingTrial, invisibility } from './offered.ts';
+import type { PlayedTheorem } from './offered.ts';
 import { ownPresence, roomGoodbye } from './optional.ts';
-import type { RoomTheorem } from './optional.ts';
 import { ending, playOn } from './play.ts';
+import { partsOf, reportOf } from './report.ts';
+import type { ServerPart, ServerReport } from './report.ts';
 import type { Awaitable, TestedServer } from './tested-server.ts';
 
 /** What every server of RFC 6121 must hold. Those about blocking (XEP-0191) and lists (XEP-0016) are in `theorems`.
@@ -42,7 +45,31 @@ export interface ServerCheckOptions {
   readonly acts?: number;
 }
 
-/** Checks a theorem over random histories of a server.
+/** How to check a whole server. `runs` counts the random histories of each theorem.
+ *  @public */
+export interface ServerReportOptions extends ServerCheckOptions {
+  /** The parts to check; all unless given. The report names the others as unchecked. */
+  readonly only?: readonly ServerPart[];
+}
+
+type ServerMaker = () => Awaitable<TestedServer>;
+
+/** Checks every part of a server that its adapter offers, and names the parts that it leaves unchecked.
+ *  @param makeServer gives a fresh server for each history
+ *  @throws (rejects) when `makeServer` does at first; TypeError for a room that is no bare JID; RangeError for an
+ *  unknown part, or a time in `offers` that is negative or not finite
+ *  @public
+ *  @example
+ *  // A server that takes everything, and says nothing.
+ *  const silent: TestedServer = { connect: () => ({ send() {}, cut() {} }), advance() {} };
+ *  const { failures, unchecked } = await checkServer(() => silent, { runs: 10, seed: 1 });
+ *  failures.length > 0; // true
+ *  unchecked.at(-1)?.reason; // 'the adapter has no offers.silentRoom' */
+export function checkServer(
+  makeServer: () => Awaitable<TestedServer>,
+  options: ServerReportOptions,
+): Promise<ServerReport>;
+/** Checks one theorem over random histories of a server.
  *  @param makeServer gives a fresh server for each history
  *  @returns with the smallest history that was found when it fails
  *  @throws (rejects) when the adapter does, outside of any history
@@ -53,7 +80,45 @@ export interface ServerCheckOptions {
  *  const reached = serverTheorems.find(({ name }) => name === 'a connected resource is reached at its full JID')!;
  *  const { failure } = await checkServer(reached, () => silent, { runs: 100, seed: 1 });
  *  failure?.fault; // 'romeo@localhost/a is connected, and does not hear message 1' */
-export async function checkServer(theorem: Theorem, makeServer: () => Awaitable<TestedServer>, { runs, seed, acts = 50 }: ServerCheckOptions): Promise<Verdict> {
+export function checkServer(
+  theorem: Theorem,
+  makeServer: () => Awaitable<TestedServer>,
+  { runs, seed, acts }: ServerCheckOptions,
+): Promise<Verdict>;
+export function checkServer(
+  subject: Theorem | ServerMaker,
+  second: ServerMaker | ServerReportOptions,
+  options?: ServerCheckOptions,
+): Promise<ServerReport | Verdict> {
+  return typeof subject === 'function'
+    ? checkParts(subject, second as ServerReportOptions)
+    : checkTheorem(subject, second as ServerMaker, options as ServerCheckOptions);
+}
+
+async function checkParts(makeServer: ServerMaker, { only, ...options }: ServerReportOptions): Promise<ServerReport> {
+  const server = await makeServer();
+  const { run } = await judgeOn(() => server, invisibility(undefined), hidingTrial);
+  // A server that throws in the trial is put to the theorem, which reports that.
+  const canHide = run === undefined || invisibility(undefined).witness(run, hidingTrial) > 0;
+  const parts = partsOf(server, serverTheorems, canHide);
+  const unknown = only?.find((part) => !parts.has(part));
+  if (unknown !== undefined) throw new RangeError(`"${unknown}" is none of: ${[...parts.keys()].join(', ')}.`);
+  const outcomes = new Map<ServerPart, readonly Verdict[] | string>();
+  for (const [part, offered] of parts) {
+    const theorems = only?.includes(part) === false ? 'the option only leaves it out' : offered;
+    const verdicts: Verdict[] = [];
+    if (typeof theorems !== 'string')
+      for (const theorem of theorems) verdicts.push(await checkTheorem(theorem, makeServer, options));
+    outcomes.set(part, typeof theorems === 'string' ? theorems : verdicts);
+  }
+  return reportOf(outcomes);
+}
+
+async function checkTheorem(
+  theorem: PlayedTheorem,
+  makeServer: ServerMaker,
+  { runs, seed, acts = 50 }: ServerCheckOptions,
+): Promise<Verdict> {
   let premises = 0;
   const faultOf = async (history: History): Promise<string | undefined> => {
     const { run, fault } = await judgeOn(makeServer, theorem, history);
@@ -61,7 +126,9 @@ export async function checkServer(theorem: Theorem, makeServer: () => Awaitable<
     return fault;
   };
   const given = theorem.given.map((history) => history.slice(0, acts));
-  const outcome = await fc.check(fc.asyncProperty(given, async (history) => (await faultOf(history)) === undefined), { numRuns: runs, seed });
+  const examples = (theorem.examples ?? []).map((history): [History] => [history]);
+  const property = fc.asyncProperty(given, async (history) => (await faultOf(history)) === undefined);
+  const outcome = await fc.check(property, { numRuns: examples.length + runs, seed, examples });
   const [found] = outcome.counterexample ?? [];
   if (found === undefined) return { theorem, runs: outcome.numRuns, premises, failure: undefined };
   const history = await shrinkAsync(found, list(), async (smaller) => (await faultOf(smaller)) !== undefined);
@@ -70,10 +137,10 @@ export async function checkServer(theorem: Theorem, makeServer: () => Awaitable<
   return { theorem, runs: outcome.numRuns, premises, failure: { fault, history, dialogue, seed: outcome.seed, path: outcome.counterexamplePath ?? '' } };
 }
 
-async function judgeOn(makeServer: () => Awaitable<TestedServer>, theorem: Theorem, history: History): Promise<{ readonly run?: Run; readonly fault?: string }> {
+async function judgeOn(makeServer: ServerMaker, theorem: PlayedTheorem, history: History): Promise<{ readonly run?: Run; readonly fault?: string }> {
   let run: Run | undefined;
   try {
-    run = await playOn(await makeServer(), history, (theorem as Partial<RoomTheorem>).room);
+    run = await playOn(await makeServer(), history, theorem.room);
     const beside: Run[] = [];
     for (const each of theorem.beside?.(history) ?? []) beside.push(await playOn(await makeServer(), each));
     const fault = theorem.fault(run, history, beside);

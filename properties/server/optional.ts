@@ -77,9 +77,15 @@ export const isInside = (answers: readonly Presence[]): boolean => answers.lengt
 export const isWayOut = (deed: Turn['deed']): boolean =>
   deed.do === 'close' || deed.do === 'unavailable' || (deed.do === 'directed' && !deed.isAvailable);
 
-export function roomGoodbye(jid: string): RoomTheorem {
+/** A room's JID in lower case.
+ *  @throws TypeError if it is not a bare JID */
+export function checkedRoom(jid: string): string {
   if (!/^[^\s"&/<>@]+@[^\s"&/<>@]+$/.test(jid)) throw new TypeError(`The room "${jid}" is not a bare JID.`);
-  const room = jid.toLowerCase();
+  return jid.toLowerCase();
+}
+
+export function roomGoodbye(jid: string): RoomTheorem {
+  const room = checkedRoom(jid);
   const tell = ({ name, resource }: Actor, isAvailable: boolean): Deed => {
     return { do: 'directed', to: `${room}/${name}-${resource}`, isAvailable };
   };

@@ -1,4 +1,4 @@
-/** Any server, as it is checked: five things that its clients do. Whoever has another implementation writes these, and
+/** Any server, as it is checked: what its clients do. Whoever has another implementation writes this, and
  *  has the theorems (docs/guides/check-your-server.md). @module */
 
 /** What may be had at once, or later. */
@@ -17,6 +17,29 @@ export interface TestedServer {
   advance(ms: number): Awaitable<void>;
   /** Ends the run: nothing of it may be left in the next. */
   stop?(): Awaitable<void>;
+  /** What else can be checked. The report names each part that is left out. */
+  readonly offers?: ServerOffers;
+  /** Opens a stream and authenticates it, but binds no resource, so that the check can resume a session on it.
+   *  @param account the bare JID
+   *  @param hear as for `connect` */
+  connectUnbound?(account: string, hear: (xml: string) => void): Awaitable<TestedClient>;
+}
+
+/** What a server and its adapter can do beyond the plainest ones. With any of these, `hear` must get every first-level
+ *  element, also stream errors and those of stream management, and `advance` must let all of its time pass.
+ *  @public */
+export interface ServerOffers {
+  /** The server stores messages. A client without presence gets them at most this many milliseconds after its login. */
+  readonly offlineWaitMs?: number;
+  /** `connect` may be called for a full JID that is connected, and the server ends the older session. */
+  readonly replacement?: boolean;
+  /** The server resumes sessions (XEP-0198), and ends one this many milliseconds after it has lost its connection. No
+   *  history may take that long, so allow 5,000 or more. It needs `connectUnbound`. */
+  readonly resumptionMs?: number;
+  /** The bare JID of a room that the three users can join, preferably one that answers late. */
+  readonly room?: string;
+  /** The bare JID of a room that welcomes whoever joins, and never answers a leave. */
+  readonly silentRoom?: string;
 }
 
 /** One client's stream.

@@ -4,7 +4,8 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { WebSocket } from 'ws';
 import { NAMES } from '../arbitrary/history.ts';
-import type { TestedClient, TestedServer } from './tested-server.ts';
+import { settleMs } from './play.ts';
+import type { ServerOffers, TestedClient, TestedServer } from './tested-server.ts';
 
 /** How to reach the accounts.
  *  @public */
@@ -13,6 +14,8 @@ export interface WebSocketServerOptions {
   readonly password: string;
   /** Milliseconds without a word from the server after which nothing more is awaited; 50 unless given. */
   readonly quietMs?: number;
+  /** What else can be checked. Its times pass in real time, so configure short ones in the server. */
+  readonly offers?: ServerOffers;
 }
 
 const ns = {
@@ -44,14 +47,20 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
  *  await server.stop(); */
 export function webSocketServer(
   url: string,
-  { password, quietMs = 50 }: WebSocketServerOptions,
+  { password, quietMs = 50, offers }: WebSocketServerOptions,
 ): () => Promise<TestedServer> {
   return async () => {
     const lines: Line[] = [];
-    const connect = async (jid: string, hear: (xml: string) => void): Promise<Line> => {
+    const connectUnbound = async (account: string, hear: (xml: string) => void): Promise<Line> => {
       const line = await Line.open(url);
       lines.push(line);
-      await line.logIn(jid, password, hear);
+      await line.authenticate(account.replace(/@.*/, ''), password, hear);
+      return line;
+    };
+    const connect = async (jid: string, hear: (xml: string) => void): Promise<Line> => {
+      const [account = '', resource = ''] = jid.split(/\/(.*)/);
+      const line = await connectUnbound(account, () => {});
+      await line.bind(resource, hear);
       return line;
     };
     const quiet = async (): Promise<void> => {
@@ -68,7 +77,12 @@ export function webSocketServer(
       stop();
       throw error;
     }
-    return { connect, advance: quiet, stop };
+    const advance = async (ms: number): Promise<void> => {
+      // The pause after an act ends with the silence. A longer time stands for a timer of the server.
+      if (offers !== undefined && ms > settleMs) await sleep(ms);
+      await quiet();
+    };
+    return { connect, connectUnbound, advance, stop, ...(offers && { offers }) };
   };
 }
 
@@ -151,8 +165,7 @@ class Line implements TestedClient {
     });
   }
 
-  async logIn(jid: string, password: string, hear: Line['hear']): Promise<void> {
-    const [, name = '', resource = ''] = /^(.*)@localhost\/(.*)$/.exec(jid) ?? [];
+  async authenticate(name: string, password: string, hear: Line['hear']): Promise<void> {
     const hasFeatures = (element: Element): boolean => element.getName() === 'features';
     await this.ask(open, hasFeatures);
     await this.ask(
@@ -160,6 +173,10 @@ class Line implements TestedClient {
       ({ name: answer }) => answer === 'success',
     );
     await this.ask(open, hasFeatures);
+    this.hear = hear;
+  }
+
+  async bind(resource: string, hear: Line['hear']): Promise<void> {
     await this.ask(
       '<iq xmlns="jabber:client" type="set" id="bind">'
         + `<bind xmlns="${ns.bind}"><resource>${resource}</resource></bind></iq>`,

@@ -53,6 +53,19 @@ test.each(theorems)('the example: $name', async (theorem) => {
   expect(premises).toBeGreaterThan(0);
 });
 
+test('the report names the parts that this adapter leaves unchecked', async () => {
+  const { failures, unchecked } = await checkServer(example, { runs: 10, seed: 1 });
+  expect(failures).toEqual([]);
+  expect(unchecked.map(({ part }) => part)).toEqual([
+    'a room',
+    'stored messages',
+    'invisibility',
+    'a replaced resource',
+    'stream management',
+    'a silent room',
+  ]);
+});
+
 const performs = 'perform(client, effect, stanza);';
 const unless = (condition: string) => [performs, `if (!(${condition})) ${performs}`] as const;
 const twice = (type: string) => [performs, `{ ${performs} if (effect.type === '${type}') ${performs} }`] as const;

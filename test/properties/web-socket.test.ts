@@ -1,12 +1,14 @@
 /** The adapter for servers behind a WebSocket, on a server behind one. properties/server/web-socket.ts. @module */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checkServer, serverTheorems, webSocketServer } from '../../properties/index.ts';
+import { streamManagement } from '../../properties/server/offered.ts';
 import { startTestServer } from '../../src/testing/server.ts';
 import type { TestServer } from '../../src/testing/server.ts';
 
+const accounts = { juliet: 'secret', romeo: 'secret', nurse: 'secret' };
 let server: TestServer;
 beforeAll(async () => {
-  server = await startTestServer({ accounts: { juliet: 'secret', romeo: 'secret', nurse: 'secret' } });
+  server = await startTestServer({ accounts });
 });
 afterAll(() => server.stop());
 
@@ -21,6 +23,20 @@ test("a server behind a WebSocket is checked without an adapter of one's own (RF
   );
   expect(failure).toBeUndefined();
   expect(premises).toBeGreaterThan(0);
+});
+
+test('a session is resumed over a second WebSocket (XEP-0198 §5)', async () => {
+  await using own = await startTestServer({ accounts, config: { streamManagement: true } });
+  const make = webSocketServer(own.webSocketUrl, {
+    password: 'secret',
+    quietMs: 20,
+    offers: { resumptionMs: 600_000 },
+  });
+  const whole = streamManagement(false);
+  // The first example has no wait, which would take real time.
+  const theorem = { ...whole, examples: whole.examples?.slice(0, 1) };
+  const { failure, premises } = await checkServer(theorem, make, { runs: 0, seed: 1 });
+  expect([failure, premises > 0]).toEqual([undefined, true]);
 });
 
 test('what one history leaves behind is not there in the next', async () => {
