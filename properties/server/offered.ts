@@ -57,6 +57,9 @@ const subscribe: History = [
   act({ name: 'juliet', resource: 'a' }, { do: 'subscription', to: 'romeo@localhost', type: 'subscribed' }),
 ];
 
+/** Gives each theorem of `serverTheorems` something to judge, which a few random histories may not. */
+export const plainExample: History = [romeo.logIn, write, write, ...subscribe, a.show, a.mail, write];
+
 interface Subject extends Omit<PlayedTheorem, 'given' | 'bounds' | 'fault' | 'witness'> {
   readonly examples: readonly History[];
   /** What each history begins with, after Romeo's login. */

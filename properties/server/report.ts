@@ -1,6 +1,6 @@
 /** The parts of a server that `checkServer` checks, what each needs of the adapter, and the report. @module */
 import type { Theorem, Verdict } from '../theorem.ts';
-import { invisibility, replacement, silentRoom, storedMessages, streamManagement } from './offered.ts';
+import { invisibility, plainExample, replacement, silentRoom, storedMessages, streamManagement } from './offered.ts';
 import { checkedRoom, ownPresence, roomGoodbye } from './optional.ts';
 import type { TestedServer } from './tested-server.ts';
 
@@ -47,7 +47,7 @@ export function partsOf(
   const lacks = (name: string): string => `the adapter has no ${name}`;
   const resumption = server.connectUnbound === undefined ? lacks('connectUnbound') : [streamManagement(replaces)];
   return new Map<ServerPart, readonly Theorem[] | string>([
-    ['messages and presence', basics],
+    ['messages and presence', basics.map((theorem) => ({ ...theorem, examples: [plainExample] }))],
     ['own presence', [ownPresence]],
     ['a room', room === undefined ? lacks('offers.room') : [roomGoodbye(room)]],
     ['stored messages', offlineWaitMs === undefined ? lacks('offers.offlineWaitMs') : [storedMessages]],

@@ -1,7 +1,7 @@
 /** `checkServer` on a whole server: ours passes with every part checked, each wrong one is refuted, and the report
  *  names what an adapter leaves unchecked. @module */
 import { expect, test } from 'vitest';
-import { checkServer } from '../../properties/index.ts';
+import { checkServer, serverTheorems } from '../../properties/index.ts';
 import type { TestedServer } from '../../properties/index.ts';
 import { fullCore, offers } from './full-core.ts';
 import { naiveServer } from './naive-server.ts';
@@ -13,6 +13,11 @@ test('our own core passes, with every part checked', async () => {
   expect([failures, unchecked], text).toEqual([[], []]);
   expect(text.match(/^holds /gm)).toHaveLength(14);
   expect(verdicts.every(({ premises }) => premises > 0)).toBe(true);
+});
+
+test('the fixed histories alone give each theorem of the plain part something to judge', async () => {
+  const { verdicts } = await checkServer(testedCore, { runs: 0, seed: 1, only: ['messages and presence'] });
+  expect(verdicts.map(({ premises, failure }) => failure ?? premises > 0)).toEqual(serverTheorems.map(() => true));
 });
 
 // No random history is played, so a refutation doesn't depend on the seed.
