@@ -23,6 +23,7 @@ import { stepShutdown } from './shutdown.ts';
 import { stepStream } from './stream.ts';
 import { stepSubscription } from './subscription.ts';
 import { stepTransport } from './transport.ts';
+import { stepVisit } from './visit.ts';
 import type { Stepper, TimerEvent } from './step.ts';
 
 /** One machine of the house. */
@@ -102,7 +103,19 @@ export const catalogue: readonly CatalogueEntry[] = [
     alphabet: [{ type: 'answer.received' }, { type: 'session.ended' }, { type: 'xstate.after.requestTimeout.iq.pending' }],
   }),
   entry({
-    name: 'farewell', about: 'The farewell that a room owes to one full JID.', spec: 'XEP-0045 §7, DESIGN D5', step: stepFarewell,
+    name: 'visit', about: 'What one full JID knows of one room, and what the room owes it.',
+    spec: 'XEP-0045 §7, XEP-0410 §3.2, DESIGN D1, D5', step: stepVisit,
+    alphabet: [
+      { type: 'directed.available' }, { type: 'directed.unavailable' }, { type: 'room.entered' },
+      { type: 'room.entered', isUntold: true }, { type: 'room.entered', isLate: true }, { type: 'room.refused' },
+      { type: 'room.refused', isByRoom: true }, { type: 'room.refused', isInDoubt: true }, { type: 'room.left' },
+      { type: 'room.unreachable' }, { type: 'check.due' }, { type: 'check.passed' }, { type: 'check.ambiguous' },
+      { type: 'check.absent' }, { type: 'check.failed' }, { type: 'session.replacing' }, { type: 'session.replaced' },
+      { type: 'wait.ended' }, { type: 'route.closed' }, { type: 'visit.expired' },
+    ],
+  }),
+  entry({
+    name: 'farewell', about: 'Only the goodbye that a room owes, for programs that join machines themselves.', spec: 'XEP-0045 §7, DESIGN D5', step: stepFarewell,
     alphabet: [{ type: 'directed.available' }, { type: 'directed.repeated' }, { type: 'directed.unavailable' }, { type: 'room.entered' }, { type: 'room.refused' }, { type: 'room.left' }, { type: 'session.replaced' }],
   }),
   entry({

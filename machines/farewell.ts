@@ -1,8 +1,9 @@
 /** The farewell that a room owes to a full JID: the word that its resource has left. A room answers in
  *  order, so what it still owed when the full JID was bound again comes first, and settles nothing for
  *  the newer route. Spec: XEP-0045 §7, RFC 6120 §10.1, DESIGN D1, D5.
- *  Not here: what the resource has told the room (directed-presence.ts), how long its route waits
- *  (route.ts), the room itself. @module */
+ *  It is for programs that join machines themselves: the server and `stepResource` run visit.ts, which also knows
+ *  lost presence and checks. Not here: what the resource has told the room (directed-presence.ts), how long its
+ *  route waits (route.ts), the room itself. @module */
 import { assign, setup } from 'xstate';
 import { stepOf } from './step.ts';
 import type { Cite } from './step.ts';

@@ -8,7 +8,7 @@ export type { ResourceSnapshot } from './resource/actor.ts';
 export type { Recipients } from './resource/recipients.ts';
 export type {
   PlainState, ResourceEffect, ResourceEvent, ResourceObserver, ResourceState, ResourceStep, ResourceTimer,
-  ResourceTransition,
+  ResourceTransition, ResourceVisit,
 } from './resource/api.ts';
 
 export { catalogue } from './catalogue.ts';
@@ -63,6 +63,8 @@ export { stepStream, streamMachine } from './stream.ts';
 export type { StreamContext, StreamEvent } from './stream.ts';
 export { stepSubscription, subscriptionMachine } from './subscription.ts';
 export type { SubscriptionContext, SubscriptionEvent } from './subscription.ts';
+export { stepVisit, visitMachine } from './visit.ts';
+export type { VisitContext, VisitEvent } from './visit.ts';
 export { boshMachine, stepBosh } from './bosh.ts';
 export type { BoshEvent } from './bosh.ts';
 export { stepTransport, transportMachine } from './transport.ts';

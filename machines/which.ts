@@ -2,6 +2,7 @@
  *  decision (DESIGN D2, D3). Presence chooses here, and can't refuse: given at least one route, the
  *  answer is at least one route. Not here: whether the message is delivered (whether.ts). @module */
 import type { MessageType, NonEmpty } from './vocabulary.ts';
+import type { Reach } from './whether.ts';
 
 /** What the choice may know of a route's presence. */
 export interface PresenceView {
@@ -29,6 +30,22 @@ export function which<R extends PresenceView>(type: MessageType, eligible: NonEm
   const [attached, ...others] = eligible.filter(({ isDetached }) => isDetached !== true);
   return attached === undefined ? chosen : [...chosen, ...best(type, [attached, ...others])];
 }
+
+/** The routes that get a message, after `whetherToBare` or `whetherToFull`; none if it is not delivered. The core,
+ *  `recipientsOf` and the explorer all choose by this function. A route whose socket `isStalled` counts as away too. */
+export function chosenIn<R extends PresenceView & { readonly isStalled?: boolean }>(
+  type: MessageType,
+  reach: Reach<R>,
+): readonly R[] {
+  if (reach.reach !== 'eligible') return reach.reach === 'route' ? [reach.route] : [];
+  const chosen = which(type, reach.routes);
+  if (reach.routes.length === 1 || !chosen.every(isAway)) return chosen;
+  const [first, ...rest] = reach.routes.filter((route) => !isAway(route));
+  return first === undefined ? chosen : [...chosen, ...which(type, [first, ...rest])];
+}
+
+const isAway = ({ isDetached, isStalled }: { readonly isDetached?: boolean; readonly isStalled?: boolean }): boolean =>
+  isDetached === true || isStalled === true;
 
 function best<R extends PresenceView>(type: MessageType, eligible: NonEmpty<R>): NonEmpty<R> {
   const [first, ...rest] = eligible;

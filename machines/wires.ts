@@ -1,6 +1,7 @@
 /** The wires between the machines of one resource: which effect of one machine is which event of
- *  another. The core carries them over, and whoever checks the machines together reads the same table.
- *  Not here: effects that leave the machines, such as a stanza to send (core). @module */
+ *  another. The server, embedding programs and all checks run this table. Presence has no wire: it never opens or
+ *  closes a route. Not here: who follows the wires, and effects that leave the machines (resource/composition.ts).
+ *  @module */
 import type { NotificationEvent } from './notification.ts';
 import type { PresenceEvent } from './presence.ts';
 import type { RouteEvent } from './route.ts';
@@ -13,6 +14,21 @@ export type Wire =
   | { readonly to: 'session'; readonly event: SessionEvent }
   | { readonly to: 'presence'; readonly event: PresenceEvent }
   | { readonly to: 'route'; readonly event: RouteEvent };
+
+/** In place of a wire: the resource gets a new route. A right wiring has none, since a route begins with its session. */
+export const newRoute = { to: 'route', event: { type: 'xstate.init' } } as const;
+
+type Target = Wire | typeof newRoute;
+
+/** Wires by machine and effect, as in {@link wires}. */
+export type Wiring = Readonly<
+  Partial<Record<string, Readonly<Partial<Record<string, Target | Readonly<Record<string, Target>>>>>>>
+>;
+
+const visit = {
+  oweAnswer: { to: 'route', event: { type: 'answer.owed' } },
+  settleAnswer: { to: 'route', event: { type: 'answer.settled' } },
+} as const;
 
 /** By machine and effect. What `endSession` is to the session depends on how the stream ended, so its
  *  parameter names the event.
@@ -38,16 +54,15 @@ export const wires = {
     retireRoute: { to: 'route', event: { type: 'route.retired' } },
     suspendStream: { to: 'stream', event: { type: 'stream.suspended' } },
   },
-  farewell: {
-    oweAnswer: { to: 'route', event: { type: 'answer.owed' } },
-    settleAnswer: { to: 'route', event: { type: 'answer.settled' } },
-  },
+  visit,
+  /** For programs that join `farewellMachine` themselves. */
+  farewell: visit,
   route: {
     closeRoute: { to: 'stream', event: { type: 'route.closed' } },
     replaceStream: { to: 'stream', event: { type: 'resource.replaced' } },
     replaceSession: { to: 'session', event: { type: 'resource.replaced' } },
   },
-} as const satisfies Record<string, Record<string, Wire | Record<string, Wire>>>;
+} as const satisfies Wiring;
 
 /** What the notification machine of a session is told, by the state that the session enters. It is told before the
  *  session's effects are carried out, so that all that is not acknowledged causes one notification together. */

@@ -90,6 +90,16 @@ describe('imports', () => {
     expect(own.flatMap(importsOf).filter((file) => !isIn(file, 'properties'))).toEqual([]);
   });
 
+  test('the hub builds on a resource, and a resource not on the hub', () => {
+    const ofResource = files.filter((file) => isIn(file, 'machines/resource'));
+    expect(ofResource.filter((file) => importsOf(file).some((target) => isIn(target, 'machines/hub')))).toEqual([]);
+  });
+
+  test('the host of the resources knows the core only through its ports', () => {
+    const ofHost = files.filter((file) => isIn(file, 'src/core/resource'));
+    expect(ofHost.filter((file) => importsOf(file).includes('src/core/kernel/kernel.ts'))).toEqual([]);
+  });
+
   test('there is no cycle, types and what is only loaded later included', () => {
     const done = new Set<string>();
     const cycles: string[] = [];
@@ -105,7 +115,7 @@ describe('imports', () => {
 });
 
 describe('purity', () => {
-  const impure = /\bDate\.now\b|new Date\(\)|\bMath\.random\b|\bconsole\.|\bprocess\.|\bset(Timeout|Interval|Immediate)\b|\bperformance\.|\bcrypto\b|\bfetch\(/;
+  const impure = /\bDate\.now\b|new Date\(\)|\bMath\.random\b|\bconsole\.|\bprocess\.|\bset(Timeout|Interval|Immediate)\b(?!:)|\bperformance\.|\bcrypto\b|\bfetch\(/;
   test('machines, core and properties touch no clock, entropy, log or process', () => {
     const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges') && !isIn(file, 'machines/hub')).filter((file) => impure.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
@@ -138,7 +148,7 @@ describe('names and headers', () => {
 
 describe('machines', () => {
   test('every machine is in the catalogue, under its file\'s name', () => {
-    const others = ['index', 'vocabulary', 'step', 'interpreter', 'compiled', 'catalogue', 'closing', 'connection', 'watch', 'wires', 'view', 'whether', 'which'];
+    const others = ['index', 'vocabulary', 'step', 'interpreter', 'compiled', 'catalogue', 'closing', 'connection', 'watch', 'wires', 'openfire-wires', 'view', 'whether', 'which'];
     others.push('probe');
     const names = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/hub', 'machines/resource'))
       .map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));

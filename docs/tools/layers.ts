@@ -72,7 +72,7 @@ export const partsOfCore = [
 ];
 
 /** The folders of the core that every part may use, like the files beside the parts. */
-export const baseOfCore = ['store', 'state', 'kernel'];
+export const baseOfCore = ['store', 'state', 'resource', 'kernel'];
 
 /** These and the files beside them say what all parts share (inputs, effects, what there is), and build on nothing but these. */
 export const sharedByCore = ['src/core/xml', 'src/core/stanzas', 'src/core/privacy/list.ts', 'src/core/archive/ids.ts', 'src/core/archive/fetched.ts', 'src/core/archive/private-messages.ts', 'src/core/pubsub/nodes.ts'];

@@ -4,6 +4,7 @@
 import { createActor } from 'xstate';
 import type { AnyActorRef, AnyStateMachine, EventObject, InspectionEvent, Observer } from 'xstate';
 import { isWithin, stepAcknowledged } from '../acknowledged.ts';
+import { stoppedClock } from '../resource/clock.ts';
 import { stepPresence } from '../presence.ts';
 import type { PresenceEvent } from '../presence.ts';
 import type { ResourceEffect } from '../resource/api.ts';
@@ -14,7 +15,6 @@ import type { RouteEvent } from '../route.ts';
 import { stepSession } from '../session.ts';
 import type { SessionEvent } from '../session.ts';
 import type { Stepper } from '../step.ts';
-import { stoppedClock } from './platform.ts';
 import type { HubClock } from './platform.ts';
 
 interface Events {

@@ -1,5 +1,6 @@
 /** The defaults that `createConnection` and `createHub` take from the platform: time, ids, and where errors go. Each
  *  has an option that replaces it, and no machine uses them. @module */
+import { MAX_DELAY_MS } from '../resource/clock.ts';
 
 /** Timers and the time, in milliseconds. XState's `SimulatedClock` is one. */
 export interface HubClock {
@@ -7,9 +8,6 @@ export interface HubClock {
   setTimeout(run: () => void, delayMs: number): unknown;
   clearTimeout(timer: unknown): void;
 }
-
-/** The platform's timers fire at once if the delay is longer than this (24.8 days). */
-export const MAX_DELAY_MS = 2 ** 31 - 1;
 
 interface SystemTimer {
   handle?: ReturnType<typeof setTimeout>;
@@ -45,9 +43,6 @@ export function scopedClock(clock: HubClock): HubClock & { readonly end: () => v
     },
   };
 }
-
-/** A clock whose timers never expire. */
-export const stoppedClock = { setTimeout: (): number => 0, clearTimeout(): void {} };
 
 /** A prefix for ids that no other run of the program has. */
 export const randomPrefix = (): string =>

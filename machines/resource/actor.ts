@@ -2,10 +2,10 @@
  *  no rule of its own. Not here: the children that an inspector draws (children.ts). @module */
 import { createActor } from 'xstate';
 import type { ActorLogic, ActorRef, AnyActorRef, AnyActorScope, InspectionEvent, Observer, Snapshot } from 'xstate';
-import { MAX_DELAY_MS, stoppedClock } from '../hub/platform.ts';
+import { MAX_DELAY_MS, stoppedClock } from './clock.ts';
 import type { ResourceEffect, ResourceEvent, ResourceObserver, ResourceState, ResourceTimer } from './api.ts';
 import { startChildren, updateChildren } from './children.ts';
-import { checked, initialResource, stepResource } from './step.ts';
+import { checked, initialResource, transitionsOf, takeEvent } from './step.ts';
 
 /** The snapshot of a resource's actor. The actor is done when its route has closed, with its last state as output. */
 export type ResourceSnapshot = Snapshot<ResourceState> & {
@@ -63,9 +63,9 @@ export function fromResource<Event extends ResourceEvent = ResourceEvent>(
       }
       // A child that reaches its final state says so.
       if (event.type.startsWith('xstate.')) return snapshot;
-      const { state, effects, ignored } = stepResource(context, event, (step) =>
-        defer(() => updateChildren({ scope, children, delaysMs }, step.transitions, step.state)),
-      );
+      const { state, effects, ignored, taken } = takeEvent(context, event);
+      const transitions = [...transitionsOf(taken), ...taken.filter(({ machine }) => machine === 'visit')];
+      if (!ignored) defer(() => updateChildren({ scope, children, delaysMs }, transitions, state));
       // XState runs what is deferred after it has kept the new snapshot.
       defer(() => {
         for (const effect of effects) {

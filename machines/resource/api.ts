@@ -5,6 +5,7 @@ import type { farewellMachine } from '../farewell.ts';
 import type { presenceMachine } from '../presence.ts';
 import type { routeMachine } from '../route.ts';
 import type { sessionMachine } from '../session.ts';
+import type { visitMachine } from '../visit.ts';
 
 /** The state of one machine, as JSON. */
 export interface PlainState<M extends AnyStateMachine> {
@@ -12,12 +13,26 @@ export interface PlainState<M extends AnyStateMachine> {
   readonly context: ContextFrom<M>;
 }
 
+/** What a resource knows of one room. */
+export interface ResourceVisit {
+  readonly room: string;
+  /** What the room has been told. */
+  readonly directed: PlainState<typeof directedPresenceMachine>;
+  /** Whether the resource is in the room, and what the room owes it. */
+  readonly visit: PlainState<typeof visitMachine>;
+}
+
 /** The state of one resource, which is one login of a user. It survives JSON, and no step changes it in place. */
 export interface ResourceState {
+  /** The format: 2. A stored state without it is of format 1, which has no `visits`; its next step converts it. */
+  readonly version?: number;
   readonly session: PlainState<typeof sessionMachine>;
   readonly presence: PlainState<typeof presenceMachine>;
   readonly route: PlainState<typeof routeMachine>;
-  /** The rooms that owe a goodbye. Their number has no limit here, so set one before you pass on a join. */
+  /** The rooms that owe a goodbye, and up to 100 for which the server has answered. The first have no limit here, so
+   *  set one before you pass on a join. */
+  readonly visits?: readonly ResourceVisit[];
+  /** Those of `visits` that owe a goodbye, in a shorter form. */
   readonly rooms: readonly {
     readonly room: string;
     /** What the room has been told. */
@@ -44,8 +59,10 @@ export type ResourceEvent =
   | { readonly type: 'directed.unavailable'; readonly room: string }
   /** A room sends the client its own available presence (status 110). */
   | { readonly type: 'room.entered'; readonly room: string }
-  /** A room answers presence with an error. */
-  | { readonly type: 'room.refused'; readonly room: string }
+  /** Presence to a room comes back as an error. If that may be the answer to a leave, the server speaks for the room,
+   *  unless `isByRoom` says that the room itself has sent it. With `isInDoubt` a link has timed out, so a request to
+   *  enter may have arrived, and is withdrawn. */
+  | { readonly type: 'room.refused'; readonly room: string; readonly isByRoom?: boolean; readonly isInDoubt?: boolean }
   /** A room sends the client its own unavailable presence, other than for a change of nickname. */
   | { readonly type: 'room.left'; readonly room: string }
   /** The client or the server ends the session in order. Keep the socket open until `closeRoute`. */
@@ -84,7 +101,7 @@ export type ResourceEffect =
   | { readonly type: 'sendUnavailable'; readonly room: string }
   /** Pass the room's presence, which caused this step, to the client. */
   | { readonly type: 'deliverAnswer'; readonly room: string }
-  /** The route can't wait for the room: tell the client in the room's name that it has left (status 110 and 333). */
+  /** The room can't be waited for: tell the client in the room's name that it has left (status 110 and 333). */
   | { readonly type: 'speakForRoom'; readonly room: string }
   /** Send the resumed client what it has not acknowledged. */
   | { readonly type: 'deliverQueue' }
@@ -105,7 +122,7 @@ export interface ResourceStep {
   readonly ignored: boolean;
 }
 
-/** One machine's part in a step. */
+/** One machine's part in a step. That of a visit is given as `farewell`, with the states of `ResourceState.rooms`. */
 export interface ResourceTransition {
   readonly machine: 'session' | 'presence' | 'route' | 'directed' | 'farewell';
   /** Only for `directed` and `farewell`. */

@@ -1,9 +1,10 @@
 /** The children of a resource's actor: an actor for each machine, which repeats that machine's transitions and performs
- *  nothing. An inspector for XState knows only actors, and draws these. @module */
+ *  nothing. An inspector for XState knows only actors, and draws these. Programs also find a room under `farewell`, so
+ *  that child follows the visit. @module */
 import { createActor } from 'xstate';
-import type { AnyActorRef, AnyActorScope } from 'xstate';
-import type { ResourceState, ResourceTimer, ResourceTransition } from './api.ts';
-import { snapshotOf, steppers } from './draft.ts';
+import type { AnyActorRef, AnyActorScope, EventObject } from 'xstate';
+import type { ResourceState, ResourceTimer } from './api.ts';
+import { snapshotOf, steppers, visitsOf } from './draft.ts';
 import type { AnyPlainState, MachineName } from './draft.ts';
 
 interface Family {
@@ -13,14 +14,21 @@ interface Family {
   readonly delaysMs: Readonly<Record<ResourceTimer, number>>;
 }
 
+interface Transition {
+  readonly machine: MachineName;
+  readonly room?: string;
+  readonly event: EventObject;
+}
+
 const idOf = (machine: MachineName, room?: string): string => (room === undefined ? machine : `${machine}:${room}`);
 
 function machinesOf(state: ResourceState): readonly (readonly [id: string, MachineName, AnyPlainState])[] {
   return [
     ...(['session', 'presence', 'route'] as const).map((name) => [name, name, state[name]] as const),
-    ...state.rooms.flatMap((each) =>
-      (['directed', 'farewell'] as const).map((name) => [idOf(name, each.room), name, each[name]] as const),
+    ...visitsOf(state).flatMap((each) =>
+      (['directed', 'visit'] as const).map((name) => [idOf(name, each.room), name, each[name]] as const),
     ),
+    ...state.rooms.map(({ room, farewell }) => [idOf('farewell', room), 'farewell', farewell] as const),
   ];
 }
 
@@ -37,8 +45,8 @@ export function startChildren(family: Family, state: ResourceState): void {
 }
 
 /** Repeats the transitions of a step, and drops the children of the rooms that `state` no longer has. */
-export function updateChildren(family: Family, transitions: readonly ResourceTransition[], state: ResourceState): void {
-  const { children } = family;
+export function updateChildren(family: Family, transitions: readonly Transition[], state: ResourceState): void {
+  const { children, scope } = family;
   for (const { machine, room, event } of transitions) {
     const id = idOf(machine, room);
     const child = children[id] ?? startChild(family, id, machine);
@@ -46,9 +54,21 @@ export function updateChildren(family: Family, transitions: readonly ResourceTra
     // The parent has the timers.
     child.system.scheduler.cancelAll(child);
   }
-  const kept = new Set(machinesOf(state).map(([id]) => id));
+  const machines = machinesOf(state);
+  for (const [id, name, kept] of machines) {
+    // A room's state can change without an event of that machine, as when a forgotten room shows the client in.
+    const child = children[id];
+    if (!id.includes(':') || (child !== undefined && isSame(child.getSnapshot() as AnyPlainState, kept))) continue;
+    if (child !== undefined) scope.stopChild(child);
+    startChild(family, id, name, kept);
+  }
+  const ids = new Set(machines.map(([id]) => id));
   for (const [id, child] of Object.entries(children)) {
-    if (!kept.has(id) || state.route.value === 'closed') family.scope.stopChild(child);
-    if (!kept.has(id)) delete children[id];
+    if (!ids.has(id) || state.route.value === 'closed') scope.stopChild(child);
+    if (!ids.has(id)) delete children[id];
   }
 }
+
+const isSame = (a: AnyPlainState, b: AnyPlainState): boolean =>
+  JSON.stringify(a.value) === JSON.stringify(b.value)
+  && Object.entries(b.context ?? {}).every(([key, value]) => (a.context as Record<string, unknown>)[key] === value);

@@ -1,19 +1,21 @@
 /** How the machines of one resource are joined: which effects become events of other machines, which leave them, and in
- *  what order. `stepResource`, the hub, Play, the explorer and the proofs all run this function. They differ in how
- *  they keep states: as JSON, snapshots, numbers or formulas. Spec: DESIGN D1, D4, D5, D6. @module */
+ *  what order. The core, `stepResource`, the hub, the explorer and the proofs all run this function. They differ in how
+ *  they keep states: as snapshots, JSON, numbers or formulas. Spec: DESIGN D1, D4, D5, D6, D18. @module */
 import type { EventObject } from 'xstate';
 import type { DirectedPresenceEvent } from '../directed-presence.ts';
-import type { FarewellEvent } from '../farewell.ts';
 import type { Ordered } from '../interpreter.ts';
-import { resumptionTimeout } from '../session.ts';
-import { wires } from '../wires.ts';
-import type { Wire } from '../wires.ts';
+import { stepPresence } from '../presence.ts';
+import { stepRoute } from '../route.ts';
+import { resumptionTimeout, stepSession } from '../session.ts';
+import type { VisitEvent } from '../visit.ts';
+import { newRoute, wires } from '../wires.ts';
+import type { Wire, Wiring } from '../wires.ts';
 import type { ResourceEffect } from './api.ts';
 
 /** An event for one of the two machines that a resource has for each room. */
 export type RoomWire<Room> =
   | { readonly to: 'directed'; readonly event: DirectedPresenceEvent; readonly room: Room }
-  | { readonly to: 'farewell'; readonly event: FarewellEvent; readonly room: Room };
+  | { readonly to: 'visit'; readonly event: VisitEvent; readonly room: Room };
 
 type RoomEffect = Extract<ResourceEffect, { room: string }>;
 
@@ -30,17 +32,31 @@ export interface Cause<Room> {
 
 /** Keeps the states of a resource's machines. */
 export interface Host<Room = never> {
+  /** `wires`, unless the host shows what other wires would do. */
+  readonly wiring?: Wiring | undefined;
+  /** An effect has ended the session, so the effects behind it are out of date. */
+  readonly isSuperseded?: boolean;
   /** Steps a machine, keeps its state, and passes its effects to {@link dispatch}.
    *  @param effect the one that the wire carries */
   send(wire: Wire | RoomWire<Room>, effect: string): void;
   /** Takes an effect that leaves the machines. They are in the middle of the step, and may be sent events. */
   perform?(effect: OuterEffect<Room>, cause: Cause<Room>): void;
-  /** Takes the other effects without a wire: the stream's, `awaitAck` and `flushPresence`. */
-  performOnStream?(effect: string): void;
+  /** Takes each other effect, before its wire if it has one. Only a host with streams or checks has work to do here. */
+  performInner?(effect: string, cause: Cause<Room>): void;
+  /** Gives the resource a new route, unless it has one. Only a wrong wiring asks for that. */
+  openRoute?(): void;
+  /** Those who have been sent directed presence. */
   rooms?(): Iterable<Room>;
-  /** Whether a room owes its goodbye to this session, and not only to a former one. */
-  owesGoodbye?(room: Room): boolean;
+  /** The rooms of which there is a visit; `rooms()` unless the host tells rooms from their occupants' addresses. */
+  visits?(): Iterable<Room>;
+  /** For such a host: the room that presence to an address concerns, if any. */
+  roomAt?(address: Room): Room | undefined;
+  /** For such a host: the addresses at which a room has been told of the resource. */
+  addressesIn?(room: Room): Iterable<Room>;
 }
+
+/** The machines of a resource that has just been bound. */
+export const initialStates = { session: stepSession.initial, presence: stepPresence.initial, route: stepRoute.initial };
 
 /** The machine and the event of each timer. */
 export const timers = {
@@ -54,68 +70,110 @@ export const roomEvents = {
   untold: { type: 'directed.unavailable' },
   heard: { type: 'resource.available' },
   gone: { type: 'resource.unavailable', broadcast: false },
+  entered: { type: 'room.entered' },
+  enteredUntold: { type: 'room.entered', isUntold: true },
+  enteredLate: { type: 'room.entered', isLate: true },
+  overdue: { type: 'wait.ended' },
+  closed: { type: 'route.closed' },
   rebound: { type: 'session.replaced' },
+  expired: { type: 'visit.expired' },
 } as const;
 
-/** Carries out the effects of one machine's transition, depth first: all that follows from one precedes the next. */
+/** A room's welcome, as the event of its visit.
+ *  @param session the state of the session machine
+ *  @param isTold the directed presence of the room, or of one of its addresses, is `told` */
+export const welcomeOf = (session: string, isTold: boolean): VisitEvent =>
+  session === 'ended' ? roomEvents.enteredLate : isTold ? roomEvents.entered : roomEvents.enteredUntold;
+
+/** Carries out the effects of one machine's transition, depth first: all that follows from one precedes the next. An
+ *  effect does its own work before its wire carries it on. */
 export function dispatch<Room>(host: Host<Room>, cause: Cause<Room>, effects: readonly Ordered[]): void {
   for (const effect of effects) {
-    const wire = wireOf(cause.to, effect);
-    // The route leaves the routing table before its stream hears of that.
-    if (cause.to === 'route' && effect.type === 'closeRoute') host.perform?.({ type: 'closeRoute' }, cause);
-    if (wire !== undefined) host.send(wire, effect.type);
-    else if (cause.to === 'stream') host.performOnStream?.(effect.type);
-    else expand(host, cause, effect.type);
+    if (host.isSuperseded === true) return;
+    if (cause.to === 'stream' || !expand(host, cause, effect.type)) host.performInner?.(effect.type, cause);
+    const wire = wireOf(host.wiring ?? wires, cause.to, effect);
+    if (wire === newRoute) host.openRoute?.();
+    else if (wire !== undefined) host.send(wire as Wire, effect.type);
   }
 }
 
-function wireOf(machine: string, { type, params }: Ordered): Wire | undefined {
-  const { endSession } = wires.stream;
-  if (type === 'endSession') return endSession[(params as { readonly event: keyof typeof endSession }).event];
-  return (wires as unknown as Partial<Record<string, Record<string, Wire>>>)[machine]?.[type];
+function wireOf(wiring: Wiring, machine: string, { type, params }: Ordered): unknown {
+  const wire = wiring[machine]?.[type];
+  if (wire === undefined || 'to' in wire) return wire;
+  return wire[(params as { readonly event: string }).event];
 }
 
-/** Spells out what an effect without a wire means for the client, for others and for each room. */
-function expand<Room>(host: Host<Room>, cause: Cause<Room>, type: string): void {
-  const perform = (effect: OuterEffect<Room>): void => host.perform?.(effect, cause);
-  const tellRooms = (event: DirectedPresenceEvent): void => {
-    for (const room of host.rooms?.() ?? []) host.send({ to: 'directed', event, room }, type);
-  };
+/** Spells out what an effect means for the client, for others and for each room.
+ *  @returns false for one that stays among the machines */
+function expand<Room>(host: Host<Room>, cause: Cause<Room>, type: string): boolean {
+  const room = cause.room as Room;
   switch (type) {
     case 'broadcastAvailable':
-      perform({ type: 'echoAvailable' });
-      perform({ type });
-      return tellRooms(roomEvents.heard);
+      host.perform?.({ type: 'echoAvailable' }, cause);
+      if (host.isSuperseded !== true) host.perform?.({ type }, cause);
+      if (host.isSuperseded !== true) tellEach(host, host.rooms?.(), roomEvents.heard, type);
+      return true;
     case 'broadcastUnavailable':
-      perform({ type: 'echoUnavailable' });
-      return perform({ type });
+      host.perform?.({ type: 'echoUnavailable' }, cause);
+      break;
     case 'endDirected':
-      perform({ type });
-      return tellRooms(roomEvents.gone);
+      host.perform?.({ type }, cause);
+      tellEach(host, host.rooms?.(), roomEvents.gone, type);
+      return true;
+    case 'leaveRoom':
+      tellEach(host, host.addressesIn?.(room) ?? [room], roomEvents.gone, type);
+      return true;
     case 'routePresence':
     case 'sendUnavailable': {
-      const room = cause.room as Room;
-      const isAvailable = type === 'routePresence' && cause.event.type === roomEvents.told.type;
-      // The farewell is first, because a room may answer at once.
-      host.send({ to: 'farewell', event: isAvailable ? roomEvents.told : roomEvents.untold, room }, type);
-      return perform({ type, room });
+      const event = cause.event.type === roomEvents.told.type ? roomEvents.told : roomEvents.untold;
+      const visited = host.roomAt === undefined ? room : host.roomAt(room);
+      // The visit is first, because a room may answer at once.
+      if (visited !== undefined) host.send({ to: 'visit', event, room: visited }, type);
+      host.perform?.({ type, room }, cause);
+      return true;
     }
+    case 'deliverAnswer':
+    case 'speakForRoom':
+      host.perform?.({ type, room }, cause);
+      return true;
     case 'speakForRooms':
-      for (const room of host.rooms?.() ?? []) if (host.owesGoodbye?.(room)) perform({ type: 'speakForRoom', room });
-      return;
+      tellVisits(host, roomEvents.overdue, type);
+      return true;
+    case 'closeRoute':
+      // The session's effect of this name is only a wire.
+      if (cause.to !== 'route') return false;
+      tellVisits(host, roomEvents.closed, type);
+      break;
     case 'startTimer':
     case 'cancelTimer':
-      return perform({ type, timer: cause.to === 'route' ? 'drainTimeout' : 'resumptionTimeout' });
+      host.perform?.({ type, timer: cause.to === 'route' ? 'drainTimeout' : 'resumptionTimeout' }, cause);
+      return true;
     case 'releaseQueue':
-    case 'redistributeQueue':
-      return perform({ type: 'redistributeQueue' });
+      host.perform?.({ type: 'redistributeQueue' }, cause);
+      return true;
     case 'echoUnavailable':
     case 'sendProbes':
     case 'deliverRequests':
     case 'deliverOffline':
     case 'deliverQueue':
-      return perform({ type });
+    case 'redistributeQueue':
+      break;
     default:
-      return host.performOnStream?.(type);
+      return false;
   }
+  host.perform?.({ type }, cause);
+  return true;
+}
+
+function tellEach<Room>(
+  host: Host<Room>,
+  rooms: Iterable<Room> | undefined,
+  event: DirectedPresenceEvent,
+  effect: string,
+): void {
+  for (const room of rooms ?? []) host.send({ to: 'directed', event, room }, effect);
+}
+
+function tellVisits<Room>(host: Host<Room>, event: VisitEvent, effect: string): void {
+  for (const room of host.visits?.() ?? host.rooms?.() ?? []) host.send({ to: 'visit', event, room }, effect);
 }

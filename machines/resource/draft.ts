@@ -8,26 +8,43 @@ import { stepPresence } from '../presence.ts';
 import { stepRoute } from '../route.ts';
 import { stepSession } from '../session.ts';
 import type { Stepper } from '../step.ts';
+import { isOwing, phaseOf, stepVisit } from '../visit.ts';
 import { wires } from '../wires.ts';
-import type { ResourceEffect, ResourceState, ResourceTransition } from './api.ts';
+import type { ResourceEffect, ResourceState, ResourceVisit } from './api.ts';
 import { dispatch } from './composition.ts';
 import type { Host } from './composition.ts';
-
-export type MachineName = ResourceTransition['machine'];
-type RoomState = ResourceState['rooms'][number];
-
-export interface AnyPlainState {
-  readonly value: string;
-  readonly context: unknown;
-}
+import { farewellOf, visitOf } from './farewell-view.ts';
 
 export const steppers = {
   session: stepSession,
   presence: stepPresence,
   route: stepRoute,
   directed: stepDirectedPresence,
+  visit: stepVisit,
   farewell: stepFarewell,
-} as unknown as Readonly<Record<MachineName, Stepper<AnyStateMachine>>>;
+} as const satisfies Record<string, object> as unknown as Readonly<Record<MachineName, Stepper<AnyStateMachine>>>;
+
+export type MachineName = 'session' | 'presence' | 'route' | 'directed' | 'visit' | 'farewell';
+
+export interface AnyPlainState {
+  readonly value: unknown;
+  readonly context: unknown;
+}
+
+/** One machine's part in a step. */
+export interface Taken {
+  readonly machine: MachineName;
+  readonly room?: string;
+  readonly event: EventObject;
+  readonly before: AnyPlainState;
+  readonly after: AnyPlainState;
+}
+
+/** The format of the states that this release makes. */
+export const VERSION = 2;
+
+/** How many rooms are remembered that owe nothing, and may still repeat an answer which the client has had. */
+const MOST_ANSWERED = 100;
 
 export const plain = <S extends AnyPlainState>({ value, context }: S): Pick<S, 'value' | 'context'> => ({
   value,
@@ -35,14 +52,18 @@ export const plain = <S extends AnyPlainState>({ value, context }: S): Pick<S, '
 });
 
 /** The machines of a room that has been told nothing. */
-export const initialRoom = { directed: plain(stepDirectedPresence.initial), farewell: plain(stepFarewell.initial) };
+export const initialRoom = { directed: plain(stepDirectedPresence.initial), visit: plain(stepVisit.initial) };
+
+/** The visits of a state of any version. */
+export const visitsOf = ({ visits, rooms }: ResourceState): readonly ResourceVisit[] =>
+  visits ?? rooms.map(({ room, directed, farewell }) => ({ room, directed, visit: visitOf(farewell) }));
 
 /** XState's snapshots by machine and state, because resolving one costs more than a whole step. */
 const resolved = new Map<string, Snapshot>();
 
 /** @throws Error if the machine has no such state */
 export function snapshotOf(machine: MachineName, { value, context }: AnyPlainState): Snapshot {
-  const key = `${machine} ${value}`;
+  const key = `${machine} ${typeof value === 'string' ? value : JSON.stringify(value)}`;
   const snapshot = resolved.get(key) ?? steppers[machine].machine.resolveState({ value, context } as never);
   resolved.set(key, snapshot);
   return { ...snapshot, context };
@@ -50,22 +71,34 @@ export function snapshotOf(machine: MachineName, { value, context }: AnyPlainSta
 
 export class Draft implements Host<string> {
   readonly effects: ResourceEffect[] = [];
-  readonly transitions: ResourceTransition[] = [];
-  readonly #machines: Omit<ResourceState, 'rooms'>;
-  readonly #rooms: Map<string, RoomState>;
+  readonly taken: Taken[] = [];
+  readonly #machines: Pick<ResourceState, 'session' | 'presence' | 'route'>;
+  readonly #rooms: Map<string, ResourceVisit>;
+  readonly #wasClosed: boolean;
 
-  constructor({ session, presence, route, rooms }: ResourceState) {
+  constructor(state: ResourceState) {
+    const { session, presence, route } = state;
     this.#machines = { session, presence, route };
-    this.#rooms = new Map(rooms.map((each) => [each.room, { ...each }]));
+    this.#rooms = new Map(visitsOf(state).map((each) => [each.room, { ...each }]));
+    this.#wasClosed = route.value === 'closed';
   }
 
-  /** The state so far. A room that owes nothing knows that the resource is not in it, and is forgotten. */
+  /** The state so far. A step has no clock, so a room is forgotten as soon as its visit has ended. */
   get state(): ResourceState {
-    return { ...this.#machines, rooms: [...this.#rooms.values()].filter(({ farewell }) => farewell.value !== 'none') };
+    const all = [...this.#rooms.values()];
+    const owing = all.filter(({ visit }) => isOwing(visit));
+    const answered = all.filter(({ visit }) => phaseOf(visit) === 'inDoubt' || phaseOf(visit) === 'spokenFor');
+    return {
+      version: VERSION,
+      ...this.#machines,
+      visits: [...owing, ...answered.slice(-MOST_ANSWERED)],
+      rooms: owing.map(({ room, directed, visit }) => ({ room, directed, farewell: farewellOf(visit) })),
+    };
   }
 
-  room(room: string): RoomState {
-    const state = this.#rooms.get(room) ?? { room, ...initialRoom };
+  /** @param directed what a room counts as having been told, if nothing is known of it */
+  room(room: string, directed = initialRoom.directed): ResourceVisit {
+    const state = this.#rooms.get(room) ?? { room, directed, visit: initialRoom.visit };
     this.#rooms.set(room, state);
     return state;
   }
@@ -78,20 +111,17 @@ export class Draft implements Host<string> {
     const { state, effects, ignored } = steppers[machine](snapshotOf(machine, before), event);
     if (ignored) return;
     const after = (states[machine] = plain(state as AnyPlainState));
-    this.transitions.push({ machine, ...(room !== undefined && { room }), event, from: before.value, to: after.value });
+    this.taken.push({ machine, ...(room !== undefined && { room }), event, before, after });
     dispatch(this, wire, effects);
   }
 
   perform(effect: ResourceEffect): void {
-    this.effects.push(effect);
+    const isForClient = effect.type === 'deliverAnswer' || effect.type === 'speakForRoom';
+    if (!isForClient || !this.#wasClosed) this.effects.push(effect);
   }
 
   rooms(): Iterable<string> {
     return this.#rooms.keys();
-  }
-
-  owesGoodbye(room: string): boolean {
-    return this.room(room).farewell.context.visits > 0;
   }
 
   /** The embedding server has its own streams, so this takes the wires that a bound or draining stream would take. */

@@ -3,7 +3,7 @@
 import { viewOf } from '../view.ts';
 import type { MessageType } from '../vocabulary.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
-import { which } from '../which.ts';
+import { chosenIn } from '../which.ts';
 import type { ResourceState } from './api.ts';
 import { checked } from './step.ts';
 
@@ -43,9 +43,8 @@ export function recipientsOf(
   });
   const match = routes.find(({ name }) => name === message.resource);
   const decision = message.resource ? whetherToFull(type, match, routes) : whetherToBare(type, routes);
-  if (decision.reach === 'route') return { reach: 'deliver', resources: [decision.route.name] };
-  if (decision.reach !== 'eligible') return decision;
-  return { reach: 'deliver', resources: which(type, decision.routes).map(({ name }) => name) };
+  if (decision.reach !== 'route' && decision.reach !== 'eligible') return decision;
+  return { reach: 'deliver', resources: chosenIn(type, decision).map(({ name }) => name) };
 }
 
 /** Whether a resource has sent available presence, and so gets the presence of others. It may be invisible to them.

@@ -1,14 +1,15 @@
-/** Session, presence, route and the rooms' farewells of one resource as one pure step. This file says which machine
+/** Session, presence, route and the visits of one resource as one pure step. This file says which machine
  *  hears of each event first. Spec: DESIGN D1, D4, D5, D6. Not here: what follows in the others (composition.ts).
  *  @module */
-import { stepPresence } from '../presence.ts';
-import { stepRoute } from '../route.ts';
-import { stepSession } from '../session.ts';
-import type { ResourceEvent, ResourceObserver, ResourceState, ResourceStep } from './api.ts';
-import { roomEvents, timers } from './composition.ts';
-import { Draft, initialRoom, plain } from './draft.ts';
+import type { VisitState } from '../visit.ts';
+import type { ResourceEvent, ResourceObserver, ResourceState, ResourceStep, ResourceTransition } from './api.ts';
+import { initialStates, roomEvents, timers, welcomeOf } from './composition.ts';
+import { Draft, VERSION, initialRoom, plain, visitsOf } from './draft.ts';
+import type { Taken } from './draft.ts';
+import { farewellOf } from './farewell-view.ts';
 
 type RoomEvent = Extract<ResourceEvent, { room: string }>;
+type RoomAnswer = Extract<RoomEvent, { type: `room.${string}` }>;
 
 /** The state of a resource that has just been bound. It can get messages at once, without any presence.
  *  @param former the last state of the same full JID, if its route has closed within the last `drainTimeout`. A room's
@@ -21,12 +22,13 @@ export function initialResource(former?: ResourceState): ResourceState {
     throw new Error("The former resource still has its route. Step it with 'resource.replaced' first.");
   }
   const draft = new Draft({
-    session: plain(stepSession.initial),
-    presence: plain(stepPresence.initial),
-    route: plain(stepRoute.initial),
-    rooms: former?.rooms.map((room) => ({ ...room, directed: initialRoom.directed })) ?? [],
+    session: plain(initialStates.session),
+    presence: plain(initialStates.presence),
+    route: plain(initialStates.route),
+    visits: former === undefined ? [] : visitsOf(former).map((each) => ({ ...each, directed: initialRoom.directed })),
+    rooms: [],
   });
-  for (const room of draft.rooms()) draft.send({ to: 'farewell', event: roomEvents.rebound, room });
+  for (const room of draft.rooms()) draft.send({ to: 'visit', event: roomEvents.rebound, room });
   return draft.state;
 }
 
@@ -43,18 +45,40 @@ export function initialResource(former?: ResourceState): ResourceState {
  *  const gone = stepResource(leaving.state, { type: 'room.left', room: 'garden' });
  *  gone.effects.map(({ type }) => type); // ['deliverAnswer', 'cancelTimer', 'closeRoute'] */
 export function stepResource(state: ResourceState, event: ResourceEvent, observer?: ResourceObserver): ResourceStep {
-  const draft = new Draft(checked(state));
-  take(draft, state, event);
-  const { effects, transitions } = draft;
-  const ignored = transitions.length === 0 && effects.length === 0;
-  const step = { state: ignored ? state : draft.state, effects, ignored };
-  observer?.({ ...step, before: state, event, transitions });
+  const { taken, ...step } = takeEvent(state, event);
+  observer?.({ ...step, before: state, event, transitions: transitionsOf(taken) });
   return step;
 }
 
-/** @throws TypeError for what doesn't have the parts of a state, such as JSON that was not parsed */
+/** The step of {@link stepResource}, with each machine's part in it. */
+export function takeEvent(state: ResourceState, event: ResourceEvent): ResourceStep & { taken: readonly Taken[] } {
+  const draft = new Draft(checked(state));
+  take(draft, state, event);
+  const { effects, taken } = draft;
+  const ignored = effects.length === 0 && taken.every((each) => each.machine === 'visit' && isUnchanged(each));
+  return { state: ignored ? state : draft.state, effects, ignored, taken };
+}
+
+const isUnchanged = ({ before, after }: Pick<Taken, 'before' | 'after'>): boolean =>
+  JSON.stringify(before) === JSON.stringify(after);
+
+/** The transitions as an observer gets them. */
+export function transitionsOf(taken: readonly Taken[]): readonly ResourceTransition[] {
+  return taken.flatMap(({ machine, before, after, ...rest }): ResourceTransition[] => {
+    if (machine !== 'visit') return [{ machine, ...rest, from: before.value as string, to: after.value as string }];
+    const [from, to] = [farewellOf(before as VisitState), farewellOf(after as VisitState)];
+    if (isUnchanged({ before: from, after: to })) return [];
+    const isRepeated = (to.context.requests ?? 0) > (from.context.requests ?? 0);
+    const event = { type: isRepeated ? 'directed.repeated' : rest.event.type };
+    return [{ machine: 'farewell', ...rest, event, from: from.value, to: to.value }];
+  });
+}
+
+/** @throws TypeError for what doesn't have the parts of a state, such as JSON that was not parsed, and for a state of a
+ *  later format */
 export function checked(state: ResourceState): ResourceState {
-  const { session, presence, route, rooms } = (state as Partial<ResourceState> | undefined) ?? {};
+  const { version = 1, session, presence, route, rooms } = (state as Partial<ResourceState> | undefined) ?? {};
+  if (version > VERSION) throw new TypeError(`This state has format ${version}, which needs a later Waystate.`);
   if (session?.context && presence?.context && route?.context && Array.isArray(rooms)) return state;
   throw new TypeError('This is not the state of a resource. Pass initialResource(), or the `state` of a step.');
 }
@@ -72,7 +96,9 @@ function take(draft: Draft, state: ResourceState, event: ResourceEvent): void {
       return draft.send({ to: 'presence', event });
     case 'directed.available':
     case 'directed.unavailable':
-      return tellRoom(draft, state, withRoom(event));
+      withRoom(event);
+      if (state.session.value === 'ended') return;
+      return draft.send({ to: 'directed', event: { type: event.type }, room: event.room });
     case 'room.entered':
     case 'room.refused':
     case 'room.left':
@@ -102,30 +128,22 @@ function take(draft: Draft, state: ResourceState, event: ResourceEvent): void {
   }
 }
 
-function withRoom(event: RoomEvent): RoomEvent {
+function withRoom<Event extends RoomEvent>(event: Event): Event {
   if (typeof event.room === 'string') return event;
   throw new TypeError(`The event '${event.type}' needs a string as its \`room\`.`);
 }
 
-function tellRoom(draft: Draft, { session }: ResourceState, { type, room }: RoomEvent): void {
-  if (session.value === 'ended') return;
-  const { value, context } = draft.room(room).farewell;
-  // A room answers each request to enter, and may refuse one and grant the next.
-  const isRepeated = type === 'directed.available' && value === 'asked' && !context.isLeaving;
-  if (isRepeated) draft.send({ to: 'farewell', event: { type: 'directed.repeated' }, room });
-  draft.send({ to: 'directed', event: { type }, room });
-}
-
-function hearRoom(draft: Draft, { session, route }: ResourceState, { type, room }: RoomEvent): void {
-  // A room that has just removed the client can take its change of status for a join, and then owes a goodbye too.
-  if (type === 'room.entered' && draft.room(room).farewell.value === 'none') {
-    if (session.value === 'ended') return draft.perform({ type: 'sendUnavailable', room });
-    draft.send({ to: 'directed', event: roomEvents.told, room });
-    draft.effects.pop(); // No `routePresence`: the room has the presence already.
+function hearRoom(draft: Draft, { session }: ResourceState, { room, ...answer }: RoomAnswer): void {
+  if (answer.type === 'room.left') return draft.send({ to: 'visit', event: { type: answer.type }, room });
+  if (answer.type === 'room.refused') {
+    const { type, isByRoom = false, isInDoubt = false } = answer;
+    return draft.send({
+      to: 'visit',
+      event: { type, ...(isByRoom && { isByRoom }), ...(isInDoubt && { isInDoubt }) },
+      room,
+    });
   }
-  // The route wouldn't wait for the goodbye that follows a welcome to the former session.
-  const isFormerWelcome = type === 'room.entered' && !draft.owesGoodbye(room);
-  // The answer is first, because it may be the last thing for which the route waits.
-  if (route.value !== 'closed' && !isFormerWelcome) draft.perform({ type: 'deliverAnswer', room });
-  draft.send({ to: 'farewell', event: { type }, room });
+  // A room is forgotten when it removes the client, and may then take a change of status for a new request to enter.
+  const { directed } = draft.room(room, { ...initialRoom.directed, value: 'told' });
+  draft.send({ to: 'visit', event: welcomeOf(session.value, directed.value === 'told'), room });
 }

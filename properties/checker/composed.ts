@@ -5,7 +5,7 @@
 import type { MessageType } from '../../machines/vocabulary.ts';
 import { whetherToBare, whetherToFull } from '../../machines/whether.ts';
 import type { Reach } from '../../machines/whether.ts';
-import { which } from '../../machines/which.ts';
+import { chosenIn } from '../../machines/which.ts';
 import type { Substitutes } from './check.ts';
 import type { Move, System } from './explore.ts';
 import type { Variant } from './generation.ts';
@@ -41,7 +41,7 @@ interface Decision {
  *  @param addressed the route that was addressed, if it is there; `bare` when none was */
 export function decided<R extends View>(type: MessageType, routes: readonly R[], addressed: R | 'bare' | undefined): { readonly reach: Reach<R>['reach']; readonly chosen: readonly R[] } {
   const reach = addressed === 'bare' ? whetherToBare(type, routes) : whetherToFull(type, addressed, routes);
-  return { reach: reach.reach, chosen: reach.reach === 'route' ? [reach.route] : reach.reach === 'eligible' ? which(type, reach.routes) : [] };
+  return { reach: reach.reach, chosen: chosenIn(type, reach) };
 }
 
 const NOTHING: readonly never[] = [];

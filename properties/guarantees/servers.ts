@@ -1,8 +1,9 @@
 /** The simulated world, as a plain property needs it: two real servers with the default configuration, and clients that
  *  send and read stanzas. Nothing fails, and nothing is judged here. @module */
 import type { Scheduler } from 'fast-check';
+import { openfireWires } from '../../machines/openfire-wires.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { withOpenfireRoutes } from '../../src/inspector/play/guarantees/openfire.ts';
+import { rewire } from '../../src/core/server.ts';
 import { bounds } from '../simulator/bounds.ts';
 import type { CoreWrapper } from '../simulator/environment/server.ts';
 import { plainSettings } from '../simulator/generator/settings.ts';
@@ -50,6 +51,8 @@ const tampered =
       }),
   });
 
+const asOpenfire: CoreWrapper = (core) => rewire(core, openfireWires);
+
 /** Starts `verona.test` and `mantua.test`, whose rooms are at `rooms.verona.test` and `rooms.mantua.test`. It makes the
  *  accounts of some full JIDs, and logs a client in for each. The users have no contacts.
  *  @throws (rejects) Error for an address that is not a full JID of one of the two domains
@@ -64,7 +67,7 @@ export async function startServers(
 ): Promise<Servers> {
   const stray = jids.find((jid) => !/^[a-z\d]+@(verona|mantua)\.test\/\w+$/.test(jid));
   if (stray !== undefined) throw new Error(`${stray} is not like juliet@verona.test/phone or romeo@mantua.test/desk`);
-  const wrapCore = tamper ? tampered(tamper) : process.env['WAYSTATE_OPENFIRE'] ? withOpenfireRoutes : undefined;
+  const wrapCore = tamper ? tampered(tamper) : process.env['WAYSTATE_OPENFIRE'] ? asOpenfire : undefined;
   // The batched store keeps the order of its requests by itself, so the scheduler may delay any of its answers.
   const settings = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
   const recording = scheduler && recordings.has(scheduler) ? startRecording(settings.servers, wrapCore) : undefined;

@@ -21,16 +21,16 @@ import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';
 import type { Observer, Place } from './kernel/observer.ts';
-import { advancePresence } from './presence/broadcast.ts';
 import { regroupLater } from './presence/groups.ts';
 import { changePrivacy } from './presence/privacy-change.ts';
 import { enqueue, whenIdle } from './streams/queue.ts';
 import { askPeer } from './streams/silence.ts';
 import { Stream } from './state/resources.ts';
+import type { ResourceHost } from './resource/host.ts';
 import { roomsService } from './rooms/service.ts';
 import { secretsOf } from './secrets.ts';
 import type { Service } from './kernel/service.ts';
-import { advanceRoute, advanceSession } from './sessions/end.ts';
+import { portsOf } from './sessions/ports.ts';
 import { expel, revokeSessions } from './sessions/expel.ts';
 import { removeAccount } from './sessions/removal.ts';
 import { request } from './routing/questions.ts';
@@ -135,9 +135,6 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
   const kernel = new Kernel(config, all, secretsOf(config), (of) => ({
     observe: observing(of),
     stream: (stream, event) => advanceStream(of, stream, event),
-    session: (resource, event) => advanceSession(of, resource, event),
-    route: (resource, event) => advanceRoute(of, resource, event),
-    presence: (resource, event, stanza) => advancePresence(of, resource, event, stanza),
     whenIdle: (stream) => whenIdle(of, stream),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
     expel: (account) => expel(of, account),
@@ -148,7 +145,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),
     closeLinks: (): void => federation.stop(),
-  }));
+  }), portsOf);
   if (config.push === true) kernel.push = new Notifier(kernel);
   if (config.federation !== undefined || (config.components?.length ?? 0) > 0)
     kernel.reconciler = new Reconciler(kernel);
@@ -184,7 +181,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     kernel.isBetweenSteps = true;
     return kernel.effects;
   };
-  return {
+  const core: Core = {
     step: take,
     order: take,
     observe: (observer) => kernel.wiring.observe(observer),
@@ -215,12 +212,25 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
       requests: kernel.requests,
       peers: kernel.peers.size,
       links: federation.links,
-      farewells: kernel.farewells.size,
+      farewells: kernel.resources.visits.awaiting.length,
       directed: [...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()]).reduce((sum, { directed }) => sum + (directed?.size ?? 0), 0),
       held: [...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()])
         .reduce((sum, { awaited }) => sum + (awaited?.presence.length ?? 0), kernel.inboxes.heldCount),
     }),
   };
+  hosts.set(core, kernel.resources);
+  return core;
+}
+
+const hosts = new WeakMap<Core, ResourceHost>();
+
+/** Has a new core run other wires, to show what they would do. The package does not export it.
+ *  @throws Error for a core that `createCore` has not made */
+export function rewire(core: Core, wiring: ResourceHost['wiring']): Core {
+  const host = hosts.get(core);
+  invariant(host !== undefined, 'only a core of createCore has wires');
+  host.wiring = wiring;
+  return core;
 }
 
 function addService(kernel: Kernel, extension: string, service: Service): void {

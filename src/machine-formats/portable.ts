@@ -42,6 +42,12 @@ const following = (name: string): Expression => ({ if: [equals(more(name), conte
 const told = (name: string, otherwise: Expression): Expression => ({ if: [equals(event(name), null), otherwise, event(name)] });
 const changed = on('affiliation.changed');
 const configured = on('configuration.changed');
+const flag = (name: string): Expression => equals(event(name), true);
+const openVisits: Expression = { '+': [context('former'), context('visits')] };
+const isLastVisit = equals(openVisits, 1);
+const hasFormer: Expression = { '>': [context('former'), 0] };
+const isWithheld = all(context('isSpokenFor'), context('isInside'));
+const isLost = all(on('room.refused'), not(flag('isByRoom')));
 const isNobody = equals(event('affiliation'), 'none');
 
 /** By the machine's name in the catalogue. */
@@ -98,6 +104,50 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
   roster: {
     guards: { isLast: equals(context('owed'), 1) },
     updates: { notePush: { owed: more('owed') }, noteSettled: { owed: less('owed') } },
+  },
+  visit: {
+    guards: {
+      isLate: all(on('room.entered'), flag('isLate')),
+      isUntold: all(on('room.entered'), flag('isUntold'), not(flag('isLate'))),
+      isByRoom: all(on('room.refused'), flag('isByRoom')),
+      isLast: isLastVisit,
+      isShown: all(isLastVisit, context('isInside')),
+      isUnwelcomed: not(context('isInside')),
+      isAnswered: { or: [context('isInside'), { '>': [context('requests'), 0] }] },
+      isSpokenFor: context('isSpokenFor'),
+      isWithheld,
+      isLastWithheld: all(isLastVisit, isWithheld),
+      isLostJoin: all(isLastVisit, on('room.refused'), flag('isInDoubt')),
+      isLostAgain: all(isLastVisit, context('isSpokenFor'), isLost),
+      isLostLeave: all(isLastVisit, context('isInside'), equals(context('requests'), 0), isLost),
+      isChecking: context('isChecking'),
+      hasFormer,
+      hasOwnWelcome: all(hasFormer, equals(context('visits'), 1), context('isInside'), not(context('isSpokenFor'))),
+    },
+    updates: {
+      noteVisit: { visits: more('visits'), isChecking: false },
+      noteRequest: { requests: more('requests'), isChecking: false },
+      noteWelcome: {
+        requests: { if: [context('isInside'), { max: [0, less('requests')] }, context('requests')] },
+        isInside: true,
+        isSpokenFor: isWithheld,
+      },
+      noteRefusal: { requests: { max: [0, less('requests')] } },
+      noteEnd: {
+        visits: { if: [hasFormer, context('visits'), less('visits')] },
+        former: { max: [0, less('former')] },
+        requests: 0, isInside: false, isSpokenFor: false,
+      },
+      noteFormer: { visits: 0, former: openVisits, isSpokenFor: isWithheld, isChecking: false },
+      noteExpired: {
+        former: 0, requests: 0, isInside: all(context('isInside'), not(context('isSpokenFor'))), isSpokenFor: false,
+      },
+      noteSpokenFor: { isSpokenFor: true },
+      noteRepeatedGoodbye: { isSpokenFor: false },
+      noteCheck: { isChecking: true },
+      noteNoCheck: { isChecking: false },
+      noteNone: { visits: 0, former: 0, requests: 0, isInside: false, isSpokenFor: false, isChecking: false },
+    },
   },
   farewell: {
     guards: {

@@ -75,7 +75,7 @@ export class RoomGoodbyes implements Watch {
   moved(transition: Transition): void {
     this.#sessions.moved(transition);
     const { machine, of, effects } = transition;
-    if (machine !== 'farewell' || effects.length === 0) return;
+    if (machine !== 'visit' || !effects.some(({ type }) => type === 'oweAnswer' || type === 'settleAnswer')) return;
     const at = of.lastIndexOf(' ');
     const [session, room] = [this.#sessions.named(of.slice(0, at)), of.slice(at + 1)];
     if (session === undefined) return;

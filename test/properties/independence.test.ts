@@ -2,10 +2,11 @@
 import { expect, test } from 'vitest';
 import { check } from '../../properties/simulator/check.ts';
 import type { CheckOptions } from '../../properties/simulator/check.ts';
+import { openfireWires } from '../../machines/openfire-wires.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import { independence } from '../../properties/simulator/independence.ts';
-import { withOpenfireRoutes } from '../../src/inspector/play/guarantees/openfire.ts';
+import { rewire } from '../../src/core/server.ts';
 import { JULIET, ROMEO } from './written-history.ts';
 import { deafAfterUnavailable, deafTo } from './wrong-servers.ts';
 
@@ -31,7 +32,13 @@ async function verdictOf(seed: number, acts: readonly Act[], wrong?: CheckOption
 }
 
 test.each<[string, CheckOptions, number, Act[], string]>([
-  ['has no route before initial presence', { wrapCore: withOpenfireRoutes }, 2, [available, message], 'at once'],
+  [
+    'has no route before initial presence',
+    { wrapCore: (core) => rewire(core, openfireWires) },
+    2,
+    [available, message],
+    'at once',
+  ],
   ['ends a route with unavailable presence', deafAfterUnavailable, 1, [available, message], 'at once'],
   ['lets stored messages wait for presence', deafTo(/^wait /), 2, [message], 'in the end'],
 ])('a server that %s is refuted', async (_about, wrong, seed, acts, when) => {

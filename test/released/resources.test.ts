@@ -11,11 +11,29 @@ interface Line {
   readonly steps: readonly (ResourceStep & { readonly event: ResourceEvent })[];
 }
 
+/** 0.4.0 passed on the error for a leave, and never said that the client had left. That result was wrong. */
+const isLostLeave = ({ rooms: [room] }: ResourceState, { type }: ResourceEvent): boolean =>
+  type === 'room.refused' && room?.farewell.value === 'present' && room.farewell.context.isLeaving;
+
+const text = gunzipSync(readFileSync(new URL('data-b6b4fd04/resources.jsonl.gz', import.meta.url))).toString();
+const lines = text.split('\n').map((line) => JSON.parse(line) as Line);
+
+test('a stored resource whose leave comes back as an error is told that it has left', () => {
+  const refused = { type: 'room.refused', room: 'garden' } as const;
+  const leaving = lines.filter(({ state }) => isLostLeave(state, refused) && state.route.value !== 'closed');
+  expect(leaving.length).toBeGreaterThan(5);
+  for (const { state, steps } of leaving) {
+    expect(stepResource(state, refused).effects[0]).toEqual({ type: 'speakForRoom', room: 'garden' });
+    // An error of the room itself is taken as it was.
+    const { effects } = steps.find(({ event }) => event.type === refused.type)!;
+    expect(stepResource(state, { ...refused, isByRoom: true }).effects).toEqual(effects);
+  }
+});
+
 test('each stored state of a resource gives the effects and the next state that it gave', () => {
-  const text = gunzipSync(readFileSync(new URL('data-b6b4fd04/resources.jsonl.gz', import.meta.url))).toString();
-  const lines = text.split('\n').map((line) => JSON.parse(line) as Line);
   expect(lines.length).toBeGreaterThan(20);
-  for (const { state, steps } of lines) {
+  for (const { state, steps: all } of lines) {
+    const steps = all.filter(({ event }) => !isLostLeave(state, event));
     const today = steps.map(({ event }) => ({ event, ...throughJson(stepResource(state, event)) }));
     expect(today, JSON.stringify(state)).toMatchObject(steps);
   }

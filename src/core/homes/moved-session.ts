@@ -4,14 +4,10 @@ import { parse } from 'ltx';
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
-import { stepFarewell } from '../../../machines/farewell.ts';
 import { stepIq } from '../../../machines/iq.ts';
-import { stepPresence } from '../../../machines/presence.ts';
 import { stepRoster } from '../../../machines/roster.ts';
-import { stepRoute } from '../../../machines/route.ts';
-import { stepSession } from '../../../machines/session.ts';
 import { stepStream } from '../../../machines/stream.ts';
-import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
+import type { FullJid } from '../../../machines/vocabulary.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -20,8 +16,9 @@ import type { Entries, MovedState, NoneUndecided } from '../kernel/moved.ts';
 import { Outbox } from '../state/outbox.ts';
 import { Resource, Stream } from '../state/resources.ts';
 import type { Account } from '../state/resources.ts';
-import type { Farewell, Parting } from '../state/presence-records.ts';
-import { awaitReturn } from '../sessions/end.ts';
+import type { Parting } from '../state/presence-records.ts';
+import { restoreMachines, saveMachines } from '../resource/saved.ts';
+import type { SavedMachines } from '../resource/saved.ts';
 import { reportConnection } from '../sessions/visits.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
 import { countWaiting } from '../kernel/write.ts';
@@ -47,14 +44,11 @@ interface MovedOutbox {
   readonly detachedAt?: number;
 }
 
-export interface MovedSession extends Plain, SavedCursor {
+export interface MovedSession extends Plain, SavedCursor, SavedMachines {
   readonly resourcepart: string;
   readonly client: string | undefined;
   readonly stream: Pick<Stream, 'origin' | 'lang' | 'repeatsUntil' | 'clientName'>;
-  readonly session: MovedState;
-  readonly presence: MovedState;
   readonly roster: MovedState;
-  readonly route: MovedState;
   readonly outbox: MovedOutbox;
   readonly deferred: readonly string[];
   /** Where its device has a push service. */
@@ -64,9 +58,7 @@ export interface MovedSession extends Plain, SavedCursor {
   readonly lastPresence: Packed | undefined;
   readonly directed: Entries<MovedState> | undefined;
   readonly parted: Entries<Parting> | undefined;
-  readonly unrequestedVisits?: Entries<string, BareJid> | undefined;
   readonly neighbours: Entries<boolean> | undefined;
-  readonly farewells: Entries<Omit<Farewell, 'state'> & { readonly state: MovedState }, BareJid>;
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
 }
@@ -79,6 +71,7 @@ type WorkedOut =
   | 'priority'
   | 'hearsPresence'
   | 'hasOptedOut'
+  | 'hasEnded'
   | `is${'Away' | 'Stalled' | 'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
 type NothingWithoutStream = 'claim' | 'awaited' | 'socket' | 'presumesReceipt';
 /** As `flush`, and field by field. */
@@ -118,10 +111,8 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     resourcepart,
     client,
     stream: { origin, lang, repeatsUntil, clientName },
-    session: packState(resource.session),
-    presence: packState(resource.presence),
+    ...saveMachines(resource, kernel.resources.visits),
     roster: packState(resource.roster),
-    route: packState(resource.route),
     outbox: {
       state: packState(state),
       written: written.map((each) => stanzas.pack(each)),
@@ -137,12 +128,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     lastPresence: lastPresence && pack(lastPresence),
     directed: directed && mapEntries(directed, packState),
     parted: parted && [...parted],
-    unrequestedVisits: resource.unrequestedVisits && [...resource.unrequestedVisits],
     neighbours: neighbours && [...neighbours],
-    farewells: mapEntries(kernel.farewells.get(resource.jid) ?? [], (farewell) => ({
-      ...farewell,
-      state: packState(farewell.state),
-    })),
     flush: resource.flush,
     ...resource.cursor.save(resource.isHeldBack, (position) => stanzas.packPosition(position)),
   };
@@ -157,10 +143,8 @@ export function unpackSession(
   { stanzas, now }: { readonly stanzas: StanzaUnpacker; readonly now: number },
 ): { readonly resource: Resource; readonly admit: () => void } {
   const resource = resourceOf(kernel, account, moved);
+  const visits = restoreMachines(resource, moved);
   const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
-  const farewells = new Map(
-    mapEntries(moved.farewells, (farewell) => ({ ...farewell, state: unpackState(stepFarewell, farewell.state) })),
-  );
   const {
     expiresAt,
     resumption: { id },
@@ -171,13 +155,13 @@ export function unpackSession(
     account.resources.set(resource.resourcepart, resource);
     kernel.resumable.set(id, resource);
     kernel.detached.add(resource);
-    if (farewells.size > 0) kernel.farewells.set(resource.jid, farewells);
+    for (const [room, visit] of visits) kernel.resources.visits.add(resource.jid, room, visit);
     outbox.movedAt = kernel.at;
     countWaiting(kernel, outbox, outbox.length);
     outbox.detachedAt = moved.outbox.detachedAt ?? kernel.at;
     reportConnection(kernel, resource, true);
     if (moved.push !== undefined) kernel.push?.restored(resource, moved.push.isOverflowed);
-    awaitReturn(kernel, resource, Math.max(0, expiresAt - now));
+    kernel.resources.awaitReturn(resource, Math.max(0, expiresAt - now));
   };
   return { resource, admit };
 }
@@ -194,15 +178,11 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   resource.stream.resource = resource;
   Object.assign(resource, {
     ...plainOf(moved),
-    session: unpackState(stepSession, moved.session),
-    presence: unpackState(stepPresence, moved.presence),
     roster: unpackState(stepRoster, moved.roster),
-    route: unpackState(stepRoute, moved.route),
     unanswered: unanswered && new Set(unanswered),
     lastPresence: lastPresence && unpack(lastPresence),
     directed: directed && new Map(mapEntries(directed, (state) => unpackState(stepDirectedPresence, state))),
     parted: parted && new Map(parted),
-    unrequestedVisits: moved.unrequestedVisits && new Map(moved.unrequestedVisits),
     neighbours: neighbours && new Map(neighbours),
     // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
     delivery: unpackState(stepDelivery, { value: moved.flush === undefined ? 'live' : 'confirming', context: {} }),

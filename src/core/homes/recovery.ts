@@ -16,7 +16,7 @@ import type { Notes, RecoveryNote } from '../kernel/notes.ts';
 import { stamp } from '../messages/offline.ts';
 import { watchOn } from '../messages/unreceived.ts';
 import { hearsBroadcast } from '../presence/broadcast.ts';
-import { goodbye } from '../presence/farewells.ts';
+import { goodbye } from '../stanzas/unavailable.ts';
 import { noteSeen } from '../presence/last-seen.ts';
 import { countSeers } from '../presence/subscribers.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -64,7 +64,7 @@ export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}):
     kernel.home?.sendToOthers({ type: 'domain.lost' });
   // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.
   for (const resource of [...kernel.detached])
-    if ((resource.outbox?.expiresAt ?? 0) <= kernel.at) kernel.wiring.session(resource, resumptionTimeout);
+    if ((resource.outbox?.expiresAt ?? 0) <= kernel.at) kernel.resources.session(resource, resumptionTimeout);
 }
 
 /** Does the rest of a recovery that has failed, while the core serves. It restores nothing, since clients may have

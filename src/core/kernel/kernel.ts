@@ -3,9 +3,8 @@
  *  modules reach each other (wiring.ts). @module */
 import type { Element } from 'ltx';
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
-import type { BareJid, FullJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
+import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
 import { stepShutdown } from '../../../machines/shutdown.ts';
-import type { Wire } from '../../../machines/wires.ts';
 import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
 import type { ChatEvent } from '../chat-event.ts';
@@ -24,8 +23,9 @@ import { Extensions } from './extensions.ts';
 import type { Feature, Host, Question } from './feature.ts';
 import { Reading } from './reading.ts';
 import { Recent } from '../recent.ts';
+import { ResourceHost } from '../resource/host.ts';
+import type { ResourcePorts } from '../resource/ports.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';
-import type { Farewell } from '../state/presence-records.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { StreamId } from '../input.ts';
 import { FIRST_SHARD } from '../shards.ts';
@@ -70,8 +70,8 @@ export class Kernel extends TaskRunner implements Host {
   /** By account, who waits for its privacy lists, in order; each is told whether they were loaded (admission.ts). */
   readonly screening = new Map<BareJid, ((isLoaded: boolean) => void)[]>();
   readonly groups = new SharedGroups();
-  /** What rooms owe to full JIDs, by full JID and room. */
-  readonly farewells = new Map<FullJid, Map<BareJid, Farewell>>();
+  /** Steps the machines of the resources. */
+  readonly resources: ResourceHost;
   /** Since when accounts have been unavailable, or have looked so, to all who may know; of those that went most lately, and as long as the server runs
    *  (RFC 6121 §4.3.2 rule 3). */
   readonly lastUnavailable = new Recent<number>(MOST_REMEMBERED);
@@ -142,7 +142,13 @@ export class Kernel extends TaskRunner implements Host {
   readonly secrets: Secrets;
   readonly wiring: Wiring;
 
-  constructor(config: CoreConfig, features: readonly Feature[], secrets: Secrets, wiring: (kernel: Kernel) => Wiring) {
+  constructor(
+    config: CoreConfig,
+    features: readonly Feature[],
+    secrets: Secrets,
+    wiring: (kernel: Kernel) => Wiring,
+    ports: (kernel: Kernel) => ResourcePorts,
+  ) {
     super();
     this.config = config;
     this.secrets = secrets;
@@ -154,6 +160,7 @@ export class Kernel extends TaskRunner implements Host {
     this.resumptionLimits = { ...defaultResumption, ...config.resumption };
     this.sizes = { ...defaultSizes, ...config.sizes };
     this.wiring = wiring(this);
+    this.resources = new ResourceHost(this, ports(this));
     this.features = features;
     this.interceptors = features.filter(({ stanza }) => stanza !== undefined);
     this.extensions = new Extensions(this);
@@ -205,7 +212,7 @@ export class Kernel extends TaskRunner implements Host {
   dismiss(resource: Resource, error: StreamErrorContent): void {
     // The app may be frozen, with its connection open.
     if (!resource.isDetached) resource.push?.advance({ type: 'session.terminated' });
-    if (resource.isDetached) this.wiring.session(resource, { type: 'session.abandoned', reason: error.text ?? error.condition });
+    if (resource.isDetached) this.resources.session(resource, { type: 'session.abandoned', reason: error.text ?? error.condition });
     else this.wiring.stream(resource.stream, { type: 'stream.failed', ...error });
   }
 
@@ -223,22 +230,7 @@ export class Kernel extends TaskRunner implements Host {
 
   /** Whether an address is in a room that the resource has come to in this session. */
   isInRoom({ jid }: Resource, { bare }: Jid): boolean {
-    return (this.farewells.get(jid)?.get(bare)?.state.context.visits ?? 0) > 0;
-  }
-
-  /** Carries one machine's effect over to the machine of the same resource for which it is an event. */
-  carry({ to, event }: Wire, resource: Resource): void {
-    switch (to) {
-      case 'stream':
-        this.wiring.stream(resource.stream, event);
-        break;
-      case 'session':
-        return this.wiring.session(resource, event);
-      case 'presence':
-        return this.wiring.presence(resource, event);
-      case 'route':
-        return this.wiring.route(resource, event);
-    }
+    return this.resources.visits.current(jid, bare) !== undefined;
   }
 
   /** Advances one machine by one event, in sight of whoever watches. */

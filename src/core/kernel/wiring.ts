@@ -3,9 +3,6 @@
 import type { Element } from 'ltx';
 import type { PushNote } from './notes.ts';
 import type { Observer } from './observer.ts';
-import type { PresenceEvent } from '../../../machines/presence.ts';
-import type { RouteEvent } from '../../../machines/route.ts';
-import type { SessionEvent } from '../../../machines/session.ts';
 import type { StreamEvent } from '../../../machines/stream.ts';
 import type { BareJid, StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
@@ -25,17 +22,12 @@ export interface Concerned {
   readonly mentioned?: readonly string[];
 }
 
-/** How one machine's effect becomes another machine's event: what each module does with an event of
- *  its machine, wired together in server.ts so that no two modules import each other. */
+/** What modules call in those that build on them. It is put together in server.ts, so that no two import each other. */
 export interface Wiring {
   /** Adds an observer, and returns the function that removes it. */
   observe(observer: Observer): () => void;
   /** False when the event means nothing in the stream's state. */
   stream(stream: Stream, event: StreamEvent | TimerEvent): boolean;
-  session(resource: Resource, event: SessionEvent | TimerEvent): void;
-  route(resource: Resource, event: RouteEvent | TimerEvent): void;
-  /** `stanza`: the presence that the client has sent, if it has. */
-  presence(resource: Resource, event: PresenceEvent, stanza?: Element): void;
   /** The stanza at hand is done with: the next one of the stream may be processed. */
   whenIdle(stream: Stream): void;
   /** Changes what the filter depends on, and tells those for whom that makes a difference
@@ -115,6 +107,8 @@ export interface Reconciliation {
   hear(presence: Element, from: Jid, to: Jid): boolean;
   /** Takes a stanza for a room, if it belongs to a check. */
   takeForRoom(stanza: Element, from: Jid, to: Jid): boolean;
+  /** Asks a room whether a session is still in it, or whether it exists. */
+  checkRoom(resource: Resource, room: BareJid, question: 'ping' | 'lookup'): void;
   /** Takes an iq for a session, if it belongs to a check. */
   takeIq(iq: Element, from: Jid, to: Jid): boolean;
   /** Stanzas to or from a domain may have been lost; without one, those of any. */

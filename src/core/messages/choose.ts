@@ -1,20 +1,12 @@
-/** Which sessions get a message of an inbox: at first, and when the sessions change. It only asks, and changes nothing.
+/** Which further sessions get a message of an inbox when the sessions change. It only asks, and changes nothing.
  *  Spec: RFC 6121 §8.5.2.1.1, XEP-0198 §5; decisions 0036, 0045. Not here: whether any session does (reach.ts), the
  *  ranks of presence (machines/which.ts). @module */
 import { parse } from 'ltx';
-import type { MessageType, NonEmpty } from '../../../machines/vocabulary.ts';
-import { which } from '../../../machines/which.ts';
+import { whetherToBare } from '../../../machines/whether.ts';
+import { chosenIn } from '../../../machines/which.ts';
 import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Entry, Resource } from '../state/resources.ts';
-
-/** Chooses among eligible sessions by presence. A stalled one counts as detached. */
-export function choose(type: MessageType, eligible: NonEmpty<Resource>): readonly Resource[] {
-  const chosen = which(type, eligible);
-  if (eligible.length === 1 || !chosen.every(({ isAway }) => isAway)) return chosen;
-  const [first, ...rest] = eligible.filter(({ isAway }) => !isAway);
-  return first === undefined ? chosen : [...chosen, ...which(type, [first, ...rest])];
-}
 
 /** Whether a message waits for a chosen session. One that is away may stay held back for days, and is waited for only
  *  while no other client could go on. */
@@ -53,8 +45,7 @@ function candidatesFor(host: ChoiceHost, entry: Entry): readonly Resource[] {
   if (named?.isAway === false) return [named];
   // Other messages would go to no other session if theirs ended (RFC 6121 §8.5.3.2.1).
   const isForAny = to.resource === undefined || traits.routingType === 'chat' || archived !== undefined;
-  const [first, ...rest] = isForAny ? open.filter(({ hasOptedOut }) => !hasOptedOut) : [];
-  const chosen = first === undefined ? [] : choose('chat', [first, ...rest]);
+  const chosen = isForAny ? chosenIn('chat', whetherToBare('chat', open)) : [];
   // A stalled session is still connected, so it gets what names it too (RFC 6121 §8.5.3.1).
   if (named?.isDetached === false) return [named, ...chosen.filter(({ isAway }) => !isAway)];
   if (named === undefined || !copies.some(({ route }) => route === named)) return chosen;

@@ -3,20 +3,20 @@
  *  (machines/whether.ts, machines/which.ts), what came of it (`Fate`). @module */
 import type { Element } from 'ltx';
 import type { Reach } from '../../../machines/whether.ts';
+import { chosenIn } from '../../../machines/which.ts';
 import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
 import type { Decision, RouteView } from '../kernel/observer.ts';
 import { itemAgainst } from '../privacy/filter.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
-import { choose } from './choose.ts';
 
 /** Puts a decision into words that stay what they are when the routes change.
  *  @param reach what was decided */
 export function decisionOf(host: ChoiceHost, message: Element, to: Jid, reach: Reach<Resource>): Decision {
   const type = messageTypeOf(message);
   const eligible = reach.reach === 'eligible' ? reach.routes : reach.reach === 'route' ? [reach.route] : [];
-  const chosen = reach.reach === 'eligible' ? choose(type, reach.routes) : eligible;
+  const chosen = chosenIn(type, reach);
   return {
     type,
     id: message.attrs.id,

@@ -3,6 +3,7 @@
  *  what waits (held.ts), bounces (fate.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { chosenIn } from '../../../machines/which.ts';
 import { idIn, mark } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -13,7 +14,7 @@ import type { Task } from '../store/task.ts';
 import { detached } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
 import { copiesOf } from './carbons.ts';
-import { choose, isWaitedFor, lacks } from './choose.ts';
+import { isWaitedFor, lacks } from './choose.ts';
 import { isAnyComing } from './coming.ts';
 import { passesBy, unstorableKindOf } from './content.ts';
 import { decisionOf } from './decision.ts';
@@ -55,7 +56,7 @@ export function decide(host: InboxHost, entry: Entry, message: Element, xml?: st
   const isForAnybody = reach.reach === 'eligible';
   // Who is about to say that it is available may be the one to get it, or say that it wants none.
   if (isForAnybody && isAnyComing(account)) return wait(host, entry, message);
-  const routes = isForAnybody ? choose(messageTypeOf(message), reach.routes) : [reach.route];
+  const routes = chosenIn(messageTypeOf(message), reach);
   entry.xml = xml ?? serialize(message);
   return withoutReleasing(host, () => deliverTo(host, entry, message, routes, isForAnybody));
 }

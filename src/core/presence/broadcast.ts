@@ -2,7 +2,6 @@
  *  Spec: RFC 6121 §4.2, §4.4, §4.5. Not here: when (machines/presence.ts), directed presence (directed.ts), subscriptions
  *  (subscriptions.ts), probes that come in (probe.ts). @module */
 import { Element, parse } from 'ltx';
-import { stepPresence } from '../../../machines/presence.ts';
 import type { PresenceEvent } from '../../../machines/presence.ts';
 import { detached } from '../xml/detached.ts';
 import { storedRecord, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
@@ -12,12 +11,13 @@ import { outdate } from '../messages/coming.ts';
 import { put, releasePresence } from '../messages/held.ts';
 import { write } from '../kernel/write.ts';
 import { beginWait, endWait } from '../messages/delivery.ts';
-import { followSessions, takeOver } from '../messages/inbox.ts';
+import { followSessions } from '../messages/inbox.ts';
 import { isAllowed } from '../privacy/filter.ts';
+import type { PresenceBefore } from '../resource/ports.ts';
 import type { Resource } from '../state/resources.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
-import { deliverPresence, unavailableFrom } from './deliver.ts';
-import { advanceAllDirected } from './directed.ts';
+import { deliverPresence } from './deliver.ts';
+import { unavailableFrom } from '../stanzas/unavailable.ts';
 import { countSeers, isSharedWith, probe, show } from './subscribers.ts';
 import { isWithdrawn, noteShown } from './told.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -26,50 +26,21 @@ import { parcelAs } from '../state/parcel.ts';
 import { forgetNeighbours, probeHomes, shareWithHomes } from './neighbours.ts';
 import { noteSeen } from './last-seen.ts';
 
-/** Advances a resource's presence by one event and carries out what follows.
- *  @param stanza the presence that the client has sent, `from` stamped, without `to` */
-export function advancePresence(kernel: Kernel, resource: Resource, event: PresenceEvent, stanza?: Element): void {
-  const wasShown = resource.isShown;
-  const { state, effects } = kernel.transit('presence', resource.jid, stepPresence, resource.presence, event);
-  const { hearsPresence: hadHeard, isAvailable: wasAvailable, hasOptedOut: hadOptedOut, priority } = resource;
-  resource.presence = state;
-  if (hadHeard && !resource.hearsPresence) {
-    forgetNeighbours(resource);
-    if (resource.account.listening().next().done === true) resource.account.believed = undefined;
-  }
-  const said = stanza ?? unavailableFrom(resource);
-  for (const effect of effects) {
-    switch (effect.type) {
-      case 'broadcastAvailable':
-        resource.lastPresence = kept(said);
-        broadcast(kernel, resource, said);
-        if (!resource.isShown) return;
-        advanceAllDirected(kernel, resource, () => ({ type: 'resource.available' }), said);
-        break;
-      case 'broadcastUnavailable':
-        resource.lastPresence = undefined;
-        broadcast(kernel, resource, said);
-        break;
-      case 'echoUnavailable':
-        echo(kernel, resource, said);
-        break;
-      case 'endDirected': {
-        // Who hears the broadcast is settled before any of them is: a bare JID that was withdrawn from is none.
-        const hearers = new Set([...(resource.directed?.keys() ?? [])].filter((peer) => wasShown && hearsBroadcast(kernel, resource, peer)));
-        advanceAllDirected(kernel, resource, (peer) => ({ type: 'resource.unavailable', broadcast: hearers.has(peer) }), said);
-        break;
-      }
-      case 'sendProbes':
-        answerOwnProbes(kernel, resource);
-        break;
-      case 'deliverRequests':
-        deliverRequests(kernel, resource);
-        break;
-      case 'deliverOffline':
-        takeOver(kernel, resource);
-        break;
-    }
-  }
+/** A resource hears the presence of others no more, and so believes in nobody. */
+export function stopHearing(resource: Resource): void {
+  forgetNeighbours(resource);
+  if (resource.account.listening().next().done === true) resource.account.believed = undefined;
+}
+
+/** What follows from a change of presence for messages, checks and extensions.
+ *  @param stanza the presence that the client has sent, if it has */
+export function followPresence(
+  kernel: Kernel,
+  resource: Resource,
+  { isShown: wasShown, isAvailable: wasAvailable, hasOptedOut: hadOptedOut, priority }: PresenceBefore,
+  event: PresenceEvent,
+  stanza: Element | undefined,
+): void {
   if (resource.hasOptedOut) endWait(kernel, resource);
   else if (hadOptedOut && event.type !== 'session.ended') beginWait(kernel, resource);
   // What nobody has received follows the choice among the resources. The end of a session sees to that itself.
@@ -78,12 +49,13 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
   if (!wasShown && resource.isShown) kernel.reconciler?.watchContacts(resource.account);
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
-  if (from !== undefined) kernel.extensions.hasPassed({ stanza: said, from, resource, account: undefined });
+  if (from === undefined) return;
+  kernel.extensions.hasPassed({ stanza: stanza ?? unavailableFrom(resource), from, resource, account: undefined });
 }
 
 /** The requests that wait for an answer (RFC 6121 §3.1.3), but for those of whom the user hears nothing any more. One that is being written
  *  is delivered once it is. */
-function deliverRequests(kernel: Kernel, resource: Resource): void {
+export function deliverRequests(kernel: Kernel, resource: Resource): void {
   const { roster } = resource.account;
   if (roster === undefined) return;
   for (const { jid, request: asked } of roster.records.values()) {
@@ -105,15 +77,14 @@ export function hearsBroadcast(kernel: Kernel, resource: Resource, address: stri
   return peer.resource === undefined || kernel.accounts.get(peer.bare)?.resources.get(peer.resource)?.hearsPresence === true;
 }
 
-/** To the resource itself first, then to the user's other available resources, then to the
+/** After the resource itself: to the user's other available resources, then to the
  *  subscribers (RFC 6121 §4.2.2, §4.4.2, §4.5.2; THEOREMS U5). */
-function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
+export function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
   const { account } = resource;
   const isUnavailable = stanza.attrs.type === 'unavailable';
   const xmlTo = fanOut(stanza);
   // A write that overflows a queue can end the session, and then everybody has been told that it has gone.
   const isOutdated = (): boolean => !isUnavailable && !resource.isShown;
-  echo(kernel, resource, stanza);
   for (const other of account.resources.values()) {
     if (other === resource || isOutdated()) continue;
     if (other.hearsPresence) put(kernel, other, parcelAs(kinds.presence, xmlTo(account.jid)));
@@ -136,15 +107,17 @@ function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
 }
 
 /** A resource hears its own presence at once, whatever is held back: its route may be about to close. */
-function echo(kernel: Kernel, resource: Resource, stanza: Element): void {
-  if (stanza.attrs.type === 'unavailable') releasePresence(kernel, resource);
+export function echo(kernel: Kernel, resource: Resource, stanza: Element): void {
+  const isUnavailable = stanza.attrs.type === 'unavailable';
+  resource.lastPresence = isUnavailable ? undefined : kept(stanza);
+  if (isUnavailable) releasePresence(kernel, resource);
   write(kernel, resource, parcelAs(kinds.presence, fanOut(stanza)(resource.account.jid)));
 }
 
 /** Probes to the contacts of other servers, and what probes would bring from those of this one (RFC 6121 §4.3.1);
  *  and the presence of the user's other resources. Contacts of this server that are not available stay silent
  *  (§4.3.2 rule 3 permits it). */
-function answerOwnProbes(kernel: Kernel, resource: Resource): void {
+export function answerOwnProbes(kernel: Kernel, resource: Resource): void {
   const { account } = resource;
   for (const other of account.shown()) if (other !== resource) show(kernel, other, resource);
   if (account.roster === undefined) return;

@@ -1,6 +1,6 @@
 /** Presence that goes to an address: to the resource that is named, or to all that hear what is for the bare JID.
  *  Spec: RFC 6121 §8.5.2.1.2, §8.5.3.1. Not here: whom a resource tells of itself (broadcast.ts, directed.ts). @module */
-import { Element } from 'ltx';
+import type { Element } from 'ltx';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { awaitPresence, isComing, outdate } from '../messages/coming.ts';
@@ -8,7 +8,7 @@ import { put } from '../messages/held.ts';
 import { isLocal, route } from '../kernel/destination.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import { admits } from '../privacy/filter.ts';
-import type { Account, Resource } from '../state/resources.ts';
+import type { Account } from '../state/resources.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
 import type { Manner } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
@@ -32,7 +32,7 @@ export function deliverPresence(kernel: Kernel, to: Jid, stanza: Element, write 
   if (kernel.home !== undefined) noteNeighbour(kernel.home, account, to, stanza, isToWait);
   if (to.resource === undefined) return deliverToListening(kernel, account, stanza, write(to.bare), isToWait);
   const resource = account.resources.get(to.resource);
-  if (resource !== undefined && admits(kernel, resource, stanza))
+  if (resource !== undefined && resource.route.value !== 'closed' && admits(kernel, resource, stanza))
     put(kernel, resource, parcelAs(kinds.presence, write(resource.jid)));
 }
 
@@ -76,9 +76,4 @@ function deliverToListening(kernel: Kernel, account: Account, stanza: Element, x
     } else if (isToWait && type !== 'unavailable' && isComing(resource)) awaitPresence(resource, from, xml);
     else if (resource.awaited !== undefined) outdate(resource, from);
   }
-}
-
-/** The unavailable presence that the server sends on behalf of a resource (RFC 6121 §4.5.2). */
-export function unavailableFrom(resource: Resource): Element {
-  return new Element('presence', { from: resource.jid, type: 'unavailable' });
 }

@@ -1,16 +1,17 @@
 /** Directed presence: a resource tells somebody of itself by name, and they are told when it goes. Spec: RFC 6121 §4.6.
- *  Not here: when (machines/directed-presence.ts), who has been told (told.ts), what rooms answer (farewells.ts). @module */
+ *  Not here: when (machines/directed-presence.ts), who has been told (told.ts), what rooms answer (rooms.ts). @module */
 import type { Element } from 'ltx';
 import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
+import { roomEvents } from '../../../machines/resource/composition.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isLocal } from '../kernel/destination.ts';
-import { tellRoom } from './farewells.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Resource } from '../state/resources.ts';
-import { deliverDirected, forwardPresence, unavailableFrom } from './deliver.ts';
-import { forget, isPlaceTaken, isWithdrawn, note, noteAhead, placesTaken, renote } from './told.ts';
+import { deliverDirected, forwardPresence } from './deliver.ts';
+import { unavailableFrom } from '../stanzas/unavailable.ts';
+import { forget, isPlaceTaken, isWithdrawn, noteAhead, placesTaken, renote } from './told.ts';
 import type { Home } from '../kernel/home.ts';
 import type { Task } from '../store/task.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -29,24 +30,24 @@ export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element
   const send = (): Task | undefined => {
     resource.parted?.delete(peer);
     inquiries.get(resource)?.delete(peer);
-    return tell(kernel, resource, peer, { type: isAvailable ? 'directed.available' : 'directed.unavailable' }, stanza);
+    return kernel.resources.directed(resource, peer, isAvailable ? roomEvents.told : roomEvents.untold, stanza);
   };
   // The session was replaced while this stanza waited for the store: nobody would ever say that it has gone.
-  if (isAvailable && resource.isDraining) return undefined;
+  if (isAvailable && resource.hasEnded) return undefined;
   if (!isAvailable) return send();
   const sendNoted = (): Task | undefined => {
     const noting = noteAhead(kernel, resource, to);
     if (noting === undefined) return send();
     return (function* (): Task {
       yield* noting;
-      if (!resource.isDraining) yield* (isAllowed(kernel, resource, 'other', to) ? send() : refuse()) ?? [];
+      if (!resource.hasEnded) yield* (isAllowed(kernel, resource, 'other', to) ? send() : refuse()) ?? [];
       renote(kernel, resource, peer);
     })();
   };
   if (hasPlace(kernel, resource, peer)) return sendNoted();
   return home === undefined ? refuse() : (function* (): Task {
     yield* endWithGone(kernel, home, resource);
-    if (resource.isDraining) return;
+    if (resource.hasEnded) return;
     // Another session may have blocked the entity meanwhile.
     yield* (hasPlace(kernel, resource, peer) && isAllowed(kernel, resource, 'other', to) ? sendNoted() : refuse()) ?? [];
   })();
@@ -94,13 +95,7 @@ function forgetParted(kernel: Kernel, resource: Resource): void {
 
 /** An entity that was told directly is told that the resource is not available to it any more. */
 export function endDirected(kernel: Kernel, resource: Resource, peer: string): void {
-  advanceDirected(kernel, resource, peer, { type: 'resource.unavailable', broadcast: false }, unavailableFrom(resource));
-}
-
-/** Leaves a room in a resource's name, under each nick that it has asked for. */
-export function leaveRoom(kernel: Kernel, resource: Resource, room: BareJid): void {
-  const told = [...(resource.directed?.keys() ?? [])].filter((address) => address.startsWith(`${room}/`));
-  for (const address of told) endDirected(kernel, resource, address);
+  advanceDirected(kernel, resource, peer, roomEvents.gone);
 }
 
 /** A contact has been told by way of its subscription: what it was told directly counts no more. */
@@ -113,7 +108,7 @@ export function supersedeDirected(kernel: Kernel, resource: Resource, peer: Bare
     if (jid.full !== undefined && !isAvailable && kernel.home?.isNeighbour(jid) === true) kernel.run(forgetIfHeard(kernel, kernel.home, resource, peer, told));
     if (jid.full !== undefined && kernel.accounts.get(peer)?.resources.get(jid.resource ?? '')?.hearsPresence !== true) continue;
     const event: DirectedPresenceEvent = isAvailable ? { type: 'resource.available' } : { type: 'resource.unavailable', broadcast: true };
-    advanceDirected(kernel, resource, told, event, unavailableFrom(resource));
+    advanceDirected(kernel, resource, told, event);
   }
 }
 
@@ -126,33 +121,33 @@ function* forgetIfHeard(kernel: Kernel, home: Home, resource: Resource, peer: Ba
   if (open.get(told) === question && open.delete(told) && !isBelieved) forget(kernel, resource, told);
 }
 
-/** The presence of the resource has changed for everybody. */
-export function advanceAllDirected(kernel: Kernel, resource: Resource, eventFor: (peer: string) => DirectedPresenceEvent, stanza: Element): void {
-  if (resource.directed === undefined) return;
+/** The addresses that are to hear of a change of the resource's presence for everybody. */
+export function addressesOf(kernel: Kernel, resource: Resource): readonly string[] {
+  if (resource.directed === undefined) return [];
   forgetParted(kernel, resource);
-  for (const peer of [...resource.directed.keys()]) {
-    const jid = parseJid(peer);
-    if (jid !== undefined) advanceDirected(kernel, resource, peer, eventFor(peer), stanza);
-  }
+  return [...resource.directed.keys()];
 }
 
-function advanceDirected(kernel: Kernel, resource: Resource, peer: string, event: DirectedPresenceEvent, stanza: Element): void {
-  const task = tell(kernel, resource, peer, event, stanza);
+function advanceDirected(kernel: Kernel, resource: Resource, peer: string, event: DirectedPresenceEvent): void {
+  const task = kernel.resources.directed(resource, peer, event, unavailableFrom(resource));
   if (task !== undefined) kernel.run(task);
 }
 
-function tell(kernel: Kernel, resource: Resource, peer: string, event: DirectedPresenceEvent, stanza: Element): Task | undefined {
-  const isToBeSaid = note(kernel, resource, peer, event);
-  if (resource.directed?.has(peer) !== true) resource.parted?.delete(peer);
-  const to = parseJid(peer);
-  if (!isToBeSaid || to === undefined) return undefined;
-  // The room may answer at once.
-  tellRoom(kernel, resource, to, stanza);
+/** Sends a resource's directed presence on its way.
+ *  @param cause the event for which it is sent */
+export function routeDirected(
+  kernel: Kernel,
+  resource: Resource,
+  to: Jid,
+  stanza: Element,
+  cause: DirectedPresenceEvent['type'],
+): Task | undefined {
   const isOwnRoom = to.domain === kernel.config.rooms?.domain;
-  if (isOwnRoom && event.type === 'directed.available') kernel.push?.absent.entering(resource, to.bare);
-  if (isOwnRoom && event.type === 'directed.unavailable')
+  if (isOwnRoom && cause === 'directed.available') kernel.push?.absent.entering(resource, to.bare);
+  if (isOwnRoom && cause === 'directed.unavailable')
     return forwardPresence(kernel, to, asExplicitLeave(stanza), 'directed');
-  if (!isLocal(kernel, to)) return forwardPresence(kernel, to, stanza, event.type === 'resource.unavailable' ? 'parting' : 'directed');
+  if (!isLocal(kernel, to))
+    return forwardPresence(kernel, to, stanza, cause === 'resource.unavailable' ? 'parting' : 'directed');
   deliverDirected(kernel, to, stanza);
   return undefined;
 }

@@ -4,7 +4,7 @@
  *  §2.10, §2.11, XEP-0191 §3.3, §3.4. Not here: which changes there are (features/). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
-import { hearRoom } from './farewells.ts';
+import { hearPresence } from './rooms.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -117,7 +117,7 @@ function* heardBy(kernel: Kernel, resource: Resource, { mentioned = [] }: Concer
     if (contacts.has(jid.bare) || told.includes(address) || (jid.full !== undefined && rooms.has(jid.bare))) yield address;
   }
   // A room that has been left, and has not said so yet: the resource goes on believing that it is in (THEOREMS T2.c).
-  for (const [room, { state, nick }] of kernel.farewells.get(resource.jid) ?? []) if (state.context.visits > 0) yield `${room}/${nick}`;
+  for (const [room, { state, nick }] of kernel.resources.visits.of(resource.jid)) if (state.context.visits > 0) yield `${room}/${nick}`;
 }
 
 /** Nobody is told twice: who was hidden from and who is not, and only who is a subscriber all the time, or was told
@@ -158,8 +158,7 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
 function speakFor(kernel: Kernel, resource: Resource, address: string): void {
   const goodbye = presence({ from: address, to: resource.jid, type: 'unavailable' });
   const to = parseJid(resource.jid);
-  put(kernel, resource, parcelOf(goodbye));
-  if (to !== undefined) hearRoom(kernel, to, goodbye);
+  if (to !== undefined) hearPresence(kernel, to, goodbye, () => put(kernel, resource, parcelOf(goodbye)));
 }
 
 /** As a subscriber, or as one who was told directly, of whom no more is known than that it is available. */

@@ -13,7 +13,8 @@ import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { fanOut } from '../xml/writer.ts';
-import { deliverPresence, unavailableFrom } from './deliver.ts';
+import { deliverPresence } from './deliver.ts';
+import { unavailableFrom } from '../stanzas/unavailable.ts';
 import { supersedeDirected } from './directed.ts';
 import { isWithdrawn } from './told.ts';
 

@@ -1,8 +1,9 @@
 /** The recipients of a resource's directed presence, and which of them have left since, kept so that the list stays
  *  bounded. Spec: RFC 6121 §4.6.1, §4.6.6. Not here: what they are told (directed.ts), when a room says that the
- *  resource has left (farewells.ts). @module */
+ *  resource has left (machines/visit.ts). @module */
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
 import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
+import type { Ordered } from '../../../machines/interpreter.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -14,8 +15,13 @@ import type { Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 
 /** Notes what an entity has been told; says nothing to it.
- *  @returns whether it is to be told so */
-export function note(kernel: Kernel, resource: Resource, peer: string, event: DirectedPresenceEvent): boolean {
+ *  @returns the effects that would tell it */
+export function note(
+  kernel: Kernel,
+  resource: Resource,
+  peer: string,
+  event: DirectedPresenceEvent,
+): readonly Ordered[] {
   const directed = (resource.directed ??= new Map());
   const before = directed.get(peer) ?? stepDirectedPresence.initial;
   const { state, effects } = kernel.transit(
@@ -33,7 +39,8 @@ export function note(kernel: Kernel, resource: Resource, peer: string, event: Di
   if (isForgotten) directed.delete(peer);
   else directed.set(peer, state);
   renote(kernel, resource, peer);
-  return effects.length > 0;
+  if (isForgotten) resource.parted?.delete(peer);
+  return effects;
 }
 
 /** Notes a goodbye before the presence leaves for another server or a component, which no crash must overtake.
@@ -134,10 +141,18 @@ export function toldInRoom({ directed }: Resource, occupant: Jid): Jid | undefin
   return undefined;
 }
 
+/** The resource has told a room of itself, or was shown in: it may have been put out before, and is back.
+ *  @param formerNick given if the room has confirmed the nick of the present visit */
+export function noteVisited(kernel: Kernel, resource: Resource, occupant: Jid, formerNick?: string): void {
+  if (formerNick !== undefined) moveWithin(kernel, resource, `${occupant.bare}/${formerNick}`, occupant);
+  resource.parted?.delete(occupant.full ?? '');
+  kernel.reconciler?.watch(resource.account.jid, occupant);
+}
+
 /** A room shows a resource in under another nick than before, or than it was asked for: that is where it is told from
  *  now on (XEP-0045 §7.2.2, §7.6).
  *  @param last the address that it had last; that may be of an earlier visit, which the room has answered late */
-export function moveWithin(kernel: Kernel, resource: Resource, last: string, occupant: Jid): void {
+function moveWithin(kernel: Kernel, resource: Resource, last: string, occupant: Jid): void {
   const before = resource.directed?.get(last)?.value === 'told' ? last : toldInRoom(resource, occupant)?.full;
   const after = occupant.full;
   if (before === undefined || after === undefined || before === after) return;
@@ -147,6 +162,5 @@ export function moveWithin(kernel: Kernel, resource: Resource, last: string, occ
 
 /** Forgets a recipient of directed presence that knows already that the resource is unavailable. */
 export function forget(kernel: Kernel, resource: Resource, address: string): void {
-  resource.parted?.delete(address);
   note(kernel, resource, address, { type: 'resource.unavailable', broadcast: true });
 }

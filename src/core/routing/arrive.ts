@@ -6,8 +6,7 @@ import type { Element } from 'ltx';
 import { accept, acceptCopies } from '../messages/accept.ts';
 import { bounce } from '../messages/fate.ts';
 import { isForArchive } from '../messages/reach.ts';
-import { hearRoom, isLateWelcome, isSpokenFor } from '../presence/farewells.ts';
-import { isLostJoin, takeAnswerToLostLeave, withdrawJoin } from '../presence/lost-leaves.ts';
+import { hearPresence } from '../presence/rooms.ts';
 import { receiveForeignIq } from './iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -100,11 +99,8 @@ export function deliverWritten(kernel: Kernel, head: Element, to: Jid, write: (t
   else deliverCopies(kernel, whole(), [to]);
 }
 
-/** The last word of a room goes out before the route that has waited for it closes (THEOREMS T2.d). */
 function takePresence(kernel: Kernel, to: Jid, stanza: Element, write?: (to: string) => string): void {
-  if (isLateWelcome(kernel, to, stanza)) return;
-  if (kernel.home === undefined || !isSpokenFor(kernel, to, stanza)) deliverDirected(kernel, to, stanza, write);
-  hearRoom(kernel, to, stanza);
+  hearPresence(kernel, to, stanza, () => deliverDirected(kernel, to, stanza, write));
 }
 
 function run(kernel: Kernel, task: Task | undefined): void {
@@ -121,10 +117,8 @@ function arrivePresence(kernel: Kernel, stanza: Element, from: Jid, to: Jid): Ta
   }
   if (type === 'probe') return answerProbe(kernel, from, to, stanza.attrs.id);
   if (type === undefined || type === 'unavailable' || type === 'error') {
-    if (kernel.reconciler?.hear(stanza, from, to) === true || takeAnswerToLostLeave(kernel, to, stanza)) return;
-    const endsJoin = isLostJoin(kernel, from, to, stanza);
+    if (kernel.reconciler?.hear(stanza, from, to) === true) return;
     takePresence(kernel, to, stanza);
-    if (endsJoin) withdrawJoin(kernel, from, to);
     if (type !== 'error' && to.resource === undefined && kernel.extensions.hasPresenceHooks) kernel.extensions.hasPassed({ stanza, from, resource: undefined, account: to.bare });
     return undefined;
   }

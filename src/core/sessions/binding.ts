@@ -1,9 +1,9 @@
-/** Resource binding. Spec: RFC 6120 §7. Not here: the session that begins with it (end.ts), binding with the log-in (bind2.ts). @module */
+/** Resource binding. Spec: RFC 6120 §7. Not here: the session that begins with it (resource/), binding with the log-in (bind2.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { regroupAll } from '../presence/groups.ts';
-import { replaceSession, speakForOtherHomes } from '../presence/farewells.ts';
+import { speakForOtherHomes } from '../presence/rooms.ts';
 import { isSubscriptionType } from '../presence/subscriptions.ts';
 import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
@@ -127,7 +127,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   if (isFull) replaced?.push?.advance({ type: 'session.terminated' });
   // The newer stream wins, and the older one is told (RFC 6120 §7.7.2.2 rule 3).
   if (replaced !== undefined) replace(kernel, replaced);
-  replaceSession(kernel, `${account.jid}/${resourcepart}` as FullJid);
+  kernel.resources.rebind(`${account.jid}/${resourcepart}` as FullJid);
   const resource = new Resource(`${account.jid}/${resourcepart}` as FullJid, account, stream, kernel.nextGeneration());
   account.resources.set(resourcepart, resource);
   stream.resource = resource;
@@ -150,7 +150,7 @@ function endFormer(kernel: Kernel, { client }: Stream, account: Account): void {
 
 function replace(kernel: Kernel, resource: Resource): void {
   if (kernel.home !== undefined) speakForOtherHomes(kernel, kernel.home, resource);
-  kernel.wiring.route(resource, { type: 'route.replaced' });
+  kernel.resources.route(resource, { type: 'route.replaced' });
 }
 
 function fail(kernel: Kernel, stream: Stream, condition: StanzaErrorCondition): void {

@@ -1,6 +1,5 @@
 /** What the core remembers about presence between a user and others: data. Not here: who changes it (accounts/,
  *  presence/, messages/coming.ts). @module */
-import type { stepFarewell } from '../../../machines/farewell.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../store/store.ts';
 
@@ -22,21 +21,6 @@ export interface Roster {
   isBehind: boolean;
   /** The most contacts that it has had at a push, since it was loaded. */
   mostContacts?: number;
-}
-
-/** What one room owes to one full JID. It may outlive the route (decision 0011). */
-export interface Farewell {
-  state: typeof stepFarewell.initial;
-  /** The nick under which the room knows the resource, as far as anybody has said. */
-  nick: string;
-  /** The server has said the room's last word to a session that was replaced: up to its own, what the room says is for
-   *  nobody. */
-  isSaid?: boolean;
-  /** The `id` of the server's question whether the resource is still in, until the answer or the client's next
-   *  presence to the room. */
-  checkId?: string;
-  /** Since when each such question has had an error that the room can't be reached, in milliseconds since the epoch. */
-  unreachableSince?: number;
 }
 
 /** That an account's clients believe a resource of a contact in another domain to be available. */

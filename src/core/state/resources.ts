@@ -5,10 +5,8 @@ import type { Element } from 'ltx';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import type { stepDirectedPresence } from '../../../machines/directed-presence.ts';
 import type { stepIq } from '../../../machines/iq.ts';
-import { stepPresence } from '../../../machines/presence.ts';
+import { initialStates } from '../../../machines/resource/composition.ts';
 import { stepRoster } from '../../../machines/roster.ts';
-import { stepRoute } from '../../../machines/route.ts';
-import { stepSession } from '../../../machines/session.ts';
 import { stepStream } from '../../../machines/stream.ts';
 import { viewOf } from '../../../machines/view.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
@@ -216,10 +214,11 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   deferred: DeferredStanzas | undefined;
   /** Tells this binding of the full JID from an earlier one (DESIGN D1). */
   readonly generation: number;
-  session = stepSession.initial;
-  presence = stepPresence.initial;
+  /** Only resource/ changes these three. */
+  session = initialStates.session;
+  presence = initialStates.presence;
+  route = initialStates.route;
   roster = stepRoster.initial;
-  route = stepRoute.initial;
   delivery = stepDelivery.initial;
   /** Only the inbox's own modules use it (messages/). */
   readonly cursor: StoreCursor;
@@ -230,9 +229,6 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   directed: Map<string, typeof stepDirectedPresence.initial> | undefined;
   /** Of those, who has parted since, by address: a room that has put the resource out, somebody who is unavailable. The first to part first. */
   parted: Map<string, Parting> | undefined;
-  /** The nick in each room that has shown the resource in although it owes it no goodbye, as when it answers the join
-   *  of a former session (presence/farewells.ts). */
-  unrequestedVisits: Map<BareJid, string> | undefined;
   /** In a cluster, the resources of other homes that have told this one of themselves, whatever its filter made of that; true where they named its full JID. */
   neighbours: Map<string, boolean> | undefined;
   /** While the resource is about to become available, and something waits for that: the presence that it is to get then
@@ -273,6 +269,10 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
     return viewOf(this.route.value, this.presence.value).isDraining;
   }
 
+  get hasEnded(): boolean {
+    return this.session.value === 'ended';
+  }
+
   /** Stanzas for it are held back (messages/held.ts). */
   get isHeldBack(): boolean {
     const { value } = this.delivery;
@@ -309,9 +309,9 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
     return this.outbox?.isDetached === true;
   }
 
-  /** Something can be sent to it: its route is there, and its transport lives or will be replaced. */
+  /** Something can be sent to it: its session or route is there, and its transport lives or will be replaced. */
   get isReachable(): boolean {
-    return this.route.value !== 'closed' && (this.stream.state.value !== 'closed' || this.isDetached);
+    return (this.route.value !== 'closed' || !this.hasEnded) && (this.stream.state.value !== 'closed' || this.isDetached);
   }
 
   /** It has said that it is available, to whomever. */

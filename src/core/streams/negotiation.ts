@@ -3,7 +3,6 @@
  *  order of it all (machines/stream.ts), SASL mechanisms (runtime), binding (sessions/binding.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid, StreamErrorCondition } from '../../../machines/vocabulary.ts';
-import { wires } from '../../../machines/wires.ts';
 import { stepStream } from '../../../machines/stream.ts';
 import type { StreamEvent } from '../../../machines/stream.ts';
 import type { EffectOf, TimerEvent } from '../../../machines/step.ts';
@@ -46,7 +45,10 @@ export function advanceStream(kernel: Kernel, stream: Stream, event: StreamEvent
   if (state.value === 'closed') kernel.streams.delete(stream.id);
   // It has ended before it had the session that it asked for.
   if (stream.claims !== undefined && !state.matches('negotiating') && !stream.isBound) dropClaim(kernel, stream.claims);
-  for (const effect of effects) perform(kernel, stream, effect);
+  for (const effect of effects) {
+    perform(kernel, stream, effect);
+    if (stream.resource !== undefined) kernel.resources.stream(stream.resource, event, effect);
+  }
   return !ignored;
 }
 
@@ -238,11 +240,8 @@ function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
       answer(kernel, stream, failedXml(effect.params.condition, stream.handledBefore));
       stream.handledBefore = undefined;
       break;
-    case 'endSession':
-      if (stream.resource !== undefined) kernel.carry(wires.stream.endSession[effect.params.event], stream.resource);
-      break;
+    case 'endSession': // these two have wires
     case 'abandonRoute':
-      if (stream.resource !== undefined) kernel.carry(wires.stream.abandonRoute, stream.resource);
       break;
     case 'sendStreamError':
       // An error never comes before the header (RFC 6120 §4.9.1.2).

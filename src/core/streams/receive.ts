@@ -24,7 +24,6 @@ import { countHandled, wake, write } from '../kernel/write.ts';
 import { receiveAcknowledgement, receiveLastWord } from './acknowledgements.ts';
 import { advanceStream, receiveUnbound } from './negotiation.ts';
 import { NS } from '../xml/namespaces.ts';
-import { advancePresence } from '../presence/broadcast.ts';
 import { deliverDirected } from '../presence/deliver.ts';
 import { sendDirected } from '../presence/directed.ts';
 import { answerProbe } from '../presence/probe.ts';
@@ -72,7 +71,7 @@ function interrupt(kernel: Kernel, stream: Stream, resource: Resource, condition
   // It does not read, such as a telephone without a network.
   if (condition === 'resource-constraint') return advanceStream(kernel, stream, { type: 'reader.stuck' });
   if (condition !== 'system-shutdown') return false;
-  kernel.wiring.session(resource, { type: 'session.suspended' });
+  kernel.resources.session(resource, { type: 'session.suspended' });
   return true;
 }
 
@@ -226,12 +225,12 @@ function completed(kernel: Kernel, resource: Resource, stanza: Element, onward: 
 
 function broadcastPresence(kernel: Kernel, resource: Resource, stanza: Element): Task | undefined {
   if (stanza.attrs.type === 'unavailable') {
-    advancePresence(kernel, resource, { type: 'presence.unavailable' }, stanza);
+    kernel.resources.presence(resource, { type: 'presence.unavailable' }, stanza);
     return undefined;
   }
   const priority = priorityOf(stanza);
   if (priority === undefined) return refuse(kernel, resource, stanza, new StanzaError('bad-request', 'A priority is an integer from -128 to 127.'));
-  const become = (): void => advancePresence(kernel, resource, { type: 'presence.available', priority }, stanza);
+  const become = (): void => kernel.resources.presence(resource, { type: 'presence.available', priority }, stanza);
   if (resource.account.roster !== undefined) {
     become();
     return undefined;

@@ -61,8 +61,10 @@ export function* placesOf(kernel: Kernel, links: () => Iterable<Place>): Generat
   for (const account of kernel.accounts.values()) if (!account.inbox.isEmpty) yield* placesOfInbox(account);
   yield* links();
   for (const service of kernel.services.values()) yield* service.places?.(most) ?? [];
-  for (const [full, farewells] of kernel.farewells) {
-    for (const [room, { state }] of firstOf(farewells)) yield { machine: 'farewell', of: `${full} ${room}`, state: state.value, waiting: 0 };
+  const { visits } = kernel.resources;
+  for (const full of visits.awaiting) {
+    for (const [room, { state }] of firstOf(visits.owing(full)))
+      yield { machine: 'visit', of: `${full} ${room}`, state: state.value, waiting: 0 };
   }
   for (const account of kernel.accounts.values()) yield* placesOfAccount(account);
 }

@@ -30,7 +30,7 @@ export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',
   route: 'vermilion', delivery: 'vermilion', inbox: 'vermilion',
-  room: 'sky', occupant: 'sky', farewell: 'sky',
+  room: 'sky', occupant: 'sky', visit: 'sky', farewell: 'sky',
   iq: 'grey', home: 'grey', shutdown: 'grey',
 };
 

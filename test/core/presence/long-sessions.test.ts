@@ -154,7 +154,7 @@ describe('a room that the resource is in no more takes no place among those that
       .filter(({ attrs }) => attrs.type === 'unavailable')
       .map(({ attrs }) => attrs.from);
     expect(goodbyes).toEqual(many.slice(0, -limit).map((number) => `r${number}@${elsewhere}/bot`));
-    expect([...world.core.places()].filter(({ machine }) => machine === 'farewell')).toHaveLength(limit);
+    expect([...world.core.places()].filter(({ machine }) => machine === 'visit')).toHaveLength(limit);
   });
 });
 

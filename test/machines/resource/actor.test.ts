@@ -32,7 +32,11 @@ test('actor and step give the same effects in the same order, also if the actor 
       ofStep.push(...step.effects);
       const { context, children, status } = actor.getSnapshot();
       expect([ofActor, context, status]).toEqual([ofStep, state, state.route.value === 'closed' ? 'done' : 'active']);
-      expect(Object.keys(children)).toHaveLength(3 + 2 * state.rooms.length);
+      expect(Object.keys(children)).toHaveLength(3 + 2 * state.visits!.length + state.rooms.length);
+      for (const { room, visit } of state.visits!)
+        expect(children[`visit:${room}`]?.getSnapshot()).toMatchObject(visit);
+      for (const { room, farewell } of state.rooms)
+        expect(children[`farewell:${room}`]?.getSnapshot()).toMatchObject(farewell);
       for (const name of ['session', 'presence', 'route'] as const)
         expect(children[name]?.getSnapshot().value).toBe(state[name].value);
     }

@@ -93,8 +93,8 @@ export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean):
     const resources = [...account.resources.values()]
       .filter(({ isDraining }) => !isDraining)
       .map(({ resourcepart }) => resourcepart);
-    const farewells = [...account.resources.values()].flatMap((each) => [...(kernel.farewells.get(each.jid) ?? [])]);
-    const rooms = farewells.filter(([, { state }]) => state.value === 'present').map(([room]) => room);
+    const visits = [...account.resources.values()].flatMap((each) => kernel.resources.visits.owing(each.jid));
+    const rooms = visits.filter(([, { state }]) => state.context.isInside).map(([room]) => room);
     return { lastLogin: kernel.lastLogin.get(jid), resources, contacts, rooms };
   } finally {
     release(kernel, account);

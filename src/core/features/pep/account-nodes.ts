@@ -110,7 +110,7 @@ export class AccountNodes {
 
   /** Sends a client's presence once more, with something else in it. */
   showAgain(resource: Resource, presence: Element): void {
-    this.#kernel.wiring.presence(resource, { type: 'presence.available', priority: resource.priority }, presence);
+    this.#kernel.resources.presence(resource, { type: 'presence.available', priority: resource.priority }, presence);
   }
 
   /** Handles presence: a client that becomes available gets the last items of the nodes that it asks for (§4.3.2). */

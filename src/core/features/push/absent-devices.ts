@@ -80,14 +80,12 @@ export class AbsentDevices {
   }
 
   #isDue(room: BareJid, { account, readers }: GroupMember, client: string): boolean {
-    const { at, farewells } = this.#kernel;
+    const { at, resources } = this.#kernel;
     // The clock may have been set back.
     if (Math.abs(at - (this.#wokenAt.get(keyOf(room, account, client)) ?? -Infinity)) < REMINDER_MS) return false;
     if (readers.some((jid) => (this.#names.get(jid) ?? jid.slice(account.length + 1)) === client)) return false;
-    return !this.#sessionsOf(account, client).some(({ jid }) => {
-      const visit = farewells.get(jid)?.get(room)?.state.context;
-      return readers.includes(jid) || (visit !== undefined && visit.visits > 0 && !visit.isLeaving);
-    });
+    const isReading = ({ jid }: Resource): boolean => readers.includes(jid) || resources.visits.isStaying(jid, room);
+    return !this.#sessionsOf(account, client).some(isReading);
   }
 
   #sessionsOf(account: BareJid, client: string): readonly Resource[] {

@@ -5,6 +5,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { chosenIn } from '../../../../machines/which.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { PushNote } from '../../kernel/notes.ts';
 import type { Resource } from '../../state/resources.ts';
@@ -15,7 +16,6 @@ import { passesBy } from '../../messages/content.ts';
 import { reachOf } from '../../messages/reach.ts';
 import { followUp } from '../../messages/report.ts';
 import { admits } from '../../privacy/filter.ts';
-import { awaitReturn } from '../../sessions/end.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { messageTypeOf } from '../../stanzas/stanza.ts';
@@ -25,7 +25,6 @@ import { Dispatcher } from './dispatcher.ts';
 import { Publisher } from './publisher.ts';
 import { PushServices, withoutDevice } from '../../accounts/push-services.ts';
 import type { Change, Enabled } from '../../accounts/push-services.ts';
-import { choose } from '../../messages/choose.ts';
 import { sendersOf } from '../../messages/held.ts';
 import type { Notice, Parcel } from '../../state/parcel.ts';
 import { deviceOf, PushSession } from './push-session.ts';
@@ -159,7 +158,7 @@ export class Notifier implements Push {
     // The store gets it only once the socket of an ended session is done, which may take a minute.
     const isLate = reach.reach === 'store' && this.#kernel.accounts.get(to.bare)?.inbox.awaitsEnded(sendersOf(message));
     if (isLate === true) return { routes: [], isForAll: true, isHeld: true };
-    return reach.reach === 'eligible' ? { routes: choose(type, reach.routes), isForAll: true } : undefined;
+    return reach.reach === 'eligible' ? { routes: chosenIn(type, reach), isForAll: true } : undefined;
   }
 
   repeated(message: Element, notice: Notice | undefined): void {
@@ -232,7 +231,7 @@ export class Notifier implements Push {
       if (push === undefined) this.#trackEarlier(resource, this.#attach(resource));
       else push.advance({ type: 'push.ended' });
       if (push?.state.context.isOverflowed === true) kernel.dismiss(resource, { condition: 'resource-constraint' });
-      else if (session.value === 'detached') awaitReturn(kernel, resource);
+      else if (session.value === 'detached') kernel.resources.awaitReturn(resource);
     }
   }
 

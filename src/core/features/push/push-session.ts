@@ -160,7 +160,7 @@ export class PushSession implements SessionPush {
     if (!this.#hidesMessage()) return this.limitQueue();
     // A session that another stream has claimed has no timer that could run out.
     const isClaimed = this.#resource.session.value === 'returning';
-    this.#kernel.wiring.session(
+    this.#kernel.resources.session(
       this.#resource,
       isClaimed ? { type: 'session.abandoned', reason: 'resumptionTimeout' } : resumptionTimeout,
     );

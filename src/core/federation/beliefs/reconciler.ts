@@ -9,7 +9,7 @@ import type { Reconciliation } from '../../kernel/wiring.ts';
 import { roomsOf } from '../../rooms/service.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
-import type { Account } from '../../state/resources.ts';
+import type { Account, Resource } from '../../state/resources.ts';
 import { contactsOf, expectPresence, noteBelief, takeAnswerToProbe } from './contacts.ts';
 import { DomainCheck } from './domain-check.ts';
 import type { Check, Scope } from './domain-check.ts';
@@ -83,6 +83,10 @@ export class Reconciler implements Reconciliation {
     return this.#guests.take(stanza, from, to);
   }
 
+  checkRoom(resource: Resource, room: BareJid, question: 'ping' | 'lookup'): void {
+    this.#rooms.ask(resource, room, question);
+  }
+
   takeIq(iq: Element, from: Jid, to: Jid): boolean {
     return this.#rooms.take(iq, from, to);
   }
@@ -128,7 +132,11 @@ export class Reconciler implements Reconciliation {
     };
     for (const account of kernel.accounts.values()) {
       if (account.resources.size > 0) this.watchContacts(account);
-      for (const { jid } of account.resources.values()) watchAll(account.jid, kernel.farewells.get(jid)?.keys() ?? []);
+      const visits = [...account.resources.values()].flatMap(({ jid }) => kernel.resources.visits.owing(jid));
+      watchAll(
+        account.jid,
+        visits.map(([room]) => room),
+      );
     }
     for (const [room, { sessions }] of roomsOf(kernel)?.loaded ?? []) watchAll(room, sessions.keys());
     this.noteLost();

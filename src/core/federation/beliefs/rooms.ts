@@ -1,17 +1,17 @@
 /** Checks whether a session is still in a room of another domain. Spec: XEP-0410 §3.2, XEP-0045 §11.1, THEOREMS T17.
- *  Not here: when (domain-check.ts), the guests of rooms here (guests.ts). @module */
+ *  Not here: when (domain-check.ts), what follows from an answer (machines/visit.ts), the guests of rooms here
+ *  (guests.ts). @module */
 import { Element } from 'ltx';
+import type { VisitEvent } from '../../../../machines/visit.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { deliver } from '../../kernel/destination.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import { leaveRoom } from '../../presence/directed.ts';
-import { endVisit } from '../../presence/farewells.ts';
 import { isAllowed } from '../../privacy/filter.ts';
+import type { Visit } from '../../resource/visits.ts';
 import { conditionOf, isUnreachable } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { childIn, resultOf } from '../../stanzas/stanza.ts';
-import type { Farewell } from '../../state/presence-records.ts';
 import type { Account, Resource } from '../../state/resources.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { SHORT_OUTAGE_MS } from './backoff.ts';
@@ -31,6 +31,17 @@ const inconclusive: ReadonlySet<string> = new Set([
   'internal-server-error',
 ]);
 
+type CheckEvent = Extract<VisitEvent['type'], `check.${string}` | 'room.unreachable'>;
+
+/** To a ping `item-not-found` may mean that the nick has changed, and to a lookup only that the room is gone.
+ *  @param condition that of the error, if the answer is one */
+function outcomeOf(condition: string | undefined, isOfPing: boolean): CheckEvent {
+  if (condition === 'item-not-found') return isOfPing ? 'check.ambiguous' : 'check.absent';
+  if (condition === undefined || !isOfPing || isUnreachable(condition) || inconclusive.has(condition))
+    return 'check.passed';
+  return condition === 'not-acceptable' ? 'check.absent' : 'check.failed';
+}
+
 /** Asks rooms of other domains, in the name of the sessions that are in them. */
 export class RoomChecks {
   readonly #kernel: Kernel;
@@ -43,12 +54,12 @@ export class RoomChecks {
   /** One check for each visit of an account's sessions to a room of a domain. */
   *visitsOf({ resources }: Account, domain: string): Generator<Check> {
     for (const resource of resources.values()) {
-      for (const room of this.#kernel.farewells.get(resource.jid)?.keys() ?? []) {
+      for (const [room] of this.#kernel.resources.visits.owing(resource.jid)) {
         if (parseJid(room)?.domain !== domain || this.#visitOf(resource, room) === undefined) continue;
         yield {
-          ask: () => this.#ask(resource, room, PING),
+          ask: () => this.#tell(resource, room, 'check.due'),
           conclude: () => this.#leaveIfUnreachable(resource, room),
-          giveUp: () => this.#leave(resource, room),
+          giveUp: () => this.#tell(resource, room, 'room.unreachable'),
         };
       }
     }
@@ -64,44 +75,37 @@ export class RoomChecks {
     const resource = account?.resources.get(to.resource ?? '');
     const visit = resource && this.#visitOf(resource, from.bare);
     if (resource === undefined || visit === undefined) return true;
-    const isCurrent = visit.checkId === id;
-    if (isCurrent) delete visit.checkId;
-    const error = type === 'error' ? iq.getChild('error') : undefined;
-    const condition = error === undefined ? '' : conditionOf(error);
-    if (isUnreachable(condition)) visit.unreachableSince ??= this.#kernel.at;
+    const condition = type === 'error' ? conditionOf(iq.getChild('error')) : undefined;
+    if (condition !== undefined && isUnreachable(condition)) visit.unreachableSince ??= this.#kernel.at;
     else delete visit.unreachableSince;
-    const isAbsent = error !== undefined && !isUnreachable(condition) && !inconclusive.has(condition);
-    if (!isAbsent || (id.startsWith(LOOKUP) && condition !== 'item-not-found')) return true;
-    if (isCurrent) this.#conclude(resource, from.bare, condition, id.startsWith(PING));
-    // The client may have entered anew behind the question.
-    else if (visit.checkId === undefined) this.#ask(resource, from.bare, PING);
+    if (visit.checkId !== id) return true;
+    delete visit.checkId;
+    this.#tell(resource, from.bare, outcomeOf(condition, id.startsWith(PING)));
     return true;
-  }
-
-  /** To a ping `item-not-found` may mean that the nick has changed, and to a lookup only that the room is gone. */
-  #conclude(resource: Resource, room: BareJid, condition: string, isOfPing: boolean): void {
-    if (condition === 'item-not-found' && isOfPing) this.#ask(resource, room, LOOKUP);
-    else if (condition === 'item-not-found' || condition === 'not-acceptable')
-      endVisit(this.#kernel, resource.jid, room);
-    else this.#leave(resource, room);
   }
 
   /** The domain answers, and has just said again that it can't reach the room: so does a gateway that has lost its
    *  network. The room then counts as away, as a domain does after the same time. */
   #leaveIfUnreachable(resource: Resource, room: BareJid): [] {
     const { at } = this.#kernel;
-    const { unreachableSince = at, checkId } = this.#visitOf(resource, room) ?? {};
-    if (checkId === undefined && Math.abs(at - unreachableSince) >= SHORT_OUTAGE_MS) this.#leave(resource, room);
+    const { unreachableSince = at, state } = this.#visitOf(resource, room) ?? {};
+    if (state?.context.isChecking === false && Math.abs(at - unreachableSince) >= SHORT_OUTAGE_MS)
+      this.#tell(resource, room, 'room.unreachable');
     return [];
   }
 
-  #visitOf(resource: Resource, room: BareJid): Farewell | undefined {
-    const farewell = this.#kernel.farewells.get(resource.jid)?.get(room);
+  #visitOf(resource: Resource, room: BareJid): Visit | undefined {
     const isLive = resource.account.resources.get(resource.resourcepart) === resource && !resource.isDraining;
-    return isLive && farewell !== undefined && farewell.state.context.visits > 0 ? farewell : undefined;
+    return isLive ? this.#kernel.resources.visits.current(resource.jid, room) : undefined;
   }
 
-  #ask(resource: Resource, room: BareJid, kind: typeof PING | typeof LOOKUP): void {
+  #tell(resource: Resource, room: BareJid, type: CheckEvent): void {
+    if (this.#visitOf(resource, room) !== undefined) this.#kernel.resources.visit(resource, room, { type });
+  }
+
+  /** Sends the question that a visit has ordered. */
+  ask(resource: Resource, room: BareJid, question: 'ping' | 'lookup'): void {
+    const kind = question === 'ping' ? PING : LOOKUP;
     const kernel = this.#kernel;
     const visit = this.#visitOf(resource, room);
     const to = visit && parseJid(kind === PING ? `${room}/${visit.nick}` : room);
@@ -119,12 +123,5 @@ export class RoomChecks {
     if (!visits.some((visit) => visit?.checkId !== undefined && visit.nick === from.resource)) return false;
     deliver(this.#kernel, resultOf(iq, null), from);
     return true;
-  }
-
-  /** Where it is not certain that the room has ended the visit, the server ends it, so that its goodbye is true. */
-  #leave(resource: Resource, room: BareJid): void {
-    if (this.#visitOf(resource, room) === undefined) return;
-    leaveRoom(this.#kernel, resource, room);
-    endVisit(this.#kernel, resource.jid, room);
   }
 }

@@ -1,11 +1,13 @@
 /** Plays the same steps on two pairs of real cores, one of them under Openfire's rule, and finds where they differ.
  *  Runs in the browser. Not here: how it is shown (page/views/guarantees). @module */
 import type { Element } from 'ltx';
+import { openfireWires } from '../../../../machines/openfire-wires.ts';
+import { wires } from '../../../../machines/wires.ts';
+import type { Wiring } from '../../../../machines/wires.ts';
 import { defaultDelays } from '../../../core/config.ts';
 import { userNames, users } from './cases.ts';
 import type { Case, Step, User } from './cases.ts';
 import { Network } from './network.ts';
-import { withOpenfireRoutes } from './openfire.ts';
 import { PlayedUser } from './user.ts';
 import type { Outcome } from './user.ts';
 import { CLOSING_TAG, labelOf, meaningOf } from './words.ts';
@@ -41,8 +43,8 @@ const byUser = <T>(make: (user: User) => T): Record<User, T> => ({ Juliet: make(
 /** Plays a case under both rules.
  *  @throws (rejects) Error for a step of a user who is not connected */
 export async function compare(played: Case): Promise<Comparison> {
-  const { frames: waystate, traceOf } = await play(played, (core) => core);
-  const { frames } = await play(played, withOpenfireRoutes);
+  const { frames: waystate, traceOf } = await play(played, wires);
+  const { frames } = await play(played, openfireWires);
   const pairs = frames.map((frame, index) => [waystate[index] as Frame, frame] as const);
   const openfire = pairs.map(([right, wrong]) => ({
     ...wrong,
@@ -58,9 +60,9 @@ const missedOf = (right: Outcome, wrong: Outcome): UserFrame['missed'] =>
     .filter((xml) => xml !== CLOSING_TAG && !wrong.read.includes(xml))
     .map((xml) => ({ xml, fate: xml.includes('<body>') ? 'held' : 'lost' }));
 
-async function play({ situation, setup, steps }: Case, rule: typeof withOpenfireRoutes) {
+async function play({ situation, setup, steps }: Case, wiring: Wiring) {
   const network = new Network();
-  const played = byUser((user) => new PlayedUser(user, network, rule));
+  const played = byUser((user) => new PlayedUser(user, network, wiring));
   const servers = new Map<string, PlayedUser['server']>(
     userNames.map((user) => [users[user].domain, played[user].server]),
   );

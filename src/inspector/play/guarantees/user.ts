@@ -2,7 +2,9 @@
  *  server and what the client reads, whatever rule the server follows. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import type { Wiring } from '../../../../machines/wires.ts';
 import type { Transition } from '../../../core/kernel/observer.ts';
+import { rewire } from '../../../core/server.ts';
 import type { Core } from '../../../core/server.ts';
 import { GoodbyeJudge } from '../../../judges/goodbye.ts';
 import { bareOf } from '../../../judges/presence.ts';
@@ -52,10 +54,10 @@ export class PlayedUser {
   /** The user has asked to join the room, and has done nothing since that leaves it. */
   #hasJoined = false;
 
-  constructor(name: User, network: Network, rule: (core: Core, config: { readonly domain: string }) => Core) {
+  constructor(name: User, network: Network, wiring: Wiring) {
     const { domain, jid } = users[name];
     const observed = (inner: Core): Core => {
-      const core = rule(inner, { domain });
+      const core = rewire(inner, wiring);
       core.observe({
         onTransition: (transition) => {
           if (transition.machine === 'stream' || transition.of.startsWith(jid)) this.#transitions.push(transition);

@@ -1,0 +1,249 @@
+/** The core as a host of the composition: the one place that steps session, presence, route and visit. Each method
+ *  steps one machine, keeps its state, and passes its effects to `dispatch`. Spec: DESIGN D1, D5, D18.
+ *  Not here: the effects (effects.ts), what they use of the core (ports.ts). @module */
+import type { Element } from 'ltx';
+import type { EventObject } from 'xstate';
+import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
+import type { Ordered } from '../../../machines/interpreter.ts';
+import { stepPresence } from '../../../machines/presence.ts';
+import type { PresenceEvent } from '../../../machines/presence.ts';
+import { dispatch, roomEvents, welcomeOf } from '../../../machines/resource/composition.ts';
+import { stepRoute } from '../../../machines/route.ts';
+import type { RouteEvent } from '../../../machines/route.ts';
+import { resumptionTimeout, stepSession } from '../../../machines/session.ts';
+import type { SessionEvent } from '../../../machines/session.ts';
+import type { TimerEvent } from '../../../machines/step.ts';
+import { isOwing, isWithheld, phaseOf, stepVisit } from '../../../machines/visit.ts';
+import type { VisitEvent } from '../../../machines/visit.ts';
+import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
+import { newRoute, notificationWires } from '../../../machines/wires.ts';
+import type { Wiring } from '../../../machines/wires.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Resource } from '../state/resources.ts';
+import type { Task } from '../store/task.ts';
+import { detached } from '../xml/detached.ts';
+import { answerOf, isJoin } from './answers.ts';
+import { Effects, returnTimerOf } from './effects.ts';
+import type { Machines } from './effects.ts';
+import type { Environment, ResourcePorts } from './ports.ts';
+import { Visits } from './visits.ts';
+import type { Visit } from './visits.ts';
+
+/** Steps a route without a transition, for observers. */
+const reopen = Object.assign(() => ({ state: stepRoute.initial, effects: [], ignored: false }), stepRoute);
+
+export class ResourceHost implements Machines {
+  readonly environment: Environment;
+  readonly ports: ResourcePorts;
+  readonly visits = new Visits();
+  /** Other wires than `wires`, for a core that shows what they would do. No configuration sets them. */
+  wiring: Wiring | undefined;
+
+  constructor(environment: Environment, ports: ResourcePorts) {
+    this.environment = environment;
+    this.ports = ports;
+  }
+
+  /** Takes an effect of a resource's stream, which the stream has carried out as far as it concerns only itself. */
+  stream(resource: Resource, event: EventObject, effect: Ordered): void {
+    dispatch(new Effects(this, resource), { to: 'stream', event }, [effect]);
+  }
+
+  session(resource: Resource, event: SessionEvent | TimerEvent): void {
+    const { session: before, route } = resource;
+    const { state, effects } = this.environment.transit('session', resource.jid, stepSession, before, event);
+    resource.session = state;
+    if (state.value === 'ended' && this.#isTerminated(resource, event))
+      resource.push?.advance({ type: 'session.terminated' });
+    const notice = state.value === before.value ? undefined : notificationWires[state.value];
+    if (notice !== undefined) resource.push?.advance(notice);
+    dispatch(new Effects(this, resource, { session: state.value }), { to: 'session', event }, effects);
+    if (effects.some(({ type }) => type === 'drainRoute')) this.ports.session.drainBegun(resource);
+    // A wrong wiring has closed the route while the session went on; the rest of that is due now.
+    if (state.value === 'ended' && before.value !== 'ended' && route.value === 'closed')
+      this.#followRoute(resource, event, [{ type: 'closeRoute' }]);
+  }
+
+  /** Whether it is the server that ends a session, while its client may not notice. */
+  #isTerminated({ claim }: Resource, { type }: EventObject): boolean {
+    if (!this.ports.session.isServing()) return true;
+    return claim === undefined && (type === 'session.abandoned' || type === resumptionTimeout.type);
+  }
+
+  /** Starts the timer of a detached session, or starts it anew: its client has so many milliseconds to come back. */
+  awaitReturn(resource: Resource, timeMs = this.ports.session.resumptionTime(resource)): void {
+    const { environment } = this;
+    environment.cancelTimer(returnTimerOf(resource));
+    if (resource.outbox !== undefined) resource.outbox.expiresAt = environment.at + timeMs;
+    environment.startTimer(returnTimerOf(resource), '', () => this.session(resource, resumptionTimeout), timeMs);
+  }
+
+  /** @param stanza the presence that the client has sent, `from` stamped, without `to` */
+  presence(resource: Resource, event: PresenceEvent, stanza?: Element): void {
+    const { presence: ports } = this.ports;
+    const { isShown, isAvailable, hasOptedOut, priority, hearsPresence, jid, presence } = resource;
+    const { state, effects } = this.environment.transit('presence', jid, stepPresence, presence, event);
+    resource.presence = state;
+    if (hearsPresence && !resource.hearsPresence) ports.stopHearing(resource);
+    const host = new Effects(this, resource, { stanza, wasShown: isShown });
+    dispatch(host, { to: 'presence', event }, effects);
+    if (!host.isSuperseded) ports.changed(resource, { isShown, isAvailable, hasOptedOut, priority }, event, stanza);
+  }
+
+  route(resource: Resource, event: RouteEvent | TimerEvent): void {
+    const { state, effects } = this.environment.transit('route', resource.jid, stepRoute, resource.route, event);
+    // This effect is carried out in the state before, since nothing can be written to a closed route.
+    if (effects[0]?.type === 'flushPresence') this.ports.effects.flushPresence(resource);
+    this.#keepRoute(resource, state);
+    if (effects.length > 0) this.#followRoute(resource, event, effects);
+  }
+
+  openRoute(resource: Resource): void {
+    const { jid, route } = resource;
+    if (route.value !== 'closed') return;
+    this.#keepRoute(resource, this.environment.transit('route', jid, reopen, route, newRoute.event as never).state);
+  }
+
+  #keepRoute(resource: Resource, state: Resource['route']): void {
+    const before = resource.route.value;
+    resource.route = state;
+    if (state.value !== before) this.ports.session.routeChanged(resource, before);
+  }
+
+  #followRoute(resource: Resource, event: EventObject, effects: readonly Ordered[]): void {
+    dispatch(new Effects(this, resource), { to: 'route', event }, effects);
+    if (effects.at(-1)?.type === 'closeRoute' && resource.hasEnded) this.ports.session.removed(resource);
+  }
+
+  /** What a resource tells one address of itself, or what has become of the resource.
+   *  @returns a task where that takes another home */
+  directed(resource: Resource, address: string, event: DirectedPresenceEvent, stanza: Element): Task | undefined {
+    const effects = this.ports.presence.stepDirected(resource, address, event);
+    if (effects.length === 0) return undefined;
+    const host = new Effects(this, resource, { stanza });
+    dispatch(host, { to: 'directed', event, room: address }, effects);
+    return host.task;
+  }
+
+  /** The room that directed presence concerns. A room is known by the join, or because it owes a goodbye already. */
+  roomTold(resource: Resource, address: string, stanza: Element): BareJid | undefined {
+    const to = parseJid(address);
+    if (to?.resource === undefined) return undefined;
+    const known = this.visits.get(resource.jid, to.bare);
+    const visit =
+      known !== undefined && isOwing(known.state) ? known : isJoin(stanza) && this.#admit(resource, to.bare);
+    if (visit === false) return undefined;
+    this.ports.rooms.visited(resource, to);
+    // An occupant that asks for another nick keeps its own until the room says otherwise (XEP-0045 §7.6).
+    const isIn = phaseOf(visit.state) === 'present' || phaseOf(visit.state) === 'unrequested';
+    if (stanza.attrs.type === undefined && !isIn) visit.nick = detached(to.resource);
+    return to.bare;
+  }
+
+  /** Takes presence that has come for a full JID, and may be the answer of a room.
+   *  @param deliver passes it to the client; it is not called for what the visit withholds
+   *  @returns whether its sender is a room that owed a goodbye */
+  hear(to: Jid, from: Jid, presence: Element, deliver: () => void): boolean {
+    const full = from.resource === undefined ? undefined : to.full;
+    const known = full && this.visits.get(full, from.bare);
+    const wasOwing = known !== undefined && isOwing(known.state);
+    const answer = full && answerOf(presence, from, known?.nick);
+    const resource = answer && this.ports.rooms.resourceAt(to);
+    if (full === undefined || answer === undefined || (known === undefined && answer.type !== 'room.entered')) {
+      if (known === undefined || !isWithheld(known.state.context)) deliver();
+    } else if (resource === undefined) {
+      if (known !== undefined) this.#step(full, from.bare, known, answer);
+    } else if (answer.type === 'room.entered') {
+      this.#welcome(resource, from, wasOwing ? known : this.#admit(resource, from.bare), deliver);
+    } else {
+      const isOtherNick = known !== undefined && phaseOf(known.state) === 'present' && from.resource !== known.nick;
+      this.visit(resource, from.bare, answer, deliver);
+      if (answer.type === 'room.refused' && isOtherNick) this.ports.rooms.refused(resource, from);
+    }
+    return wasOwing;
+  }
+
+  #welcome(resource: Resource, occupant: Jid, visit: Visit, deliver: () => void): void {
+    const { rooms } = this.ports;
+    const formerNick = visit.nick;
+    visit.nick = detached(occupant.resource ?? '');
+    delete visit.unreachableSince;
+    this.visit(resource, occupant.bare, welcomeOf(resource.session.value, rooms.isTold(resource, occupant)), deliver);
+    // What a room says late, of a nick under which the client has left it since, makes nobody believe anew.
+    if (isOwing(visit.state))
+      rooms.visited(resource, occupant, phaseOf(visit.state) === 'present' ? formerNick : undefined);
+  }
+
+  /** @param deliver for a room's answer: passes it to the client */
+  visit(resource: Resource, room: BareJid, event: VisitEvent, deliver?: () => void): void {
+    const visit = this.visits.get(resource.jid, room);
+    if (visit === undefined) return;
+    const phase = phaseOf(visit.state);
+    const effects = this.#step(resource.jid, room, visit, event);
+    if (effects.length === 0) return;
+    dispatch(new Effects(this, resource, { visit, phase, deliver }), { to: 'visit', event, room }, effects);
+  }
+
+  #step(full: FullJid, room: BareJid, visit: Visit, event: VisitEvent): readonly Ordered[] {
+    const { state, effects } = this.environment.transit('visit', `${full} ${room}`, stepVisit, visit.state, event);
+    const phase = phaseOf(state);
+    if (phase === 'left' && phaseOf(visit.state) !== phase) visit.leftAt = this.environment.at;
+    if (state.context.visits === 0) delete visit.unreachableSince;
+    visit.state = state;
+    if (phase === 'none') this.visits.delete(full, room);
+    return effects;
+  }
+
+  /** The visit to a room that may be about to owe a goodbye. A resource keeps at most `directedLimit` of those that owe
+   *  one, and as many others. */
+  #admit(resource: Resource, room: BareJid): Visit {
+    const { at, config } = this.environment;
+    const { jid } = resource;
+    for (const [each, visit] of this.visits.of(jid)) {
+      const isExpired = phaseOf(visit.state) === 'left' && at - (visit.leftAt ?? 0) >= config.delays.drainTimeout;
+      if (isExpired) this.#step(jid, each, visit, roomEvents.expired);
+    }
+    if (this.visits.of(jid).size >= config.directedLimit) this.#makeRoom(resource, room);
+    return this.visits.get(jid, room) ?? this.visits.add(jid, room);
+  }
+
+  /** Rooms that the resource is in are among those that it may tell, so only such as never answer a leave can be more.
+   *  The first of them is spoken for, as at the end of a drain. */
+  #makeRoom(resource: Resource, room: BareJid): void {
+    const { directedLimit } = this.environment.config;
+    const { visits } = this;
+    const owing = visits.owing(resource.jid);
+    const [silent] =
+      owing.length < directedLimit ? [] : (owing.find(([each]) => !visits.isStaying(resource.jid, each)) ?? []);
+    if (silent !== undefined)
+      this.visit(
+        resource,
+        silent,
+        visits.current(resource.jid, silent) ? { type: 'room.unreachable' } : roomEvents.expired,
+      );
+    const others = [...visits.of(resource.jid)].filter(([each, { state }]) => each !== room && !isOwing(state));
+    if (others[0] !== undefined && others.length >= directedLimit) visits.delete(resource.jid, others[0][0]);
+  }
+
+  /** A full JID is about to be bound; what rooms owe to it, is owed to a route that is gone. */
+  rebind(full: FullJid): void {
+    for (const [room, visit] of this.visits.of(full)) this.#step(full, room, visit, roomEvents.rebound);
+  }
+
+  /** A route has closed. What rooms may still say is awaited as long as a drain lasts, for whoever binds the full JID
+   *  next; a room that lives has answered by then (decision 0011, THEOREMS A4). */
+  awaitLateAnswers(full: FullJid): void {
+    if (this.visits.of(full).size === 0) return;
+    const timer = `farewell ${full}`;
+    this.environment.cancelTimer(timer);
+    this.environment.startTimer(timer, 'drainTimeout', () => {
+      const jid = parseJid(full);
+      const isBound = jid !== undefined && this.ports.rooms.resourceAt(jid) !== undefined;
+      for (const [room, visit] of this.visits.owing(full)) {
+        if (!isBound) this.visits.delete(full, room);
+        else if (visit.state.context.former > 0) this.#step(full, room, visit, roomEvents.expired);
+      }
+    });
+  }
+}

@@ -1,0 +1,63 @@
+/** The states of a resource's machines as plain data, for the next core. Not here: the rest of a saved session
+ *  (homes/moved-session.ts). @module */
+import { stepPresence } from '../../../machines/presence.ts';
+import { farewellOf, visitOf } from '../../../machines/resource/farewell-view.ts';
+import type { FarewellState } from '../../../machines/resource/farewell-view.ts';
+import { stepRoute } from '../../../machines/route.ts';
+import { stepSession } from '../../../machines/session.ts';
+import { isWithheld, phaseOf, stepVisit } from '../../../machines/visit.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { mapEntries, packState, unpackState } from '../kernel/moved.ts';
+import type { Entries, MovedState } from '../kernel/moved.ts';
+import type { Resource } from '../state/resources.ts';
+import type { Visit, Visits } from './visits.ts';
+
+type SavedVisit = Omit<Visit, 'state'> & { readonly state: MovedState };
+
+export interface SavedMachines {
+  readonly session: MovedState;
+  readonly presence: MovedState;
+  readonly route: MovedState;
+  readonly visits?: Entries<SavedVisit, BareJid>;
+  /** The visits again, in the form that releases before 0.4.1 write and read: a cluster is upgraded node by node. */
+  readonly farewells: Entries<SavedVisit & { readonly isSaid?: boolean }, BareJid>;
+  readonly unrequestedVisits?: Entries<string, BareJid> | undefined;
+}
+
+export function saveMachines({ jid, session, presence, route }: Resource, visits: Visits): SavedMachines {
+  const unrequested = [...visits.of(jid)].filter(([, { state }]) => phaseOf(state) === 'unrequested');
+  return {
+    session: packState(session),
+    presence: packState(presence),
+    route: packState(route),
+    visits: mapEntries(visits.of(jid), (visit) => ({ ...visit, state: packState(visit.state) })),
+    farewells: mapEntries(visits.owing(jid), ({ state, nick }) => ({
+      state: farewellOf(state),
+      nick,
+      ...(isWithheld(state.context) && { isSaid: true }),
+    })),
+    unrequestedVisits: mapEntries(unrequested, ({ nick }) => nick),
+  };
+}
+
+/** Gives a resource its saved states.
+ *  @returns its visits, which are to be added once the resource can be found
+ *  @throws Error for a state that a machine does not have */
+export function restoreMachines(resource: Resource, saved: SavedMachines): Entries<Visit, BareJid> {
+  resource.session = unpackState(stepSession, saved.session);
+  resource.presence = unpackState(stepPresence, saved.presence);
+  resource.route = unpackState(stepRoute, saved.route);
+  return mapEntries(saved.visits ?? convert(saved), (visit) => ({
+    ...visit,
+    state: unpackState(stepVisit, visit.state),
+  }));
+}
+
+const convert = ({ farewells, unrequestedVisits = [] }: SavedMachines): Entries<SavedVisit, BareJid> => [
+  ...mapEntries(unrequestedVisits, (nick) => ({ nick, state: { value: { outside: 'unrequested' }, context: {} } })),
+  ...mapEntries(farewells, ({ isSaid = false, ...visit }) => {
+    const { value, context } = visitOf(visit.state as FarewellState);
+    const flags = { isSpokenFor: isSaid, isChecking: visit.checkId !== undefined };
+    return { ...visit, state: { value, context: { ...context, ...flags } } };
+  }),
+];
