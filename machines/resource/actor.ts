@@ -3,9 +3,16 @@
 import { createActor } from 'xstate';
 import type { ActorLogic, ActorRef, AnyActorRef, AnyActorScope, InspectionEvent, Observer, Snapshot } from 'xstate';
 import { MAX_DELAY_MS, stoppedClock } from './clock.ts';
-import type { ResourceEffect, ResourceEvent, ResourceObserver, ResourceState, ResourceTimer } from './api.ts';
+import type {
+  ResourceEffect,
+  ResourceEvent,
+  ResourceObserver,
+  ResourceState,
+  ResourceStep,
+  ResourceTimer,
+} from './api.ts';
 import { startChildren, updateChildren } from './children.ts';
-import { checked, initialResource, transitionsOf, takeEvent } from './step.ts';
+import { awaitsFormer, checked, initialResource, stepResource, takeEvent, transitionsOf } from './step.ts';
 
 /** The snapshot of a resource's actor. The actor is done when its route has closed, with its last state as output. */
 export type ResourceSnapshot = Snapshot<ResourceState> & {
@@ -15,10 +22,12 @@ export type ResourceSnapshot = Snapshot<ResourceState> & {
 };
 
 /** Makes actor logic of {@link stepResource}, for `createActor`, `invoke` or `spawn`. Its optional input is the state
- *  in which it begins. The actor runs its own timers, and a restored one starts its timer anew.
+ *  in which it begins. The actor runs its own timers, and a restored one starts its timer anew. When its parent stops
+ *  it, the session ends and the route closes at once, unless the parent is persisted and stopped itself.
  *  @typeParam Event the events, if yours carry more, such as `ResourceEvent & { stanza?: Element }`
  *  @param perform is called for each effect, when `getSnapshot()` already has the new state. It has nothing to do for
- *  `startTimer` and `cancelTimer`. If it throws, the actor fails.
+ *  `startTimer` and `cancelTimer`. If it throws, it still gets the other effects and those that close the route; then
+ *  the actor fails.
  *  @param delays in milliseconds: `drainTimeout` is 5 seconds unless given, and `resumptionTimeout` 10 minutes
  *  @throws RangeError if a delay is not from 0 to 2³¹ - 1
  *  @example
@@ -42,16 +51,40 @@ export function fromResource<Event extends ResourceEvent = ResourceEvent>(
   }
   const startTimer = ({ self, system }: AnyActorScope, timer: ResourceTimer): void => {
     const expired: ResourceEvent = { type: 'timer.expired', timer };
+    system.scheduler.cancel(self, timer);
     system.scheduler.schedule(self, self, expired, delaysMs[timer], timer);
   };
 
+  /** Performs all effects of a step, since contacts and rooms must be told also when the client can't be.
+   *  @returns what `perform` has thrown */
+  const performAll = ({ self }: AnyActorScope, event: ResourceEvent, { state, effects }: ResourceStep): unknown[] =>
+    effects.flatMap((effect) => {
+      try {
+        perform(effect, { event: event as Event, state, self });
+        return [];
+      } catch (error) {
+        return [error];
+      }
+    });
+
+  /** Closes the route of an actor that takes no more events. */
+  const end = (scope: AnyActorScope, state: ResourceState): unknown[] =>
+    endings.flatMap((event) => {
+      const step = stepResource(state, event);
+      state = step.state;
+      return performAll(scope, event, { ...step, effects: step.effects.filter((effect) => !('timer' in effect)) });
+    });
+
   return {
     getInitialSnapshot: (_, state) => snapshotOf(state ?? initialResource()),
-    getPersistedSnapshot: (snapshot) => ({ ...snapshot, children: {} }),
+    getPersistedSnapshot(snapshot) {
+      persisted.add(snapshot);
+      return { ...snapshot, children: {} };
+    },
     restoreSnapshot: (snapshot) => snapshotOf((snapshot as ResourceSnapshot).context),
     start({ context, children }, scope) {
       startChildren({ scope, children, delaysMs }, context);
-      if (context.route.value === 'draining') startTimer(scope, 'drainTimeout');
+      if (context.route.value === 'draining' || awaitsFormer(context)) startTimer(scope, 'drainTimeout');
       if (context.session.value === 'detached') startTimer(scope, 'resumptionTimeout');
     },
     transition(snapshot, event, scope) {
@@ -59,11 +92,13 @@ export function fromResource<Event extends ResourceEvent = ResourceEvent>(
       const { context, children } = snapshot;
       if ((event.type as string) === 'xstate.stop') {
         defer(() => Object.values(children).forEach(scope.stopChild));
+        if (!goesOnElsewhere(snapshot, scope)) defer(() => throwFirst(end(scope, context)));
         return { status: 'stopped', output: undefined, error: undefined, context, children };
       }
       // A child that reaches its final state says so.
       if (event.type.startsWith('xstate.')) return snapshot;
-      const { state, effects, ignored, taken } = takeEvent(context, event);
+      const step = takeEvent(context, event);
+      const { state, effects, ignored, taken } = step;
       const transitions = [...transitionsOf(taken), ...taken.filter(({ machine }) => machine === 'visit')];
       if (!ignored) defer(() => updateChildren({ scope, children, delaysMs }, transitions, state));
       // XState runs what is deferred after it has kept the new snapshot.
@@ -71,12 +106,26 @@ export function fromResource<Event extends ResourceEvent = ResourceEvent>(
         for (const effect of effects) {
           if (effect.type === 'startTimer') startTimer(scope, effect.timer);
           if (effect.type === 'cancelTimer') system.scheduler.cancel(self, effect.timer);
-          perform(effect, { event, state, self });
         }
+        const errors = performAll(scope, event, step);
+        if (errors.length > 0) throwFirst([...errors, ...end(scope, state)]);
       });
       return ignored ? snapshot : snapshotOf(state, children);
     },
   };
+}
+
+/** These close any route: the session ends in order, and its rooms get no time. */
+const endings: readonly ResourceEvent[] = [{ type: 'stream.ended' }, { type: 'timer.expired', timer: 'drainTimeout' }];
+
+const persisted = new WeakSet<object>();
+
+/** Whether an actor is stopped to be restored: it has no parent, or its parent stops too and has persisted it. */
+const goesOnElsewhere = (snapshot: ResourceSnapshot, { self: { _parent: parent } }: AnyActorScope): boolean =>
+  parent === undefined || (persisted.has(snapshot) && (parent.getSnapshot() as Snapshot<unknown>).status === 'stopped');
+
+function throwFirst(errors: readonly unknown[]): void {
+  if (errors.length > 0) throw errors[0];
 }
 
 function snapshotOf(context: ResourceState, children: ResourceSnapshot['children'] = {}): ResourceSnapshot {

@@ -13,7 +13,8 @@ type RoomAnswer = Extract<RoomEvent, { type: `room.${string}` }>;
 
 /** The state of a resource that has just been bound. It can get messages at once, without any presence.
  *  @param former the last state of the same full JID, if its route has closed within the last `drainTimeout`. A room's
- *  late goodbye to that session then doesn't count as one to this session.
+ *  late goodbye to that session then doesn't count as one to this session. If that goodbye is lost, this one waits
+ *  for it too, unless you send `timer.expired` for `drainTimeout` after that time, while the session lasts.
  *  @throws Error if the route of `former` is not closed; send it `resource.replaced` first
  *  @example
  *  initialResource().route.value; // 'open' */
@@ -121,12 +122,22 @@ function take(draft: Draft, state: ResourceState, event: ResourceEvent): void {
       draft.send({ to: 'session', event: { type: 'session.claimed' } });
       return draft.send({ to: 'session', event });
     case 'timer.expired':
+      if (event.timer === 'drainTimeout' && state.session.value !== 'ended') forgetFormer(draft);
       if (Object.hasOwn(timers, event.timer)) return draft.send(timers[event.timer]);
       throw new TypeError("The event 'timer.expired' needs the `timer` that startTimer named.");
     default:
       throw new TypeError(`A resource has no event of the type '${(event satisfies never as ResourceEvent).type}'.`);
   }
 }
+
+function forgetFormer(draft: Draft): void {
+  for (const room of draft.rooms())
+    if (draft.room(room).visit.context.former > 0) draft.send({ to: 'visit', event: roomEvents.expired, room });
+}
+
+/** Whether a room owes a goodbye to a former session of a resource. */
+export const awaitsFormer = (state: ResourceState): boolean =>
+  visitsOf(state).some(({ visit }) => visit.context.former > 0);
 
 function withRoom<Event extends RoomEvent>(event: Event): Event {
   if (typeof event.room === 'string') return event;

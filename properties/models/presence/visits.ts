@@ -14,6 +14,8 @@ import { Room } from './room.ts';
 
 const NICKS = ['jule', 'jule', 'capulet'];
 
+const isWelcome = ({ type, codes }: Presence): boolean => type === 'available' && codes?.includes('110') === true;
+
 class Visits {
   readonly rooms: readonly Room[];
   readonly #stage: Stage;
@@ -38,9 +40,22 @@ class Visits {
 
   async hear(words: readonly Presence[]): Promise<void> {
     for (const word of words) await this.#stage.send('elsewhere', word);
-    this.#stage.expect(this.#session, words);
+    const { run } = this.#stage;
+    const read = presencesIn(run.take(this.#session));
+    const room = this.rooms.find(({ jid }) => jid === bareOf(words[0]?.from ?? ''));
+    // After crossed requests the server can't know whom a welcome is for.
+    const isUnclear = room?.isInDoubt === true || room?.occupant?.isUnexpected === true;
+    const isPassed = isUnclear && read.length === words.length;
+    const isForFormer = room !== undefined && this.#isOfFormer(room);
+    const owed = isPassed || !isForFormer ? words : words.filter((word) => !isWelcome(word));
+    run.expect(`${this.#session.name} reads`, read.map(wordsOf), owed.map(wordsOf));
     this.#stage.expect('elsewhere', []);
-    this.#believe(words);
+    this.#believe(owed);
+  }
+
+  /** Whether a room has a former session in, and owes this one nothing: then its client reads no welcome. */
+  #isOfFormer(room: Room): boolean {
+    return room.occupant !== undefined && !room.owes(this.#session);
   }
 
   async hearAll(room: Room, random: Random): Promise<void> {
@@ -82,9 +97,8 @@ class Visits {
       const room = random.pick(ready);
       // A request that has crossed the room's goodbye is answered behind the last one that is awaited.
       const isCrossed = room.occupant === undefined && room.queue[0]?.kind === 'again';
-      // A former session has come in by such a request: this one has no visit there, and reads no further welcome.
-      const isOfFormer = room.occupant?.isUnexpected === true && room.occupant.by !== session;
       const words = room.answer(random);
+      const isOfFormer = this.#isOfFormer(room);
       room.isInDoubt ||= isCrossed;
       for (const word of words) await this.#stage.send('elsewhere', word);
       const read = presencesIn(run.take(session));

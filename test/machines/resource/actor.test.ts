@@ -87,6 +87,59 @@ test('a machine invokes it, is persisted during the drain, and hears of its end 
   expect(effects.join(' ')).toBe('endDirected sendUnavailable startTimer cancelTimer speakForRoom closeRoute');
 });
 
+const visitor = after([{ type: 'presence.available' }, join, { type: 'room.entered', room: 'garden' }]);
+const goodbyes = 'echoUnavailable broadcastUnavailable endDirected sendUnavailable';
+
+test.each([
+  [{ type: 'stream.lost' }, 'echoUnavailable', `${goodbyes} closeRoute`],
+  [
+    { type: 'presence.available' },
+    'echoAvailable',
+    `echoAvailable broadcastAvailable ${goodbyes} speakForRoom closeRoute`,
+  ],
+] as const)('after %j, contacts and rooms are told although %s throws', (event, failing, expected) => {
+  const [effects, errors]: [string[], unknown[]] = [[], []];
+  const logic = fromResource(({ type }) => {
+    effects.push(type);
+    if (type === failing) throw new Error('closed');
+  });
+  const actor = createActor(logic, { input: visitor });
+  actor.subscribe({ error: (error) => errors.push(error) });
+  actor.start().send(event);
+  expect([effects.join(' '), errors]).toEqual([expected, [new Error('closed')]]);
+});
+
+test.each(['leaves the state', 'is stopped', 'is persisted, and leaves the state'])(
+  'contacts and rooms are told when its parent %s',
+  (how) => {
+    const effects: string[] = [];
+    const login = setup({ actors: { resource: fromResource(({ type }) => effects.push(type)) } }).createMachine({
+      initial: 'online',
+      states: { online: { invoke: { src: 'resource', input: visitor }, on: { ban: 'offline' } }, offline: {} },
+    });
+    const parent = createActor(login).start();
+    if (how.includes('persisted')) parent.getPersistedSnapshot();
+    if (how === 'is stopped') parent.stop();
+    else parent.send({ type: 'ban' });
+    expect(effects.join(' ')).toBe(`${goodbyes} speakForRoom closeRoute`);
+  },
+);
+
+test('a goodbye that never reached a former session is not awaited for ever', () => {
+  const clock = new SimulatedClock();
+  const input = initialResource(after([{ type: 'stream.lost' }], visitor));
+  const actor = createActor(
+    fromResource(() => {}),
+    { clock, input },
+  ).start();
+  actor.send(join);
+  actor.send({ type: 'room.entered', room: 'garden' });
+  clock.increment(5_000);
+  actor.send({ type: 'stream.ended' });
+  actor.send({ type: 'room.left', room: 'garden' });
+  expect(actor.getSnapshot().status).toBe('done');
+});
+
 test('a delay that no timer can have is refused', () => {
   for (const drainTimeout of [-1, NaN, Infinity])
     expect(() => fromResource(() => {}, { drainTimeout })).toThrow('drainTimeout must be');
