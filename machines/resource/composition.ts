@@ -1,6 +1,7 @@
 /** How the machines of one resource are joined: which effects become events of other machines, which leave them, and in
  *  what order. The core, `stepResource`, the hub, the explorer and the proofs all run this function. They differ in how
- *  they keep states: as snapshots, JSON, numbers or formulas. Spec: DESIGN D1, D4, D5, D6, D18. @module */
+ *  they keep states: as snapshots, JSON, numbers or formulas. Spec: DESIGN D1, D4, D5, D6, D18.
+ *  Not here: the tables that it runs (../wires.ts, expansions.ts). @module */
 import type { EventObject } from 'xstate';
 import type { DirectedPresenceEvent } from '../directed-presence.ts';
 import type { Ordered } from '../interpreter.ts';
@@ -11,6 +12,10 @@ import type { VisitEvent } from '../visit.ts';
 import { newRoute, wires } from '../wires.ts';
 import type { Wire, Wiring } from '../wires.ts';
 import type { ResourceEffect } from './api.ts';
+import { expansions, roomEvents } from './expansions.ts';
+import type { Expansions, Order, Performance, RoomOrder } from './expansions.ts';
+
+export { roomEvents };
 
 /** An event for one of the two machines that a resource has for each room. */
 export type RoomWire<Room> =
@@ -64,26 +69,24 @@ export const timers = {
   resumptionTimeout: { to: 'session', event: resumptionTimeout },
 } as const;
 
-/** What a room's machines are sent. Each event is one object, because the explorer caches steps by identity. */
-export const roomEvents = {
-  told: { type: 'directed.available' },
-  untold: { type: 'directed.unavailable' },
-  heard: { type: 'resource.available' },
-  gone: { type: 'resource.unavailable', broadcast: false },
-  entered: { type: 'room.entered' },
-  enteredUntold: { type: 'room.entered', isUntold: true },
-  enteredLate: { type: 'room.entered', isLate: true },
-  overdue: { type: 'wait.ended' },
-  closed: { type: 'route.closed' },
-  rebound: { type: 'session.replaced' },
-  expired: { type: 'visit.expired' },
-} as const;
+/** What a room's welcome is to its visit: the event of the first rule whose machines are in the named states. */
+export const welcomes: readonly {
+  readonly if?: { readonly session?: string; readonly directed?: 'told' };
+  readonly event: VisitEvent;
+}[] = [
+  { if: { session: 'ended' }, event: roomEvents.enteredLate },
+  { if: { directed: 'told' }, event: roomEvents.entered },
+  { event: roomEvents.enteredUntold },
+];
 
 /** A room's welcome, as the event of its visit.
  *  @param session the state of the session machine
  *  @param isTold the directed presence of the room, or of one of its addresses, is `told` */
-export const welcomeOf = (session: string, isTold: boolean): VisitEvent =>
-  session === 'ended' ? roomEvents.enteredLate : isTold ? roomEvents.entered : roomEvents.enteredUntold;
+export function welcomeOf(session: string, isTold: boolean): VisitEvent {
+  for (const { if: states, event } of welcomes)
+    if ((states?.session ?? session) === session && (isTold || states?.directed === undefined)) return event;
+  throw new Error('The last rule for a welcome must have no condition.');
+}
 
 /** Carries out the effects of one machine's transition, depth first: all that follows from one precedes the next. An
  *  effect does its own work before its wire carries it on. */
@@ -103,77 +106,47 @@ function wireOf(wiring: Wiring, machine: string, { type, params }: Ordered): unk
   return wire[(params as { readonly event: string }).event];
 }
 
-/** Spells out what an effect means for the client, for others and for each room.
+const keys = ['perform', 'to', 'event', 'after', 'room', 'timer', 'unlessSuperseded'] as const;
+
+/** A table in which all orders have the same keys, since V8 reads objects of many shapes at half the speed. */
+function uniform(table: Expansions): ReadonlyMap<string, readonly Order[]> {
+  const filled = (order: Order) => Object.fromEntries(keys.map((key) => [key, order[key as keyof Order]]));
+  return new Map(Object.entries(table).map(([type, orders = []]) => [type, orders.map(filled) as unknown as Order[]]));
+}
+
+const ofAny = uniform(expansions.any);
+const ofRoute = uniform({ ...expansions.any, ...expansions.route });
+
+/** Carries out the parts of an effect.
  *  @returns false for one that stays among the machines */
 function expand<Room>(host: Host<Room>, cause: Cause<Room>, type: string): boolean {
-  const room = cause.room as Room;
-  switch (type) {
-    case 'broadcastAvailable':
-      host.perform?.({ type: 'echoAvailable' }, cause);
-      if (host.isSuperseded !== true) host.perform?.({ type }, cause);
-      if (host.isSuperseded !== true) tellEach(host, host.rooms?.(), roomEvents.heard, type);
-      return true;
-    case 'broadcastUnavailable':
-      host.perform?.({ type: 'echoUnavailable' }, cause);
-      break;
-    case 'endDirected':
-      host.perform?.({ type }, cause);
-      tellEach(host, host.rooms?.(), roomEvents.gone, type);
-      return true;
-    case 'leaveRoom':
-      tellEach(host, host.addressesIn?.(room) ?? [room], roomEvents.gone, type);
-      return true;
-    case 'routePresence':
-    case 'sendUnavailable': {
-      const event = cause.event.type === roomEvents.told.type ? roomEvents.told : roomEvents.untold;
-      const visited = host.roomAt === undefined ? room : host.roomAt(room);
-      // The visit is first, because a room may answer at once.
-      if (visited !== undefined) host.send({ to: 'visit', event, room: visited }, type);
-      host.perform?.({ type, room }, cause);
-      return true;
-    }
-    case 'deliverAnswer':
-    case 'speakForRoom':
-      host.perform?.({ type, room }, cause);
-      return true;
-    case 'speakForRooms':
-      tellVisits(host, roomEvents.overdue, type);
-      return true;
-    case 'closeRoute':
-      // The session's effect of this name is only a wire.
-      if (cause.to !== 'route') return false;
-      tellVisits(host, roomEvents.closed, type);
-      break;
-    case 'startTimer':
-    case 'cancelTimer':
-      host.perform?.({ type, timer: cause.to === 'route' ? 'drainTimeout' : 'resumptionTimeout' }, cause);
-      return true;
-    case 'releaseQueue':
-      host.perform?.({ type: 'redistributeQueue' }, cause);
-      return true;
-    case 'echoUnavailable':
-    case 'sendProbes':
-    case 'deliverRequests':
-    case 'deliverOffline':
-    case 'deliverQueue':
-    case 'redistributeQueue':
-      break;
-    default:
-      return false;
+  const orders = (cause.to === 'route' ? ofRoute : ofAny).get(type);
+  if (orders === undefined) return false;
+  for (const order of orders) {
+    if (order.unlessSuperseded === true && host.isSuperseded === true) break;
+    if (order.perform !== undefined) host.perform?.(effectOf(order, cause), cause);
+    else tell(host, cause, order, type);
   }
-  host.perform?.({ type }, cause);
   return true;
 }
 
-function tellEach<Room>(
-  host: Host<Room>,
-  rooms: Iterable<Room> | undefined,
-  event: DirectedPresenceEvent,
-  effect: string,
-): void {
-  for (const room of rooms ?? []) host.send({ to: 'directed', event, room }, effect);
+function effectOf<Room>({ perform: type, room, timer }: Performance, cause: Cause<Room>): OuterEffect<Room> {
+  if (room !== undefined) return { type, room: cause.room } as OuterEffect<Room>;
+  return (timer === undefined ? { type } : { type, timer }) as OuterEffect<Room>;
 }
 
-function tellVisits<Room>(host: Host<Room>, event: VisitEvent, effect: string): void {
-  for (const room of host.visits?.() ?? host.rooms?.() ?? []) host.send({ to: 'visit', event, room }, effect);
+function tell<Room>(host: Host<Room>, cause: Cause<Room>, order: RoomOrder, effect: string): void {
+  const same = cause.room as Room;
+  if (order.to === 'directed') {
+    const addresses = order.room === 'each' ? host.rooms?.() : (host.addressesIn?.(same) ?? [same]);
+    for (const room of addresses ?? []) host.send({ to: 'directed', event: order.event, room }, effect);
+    return;
+  }
+  const event = order.after?.[cause.event.type] ?? order.event;
+  if (order.room === 'each') {
+    for (const room of host.visits?.() ?? host.rooms?.() ?? []) host.send({ to: 'visit', event, room }, effect);
+    return;
+  }
+  const room = host.roomAt === undefined ? same : host.roomAt(same);
+  if (room !== undefined) host.send({ to: 'visit', event, room }, effect);
 }

@@ -1,19 +1,20 @@
 /** A resource's plain state while one step changes it, with the effects and transitions so far. Not here: which machine
- *  hears of an event first (step.ts), and what follows in the others (composition.ts). @module */
+ *  hears of an event first (rules.ts), and what follows in the others (composition.ts). @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { stepDirectedPresence } from '../directed-presence.ts';
 import { stepFarewell } from '../farewell.ts';
-import type { Snapshot } from '../interpreter.ts';
+import type { Ordered, Snapshot } from '../interpreter.ts';
 import { stepPresence } from '../presence.ts';
 import { stepRoute } from '../route.ts';
 import { stepSession } from '../session.ts';
 import type { Stepper } from '../step.ts';
-import { isOwing, phaseOf, stepVisit } from '../visit.ts';
-import { wires } from '../wires.ts';
+import { phaseOf, stepVisit } from '../visit.ts';
 import type { ResourceEffect, ResourceState, ResourceVisit } from './api.ts';
 import { dispatch } from './composition.ts';
 import type { Host } from './composition.ts';
 import { farewellOf, visitOf } from './farewell-view.ts';
+import { MOST_ANSWERED, retention, streamRules, withheld } from './rules.ts';
+import type { Condition, Send } from './rules.ts';
 
 export const steppers = {
   session: stepSession,
@@ -43,9 +44,6 @@ export interface Taken {
 /** The format of the states that this release makes. */
 export const VERSION = 2;
 
-/** How many rooms are remembered that owe nothing, and may still repeat an answer which the client has had. */
-const MOST_ANSWERED = 100;
-
 export const plain = <S extends AnyPlainState>({ value, context }: S): Pick<S, 'value' | 'context'> => ({
   value,
   context,
@@ -74,20 +72,20 @@ export class Draft implements Host<string> {
   readonly taken: Taken[] = [];
   readonly #machines: Pick<ResourceState, 'session' | 'presence' | 'route'>;
   readonly #rooms: Map<string, ResourceVisit>;
-  readonly #wasClosed: boolean;
+  readonly #isWithholding: boolean;
 
   constructor(state: ResourceState) {
     const { session, presence, route } = state;
     this.#machines = { session, presence, route };
     this.#rooms = new Map(visitsOf(state).map((each) => [each.room, { ...each }]));
-    this.#wasClosed = route.value === 'closed';
+    this.#isWithholding = this.holds(withheld.if);
   }
 
-  /** The state so far. A step has no clock, so a room is forgotten as soon as its visit has ended. */
+  /** The state so far, without the rooms that are forgotten. */
   get state(): ResourceState {
     const all = [...this.#rooms.values()];
-    const owing = all.filter(({ visit }) => isOwing(visit));
-    const answered = all.filter(({ visit }) => phaseOf(visit) === 'inDoubt' || phaseOf(visit) === 'spokenFor');
+    const owing = all.filter(({ visit }) => retention[phaseOf(visit)] === 'owing');
+    const answered = all.filter(({ visit }) => retention[phaseOf(visit)] === 'answered');
     return {
       version: VERSION,
       ...this.#machines,
@@ -103,9 +101,29 @@ export class Draft implements Host<string> {
     return state;
   }
 
+  /** @param event the one that has come, for what a condition says of its room and its timer */
+  holds(condition: Condition = {}, event?: { readonly room?: string; readonly timer?: string }): boolean {
+    const { session, route, directed, timer } = condition;
+    return (
+      (session === undefined || session === this.#machines.session.value)
+      && (route === undefined || route === this.#machines.route.value)
+      && (directed === undefined || directed === this.room(event?.room as string).directed.value)
+      && (timer === undefined || timer === event?.timer)
+    );
+  }
+
+  /** Sends what a rule says.
+   *  @param event what is sent unless the rule has its own
+   *  @param room that of the event which has come */
+  follow(send: Send, event: EventObject, room?: string): void {
+    const wire = { to: send.to, event: send.event ?? event };
+    if (send.room === undefined) return this.send(wire);
+    for (const each of send.room === 'each' ? this.rooms() : [room as string]) this.send({ ...wire, room: each });
+  }
+
   send(wire: { readonly to: MachineName | 'stream'; readonly event: EventObject; readonly room?: string }): void {
     const { to: machine, event, room } = wire;
-    if (machine === 'stream') return this.#sendToStream(event);
+    if (machine === 'stream') return dispatch(this, wire, this.#effectsOfStream(event));
     const states = (room === undefined ? this.#machines : this.room(room)) as Partial<Record<MachineName, unknown>>;
     const before = states[machine] as AnyPlainState;
     const { state, effects, ignored } = steppers[machine](snapshotOf(machine, before), event);
@@ -116,17 +134,14 @@ export class Draft implements Host<string> {
   }
 
   perform(effect: ResourceEffect): void {
-    const isForClient = effect.type === 'deliverAnswer' || effect.type === 'speakForRoom';
-    if (!isForClient || !this.#wasClosed) this.effects.push(effect);
+    if (!this.#isWithholding || !withheld.effects.includes(effect.type)) this.effects.push(effect);
   }
 
   rooms(): Iterable<string> {
     return this.#rooms.keys();
   }
 
-  /** The embedding server has its own streams, so this takes the wires that a bound or draining stream would take. */
-  #sendToStream({ type }: EventObject): void {
-    if (type !== 'stream.lost' && type !== 'resource.replaced') return;
-    this.send(this.#machines.session.value === 'ended' ? wires.stream.abandonRoute : wires.stream.endSession[type]);
+  #effectsOfStream({ type }: EventObject): readonly Ordered[] {
+    return streamRules[type]?.find((rule) => this.holds(rule.if))?.effects ?? [];
   }
 }

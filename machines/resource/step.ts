@@ -1,15 +1,15 @@
-/** Session, presence, route and the visits of one resource as one pure step. This file says which machine
- *  hears of each event first. Spec: DESIGN D1, D4, D5, D6. Not here: what follows in the others (composition.ts).
+/** Session, presence, route and the visits of one resource as one pure step. Spec: DESIGN D1, D4, D5, D6.
+ *  Not here: which machine hears of each event first (rules.ts), what follows in the others (composition.ts).
  *  @module */
+import type { EventObject } from 'xstate';
 import type { VisitState } from '../visit.ts';
 import type { ResourceEvent, ResourceObserver, ResourceState, ResourceStep, ResourceTransition } from './api.ts';
-import { initialStates, roomEvents, timers, welcomeOf } from './composition.ts';
+import { initialStates } from './composition.ts';
 import { Draft, VERSION, initialRoom, plain, visitsOf } from './draft.ts';
 import type { Taken } from './draft.ts';
 import { farewellOf } from './farewell-view.ts';
-
-type RoomEvent = Extract<ResourceEvent, { room: string }>;
-type RoomAnswer = Extract<RoomEvent, { type: `room.${string}` }>;
+import { entries, ignoredIfUnchanged, rebinding } from './rules.ts';
+import type { Entry } from './rules.ts';
 
 /** The state of a resource that has just been bound. It can get messages at once, without any presence.
  *  @param former the last state of the same full JID, if its route has closed within the last `drainTimeout`. A room's
@@ -19,17 +19,18 @@ type RoomAnswer = Extract<RoomEvent, { type: `room.${string}` }>;
  *  @example
  *  initialResource().route.value; // 'open' */
 export function initialResource(former?: ResourceState): ResourceState {
-  if (former !== undefined && checked(former).route.value !== 'closed') {
+  if (former !== undefined && checked(former).route.value !== rebinding.if.route) {
     throw new Error("The former resource still has its route. Step it with 'resource.replaced' first.");
   }
+  const visits = former === undefined ? [] : visitsOf(former);
   const draft = new Draft({
     session: plain(initialStates.session),
     presence: plain(initialStates.presence),
     route: plain(initialStates.route),
-    visits: former === undefined ? [] : visitsOf(former).map((each) => ({ ...each, directed: initialRoom.directed })),
+    visits: visits.map((each) => ({ room: each.room, ...initialRoom, [rebinding.keep]: each[rebinding.keep] })),
     rooms: [],
   });
-  for (const room of draft.rooms()) draft.send({ to: 'visit', event: roomEvents.rebound, room });
+  draft.follow(rebinding.send, rebinding.send.event);
   return draft.state;
 }
 
@@ -54,9 +55,10 @@ export function stepResource(state: ResourceState, event: ResourceEvent, observe
 /** The step of {@link stepResource}, with each machine's part in it. */
 export function takeEvent(state: ResourceState, event: ResourceEvent): ResourceStep & { taken: readonly Taken[] } {
   const draft = new Draft(checked(state));
-  take(draft, state, event);
+  take(draft, event);
   const { effects, taken } = draft;
-  const ignored = effects.length === 0 && taken.every((each) => each.machine === 'visit' && isUnchanged(each));
+  const ignored =
+    effects.length === 0 && taken.every((each) => ignoredIfUnchanged.includes(each.machine) && isUnchanged(each));
   return { state: ignored ? state : draft.state, effects, ignored, taken };
 }
 
@@ -84,77 +86,32 @@ export function checked(state: ResourceState): ResourceState {
   throw new TypeError('This is not the state of a resource. Pass initialResource(), or the `state` of a step.');
 }
 
-function take(draft: Draft, state: ResourceState, event: ResourceEvent): void {
-  switch (event.type) {
-    case 'presence.available': {
-      const priority = Math.max(-128, Math.min(127, Math.trunc(event.priority ?? 0) || 0));
-      const available = { type: event.type, priority };
-      return draft.send({ to: 'presence', event: available });
-    }
-    case 'presence.unavailable':
-    case 'presence.invisible':
-    case 'presence.visible':
-      return draft.send({ to: 'presence', event });
-    case 'directed.available':
-    case 'directed.unavailable':
-      withRoom(event);
-      if (state.session.value === 'ended') return;
-      return draft.send({ to: 'directed', event: { type: event.type }, room: event.room });
-    case 'room.entered':
-    case 'room.refused':
-    case 'room.left':
-      return hearRoom(draft, state, withRoom(event));
-    case 'stream.ended':
-      // A detached session has no stream on which a goodbye could arrive.
-      if (state.session.value === 'detached')
-        return draft.send({ to: 'session', event: { type: 'session.abandoned' } });
-      return draft.send({ to: 'session', event });
-    case 'stream.lost':
-      return draft.send({ to: 'stream', event });
-    case 'resource.replaced':
-      return draft.send({ to: 'route', event: { type: 'route.replaced' } });
-    case 'acks.enabled':
-      return draft.send({ to: 'session', event });
-    case 'resumption.enabled':
-      draft.send({ to: 'session', event: { type: 'acks.enabled' } });
-      return draft.send({ to: 'session', event });
-    case 'session.resumed':
-      draft.send({ to: 'session', event: { type: 'session.claimed' } });
-      return draft.send({ to: 'session', event });
-    case 'timer.expired':
-      if (event.timer === 'drainTimeout' && state.session.value !== 'ended') forgetFormer(draft);
-      if (Object.hasOwn(timers, event.timer)) return draft.send(timers[event.timer]);
-      throw new TypeError("The event 'timer.expired' needs the `timer` that startTimer named.");
-    default:
-      throw new TypeError(`A resource has no event of the type '${(event satisfies never as ResourceEvent).type}'.`);
+function take(draft: Draft, event: ResourceEvent): void {
+  const { type } = event;
+  if (!Object.hasOwn(entries, type)) throw new TypeError(`A resource has no event of the type '${type}'.`);
+  const entry = entries[type];
+  const about = event as { readonly room?: string; readonly timer?: string };
+  if (entry.rules.some(({ send }) => send.some(({ room }) => room === 'same'))) {
+    if (typeof about.room !== 'string') throw new TypeError(`The event '${type}' needs a string as its \`room\`.`);
+    if (entry.directed !== undefined) draft.room(about.room, { ...initialRoom.directed, value: entry.directed });
   }
+  const rule = entry.rules.find((each) => draft.holds(each.if, about));
+  if (rule === undefined) throw new TypeError(`The event '${type}' needs the \`timer\` that startTimer named.`);
+  const sent = trimmed(event, entry);
+  for (const send of rule.send) draft.follow(send, sent, about.room);
 }
 
-function forgetFormer(draft: Draft): void {
-  for (const room of draft.rooms())
-    if (draft.room(room).visit.context.former > 0) draft.send({ to: 'visit', event: roomEvents.expired, room });
+/** An event with only the parameters that its entry names, if it names any. */
+function trimmed(event: EventObject, { flags, integers }: Entry): EventObject {
+  if (flags === undefined && integers === undefined) return event;
+  const given = event as unknown as Readonly<Record<string, unknown>>;
+  const kept: EventObject & Record<string, unknown> = { type: event.type };
+  for (const name of flags ?? []) if (given[name]) kept[name] = given[name];
+  for (const [name, [least, most]] of Object.entries(integers ?? {}))
+    kept[name] = Math.max(least, Math.min(most, Math.trunc(given[name] as number) || 0));
+  return kept;
 }
 
 /** Whether a room owes a goodbye to a former session of a resource. */
 export const awaitsFormer = (state: ResourceState): boolean =>
   visitsOf(state).some(({ visit }) => visit.context.former > 0);
-
-function withRoom<Event extends RoomEvent>(event: Event): Event {
-  if (typeof event.room === 'string') return event;
-  throw new TypeError(`The event '${event.type}' needs a string as its \`room\`.`);
-}
-
-function hearRoom(draft: Draft, { session }: ResourceState, { room, ...answer }: RoomAnswer): void {
-  if (answer.type === 'room.left') return draft.send({ to: 'visit', event: { type: answer.type }, room });
-  if (answer.type === 'room.refused') {
-    const { type, isByRoom = false, isInDoubt = false } = answer;
-    return draft.send({
-      to: 'visit',
-      event: { type, ...(isByRoom && { isByRoom }), ...(isInDoubt && { isInDoubt }) },
-      room,
-    });
-  }
-  // A room is forgotten when it removes the client, and may then take a change of status for a new request to enter.
-  const { directed } = draft.room(room, { ...initialRoom.directed, value: 'told' });
-  draft.send({ to: 'visit', event: welcomeOf(session.value, directed.value === 'told'), room });
-}

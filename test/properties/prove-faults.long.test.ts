@@ -62,8 +62,8 @@ test.each([
   [
     'only the first room is spoken for',
     'machines/resource/composition.ts',
-    'host.rooms?.() ?? []) if',
-    '[...(host.rooms?.() ?? [])].slice(0, 1)) if',
+    'host.visits?.() ?? host.rooms?.() ?? []) host',
+    '[...(host.visits?.() ?? host.rooms?.() ?? [])].slice(0, 1)) host',
     'The code does otherwise for room 2 of 2, when dispatch gets',
   ],
 ])('the proof fails when %s', (_fault, file, right, wrong, failure) => {
