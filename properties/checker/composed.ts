@@ -93,13 +93,15 @@ export class Composed implements System {
     if (isAlive) {
       const [item] = toRemote;
       const taken = item === undefined ? -1 : this.remote.take(remote);
-      if (item !== undefined && taken !== -1) this.#visitRemote(state, taken, visit, `room ${item.room + 1} takes ${this.#names[item.resource]}'s ${item.isGone ? 'unavailable' : 'join'}`);
+      if (item !== undefined && taken !== -1) this.#visitRemote(state, taken, visit, `room ${item.room + 1} takes ${this.#names[item.resource]}'s ${item.what}`);
+      if (this.scope.mishaps !== undefined)
+        for (const { label, next } of this.remote.mishaps(remote)) this.#visitRemote(state, next, visit, label);
       if (this.scope.remoteMayDie) this.#visitRemote(state, this.remote.die(remote), visit, 'remote server dies');
     }
     const [item] = fromRemote;
     if (item !== undefined) {
       const move = this.resources.hears(resourceOf(state, item.resource), item);
-      this.#visit(state, item.resource, move, visit, `server takes room ${item.room + 1}'s ${item.isGone ? 'goodbye' : 'welcome'} to ${this.#names[item.resource]}`, move.shown, move.broken, this.remote.deliver(remote));
+      this.#visit(state, item.resource, move, visit, `server takes room ${item.room + 1}'s ${item.what} to ${this.#names[item.resource]}`, move.shown, move.broken, this.remote.deliver(remote));
     }
   }
 
@@ -173,7 +175,7 @@ export class Composed implements System {
     const observed = this.resources.observed(resource);
     const priority = this.#priorityOf(resource);
     const view = viewOf(observed, priority, this.#variant.eligible);
-    const standing: Standing = { view, observed: { ...observed, told: [], isThere: [], hasTimer: false } };
+    const standing: Standing = { view, observed: { ...observed, told: [], isThere: [], believes: [], hasTimer: false } };
     return (this.#standingOf[resource] = this.#standings.numberOf(standing));
   }
 

@@ -2,31 +2,32 @@
  *  as in `stepResource`. Not here: the client and its bounds (resource.ts), rooms, other
  *  resources. @module */
 import { stepDirectedPresence } from '../../machines/directed-presence.ts';
-import { stepFarewell } from '../../machines/farewell.ts';
 import { stepPresence } from '../../machines/presence.ts';
-import { dispatch, roomEvents, timers } from '../../machines/resource/composition.ts';
+import { dispatch, roomEvents, timers, welcomeOf } from '../../machines/resource/composition.ts';
 import type { Cause, Host, OuterEffect, RoomWire } from '../../machines/resource/composition.ts';
 import { stepRoute } from '../../machines/route.ts';
 import { resumptionTimeout, stepSession } from '../../machines/session.ts';
 import { stepStream } from '../../machines/stream.ts';
 import type { TimerEvent } from '../../machines/step.ts';
+import { isOwing, phaseOf, stepVisit } from '../../machines/visit.ts';
+import type { VisitEvent } from '../../machines/visit.ts';
 import { wires } from '../../machines/wires.ts';
-import type { Wire } from '../../machines/wires.ts';
+import type { Wire, Wiring } from '../../machines/wires.ts';
 import { stepperOf } from './check.ts';
 import type { Substitutes } from './check.ts';
 import { MachineTable } from './machine-table.ts';
+import { answerEvents } from './stanzas.ts';
+import type { Answer } from './stanzas.ts';
 
 /** A deliberately wrong composition. */
 export interface Variant {
-  /** When a route is made; at resource binding unless it says otherwise. */
-  readonly routeFrom?: 'presence';
-  /** What presence does to a route, which it never may. */
-  readonly onUnavailable?: Wire;
+  /** In place of `wires`. */
+  readonly wiring?: Wiring;
   readonly drainRoute?: Wire;
   readonly closeRoute?: 'forgotten';
   readonly timer?: 'never' | 'kept';
-  /** What the server says for a room that has not answered in time. */
-  readonly deadline?: 'silent';
+  /** The event of a visit at which the client is told nothing. Of goodbyes, only one that it has not asked for. */
+  readonly silentOn?: VisitEvent['type'];
   /** From whom stanzas are processed. */
   readonly processes?: 'available only';
   readonly self?: 'omitted';
@@ -51,14 +52,15 @@ export interface Generation {
   /** By room. */
   readonly directed: readonly number[];
   /** By room; handed on to the next generation. */
-  readonly farewell: readonly number[];
+  readonly visit: readonly number[];
   /** By room of this server: whether it keeps the resource among its occupants. */
   readonly occupies: readonly boolean[];
 }
 
 /** What a step puts out, in order. */
 export interface Output {
-  readonly what: 'self available' | 'self unavailable' | 'message' | 'welcome' | 'goodbye' | 'error' | 'close' | 'told available' | 'told unavailable' | 'processed';
+  readonly what: 'self available' | 'self unavailable' | 'message' | 'welcome' | 'goodbye' | 'refusal' | 'error'
+    | 'close' | 'told available' | 'told unavailable' | 'ping' | 'processed';
   readonly room?: number;
   /** `told unavailable`, because the resource is gone and not because the client says so. */
   readonly isByServer?: boolean;
@@ -68,14 +70,14 @@ export interface Output {
 export const events = {
   streamEnded: { type: 'stream.ended' }, streamLost: { type: 'stream.lost' }, streamFailed: { type: 'stream.failed', condition: 'policy-violation' }, replaced: { type: 'route.replaced' }, stanza: { type: 'stanza.received' },
   available: { type: 'presence.available', priority: 0 }, negative: { type: 'presence.available', priority: -1 }, unavailable: { type: 'presence.unavailable' },
-  ...roomEvents, entered: { type: 'room.entered' }, left: { type: 'room.left' },
+  ...roomEvents, check: { type: 'check.due' },
   acknowledging: { type: 'acks.enabled' }, resumable: { type: 'resumption.enabled' }, timeout: resumptionTimeout,
   claimed: { type: 'session.claimed' }, resumed: { type: 'session.resumed' },
 } as const;
 
 /** One step of one of its machines, as whoever watches the core sees it too. What a machine ignores is none, nor is what only it knows of. */
 export interface Taken {
-  readonly machine: 'stream' | 'session' | 'presence' | 'directed-presence' | 'farewell' | 'route';
+  readonly machine: 'stream' | 'session' | 'presence' | 'directed-presence' | 'visit' | 'route';
   readonly room?: number;
   readonly event: string;
   readonly to: unknown;
@@ -83,6 +85,9 @@ export interface Taken {
 
 /** What somebody who follows a real run has seen, where the composed system leaves a choice or has none. */
 export interface Surroundings {
+  /** A visit stays in `left`, as in the core. Otherwise that expires at once, as in `stepResource`: only a room that
+   *  ends visits by itself can tell the difference. */
+  readonly keepsLeft?: boolean;
   /** Whether somebody who is told of the resource is a room, as far as the server can know. */
   readonly isRoom?: (room: number) => boolean;
   /** A room has been told something: it may answer at once. */
@@ -104,17 +109,25 @@ export function tablesOf(substitutes?: Substitutes) {
   return {
     stream: new MachineTable(stepperOf(substitutes, 'stream', stepStream)), session: new MachineTable(stepperOf(substitutes, 'session', stepSession)),
     presence: new MachineTable(stepperOf(substitutes, 'presence', stepPresence)), directed: new MachineTable(stepperOf(substitutes, 'directed-presence', stepDirectedPresence)),
-    farewell: new MachineTable(stepperOf(substitutes, 'farewell', stepFarewell)), route: new MachineTable(stepperOf(substitutes, 'route', stepRoute)),
+    visit: new MachineTable(stepperOf(substitutes, 'visit', stepVisit)), route: new MachineTable(stepperOf(substitutes, 'route', stepRoute)),
   };
 }
 export type Tables = ReturnType<typeof tablesOf>;
+
+/** What the client reads of each event whose stanza is passed on. */
+const readAs: Readonly<Partial<Record<string, Output['what']>>> = {
+  'room.entered': 'welcome',
+  'room.left': 'goodbye',
+  'room.refused': 'refusal',
+};
 
 /** Steps generations. Each call works on {@link at}, and appends to {@link outputs}. */
 export class Generations implements Host<number> {
   readonly tables: Tables;
   readonly #variant: Variant;
   readonly #rooms: { readonly remote: number; readonly all: number };
-  readonly #bound: number;
+  /** The last step of a stream's negotiation. */
+  readonly #binding: Pick<ReturnType<Tables['stream']['step']>, 'next' | 'effects'>;
   readonly #surroundings: Surroundings;
   /** Whether the resource was available before the last event of its presence. */
   #wasAvailable = false;
@@ -127,7 +140,14 @@ export class Generations implements Host<number> {
     this.tables = tables;
     this.#variant = variant;
     this.#rooms = { remote: rooms.remote, all: rooms.remote + rooms.local };
-    this.#bound = negotiation.reduce((state, event) => this.tables.stream.step(state, event).next, 0);
+    this.#binding = negotiation.reduce<ReturnType<Tables['stream']['step']>>(
+      ({ next }, event) => tables.stream.step(next, event),
+      { next: 0, effects: [], ignored: false },
+    );
+  }
+
+  get wiring(): Wiring {
+    return this.#variant.wiring ?? wires;
   }
 
   /** A resource that has just been bound; the way there is the same for all.
@@ -135,13 +155,21 @@ export class Generations implements Host<number> {
   bind(former?: Generation): Generation {
     const { all } = this.#rooms;
     const directed = Array.from({ length: all }, () => 0);
-    const farewell = former === undefined || this.#variant.former === 'forgotten' ? directed : former.farewell.map((state) => this.tables.farewell.step(state, events.rebound).next);
-    return { stream: this.#bound, session: 0, presence: 0, route: 0, isRouted: this.#variant.routeFrom !== 'presence', timer: false, directed, farewell, occupies: former?.occupies ?? directed.map(() => false) };
+    const visit = former === undefined || this.#variant.former === 'forgotten' ? directed : former.visit.map((state) => this.tables.visit.step(state, events.rebound).next);
+    const { at, outputs, taken } = this;
+    const { next: stream, effects } = this.#binding;
+    const occupies = former?.occupies ?? directed.map(() => false);
+    this.begin({ stream, session: 0, presence: 0, route: 0, isRouted: true, timer: false, directed, visit, occupies });
+    dispatch(this, { to: 'stream', event: negotiation[5] }, effects);
+    const bound = this.at;
+    // A proof binds in the midst of a step.
+    Object.assign(this, { at, outputs, taken });
+    return bound;
   }
 
   /** Begins a step. */
   begin(from: Generation): void {
-    this.at = { ...from, directed: [...from.directed], farewell: [...from.farewell], occupies: [...from.occupies] };
+    this.at = { ...from, directed: [...from.directed], visit: [...from.visit], occupies: [...from.occupies] };
     this.outputs = [];
     this.taken = [];
   }
@@ -164,12 +192,11 @@ export class Generations implements Host<number> {
   }
 
   presence(event: EventsOf<Tables['presence']>): void {
-    const wasAvailable = (this.#wasAvailable = this.isAvailable());
+    this.#wasAvailable = this.isAvailable();
     const { next, effects, ignored } = this.tables.presence.step(this.at.presence, event);
     this.at.presence = next;
     if (!ignored) this.note({ machine: 'presence', event: event.type }, this.tables.presence, next);
     dispatch(this, { to: 'presence', event }, effects);
-    if (wasAvailable && event.type === 'presence.unavailable' && this.#variant.onUnavailable !== undefined) this.carry(this.#variant.onUnavailable);
   }
 
   /** What the resource tells a room, or what becomes of the resource. */
@@ -181,30 +208,43 @@ export class Generations implements Host<number> {
   }
 
   /** A room of this server answers at once. */
-  #visit(room: number, isAvailable: boolean): void {
+  #answerAtOnce(room: number, isAvailable: boolean): void {
     if (!isAvailable && this.at.occupies[room] !== true) return;
     this.at.occupies[room] = isAvailable;
-    this.hear(room, !isAvailable);
+    this.hear(room, isAvailable ? 'welcome' : 'goodbye');
   }
 
-  /** What the room says to the resource. */
-  hear(room: number, isGoodbye: boolean): void {
-    this.put(isGoodbye ? 'goodbye' : 'welcome', room);
-    this.farewell(room, isGoodbye ? events.left : events.entered);
-    if (isGoodbye && this.#variant.settles === 'any goodbye' && this.#isOwing(this.at.farewell[room] ?? 0)) this.carry(wires.farewell.settleAnswer);
-    if (isGoodbye && this.#variant.settles === 'the first of two') for (let each = 0; each < this.#rooms.all; each += 1) this.carry(wires.farewell.settleAnswer);
+  /** What comes back from a room. */
+  hear(room: number, answer: Answer): void {
+    this.visit(room, answer === 'welcome' ? this.#welcomeOf(room) : answerEvents[answer]);
+    const { settles } = this.#variant;
+    if (answer !== 'goodbye' || settles === undefined) return;
+    const times = settles === 'the first of two' ? this.#rooms.all : Number(this.isOwing(room));
+    for (let each = 0; each < times; each += 1) this.carry(wires.visit.settleAnswer);
   }
 
-  #isOwing(farewell: number): boolean {
-    return this.tables.farewell.state(farewell).value !== 'none';
+  #welcomeOf(room: number): VisitEvent {
+    const session = this.isIn('session', this.at.session, 'ended') ? 'ended' : 'connected';
+    return welcomeOf(session, this.isIn('directed', this.at.directed[room] ?? 0, 'told'));
   }
 
-  /** What a room owes, or no longer does. */
-  farewell(room: number, event: EventsOf<Tables['farewell']>): void {
-    const { next, effects, ignored } = this.tables.farewell.step(this.at.farewell[room] ?? 0, event);
-    this.at.farewell[room] = next;
-    if (!ignored) this.note({ machine: 'farewell', room, event: event.type }, this.tables.farewell, next);
-    dispatch(this, { to: 'farewell', event, room }, effects);
+  isIn(machine: 'session' | 'directed', number: number, state: string): boolean {
+    return this.tables[machine].state(number).value === state;
+  }
+
+  /** Whether a room owes a goodbye to any session of the full JID. */
+  isOwing(room: number): boolean {
+    return isOwing(this.tables.visit.state(this.at.visit[room] ?? 0));
+  }
+
+  /** What the resource knows of a room changes. */
+  visit(room: number, event: EventsOf<Tables['visit']>): void {
+    const table = this.tables.visit;
+    const { next, effects, ignored } = table.step(this.at.visit[room] ?? 0, event);
+    const isOver = this.#surroundings.keepsLeft !== true && phaseOf(table.state(next)) === 'left';
+    this.at.visit[room] = isOver ? table.step(next, events.expired).next : next;
+    if (!ignored) this.note({ machine: 'visit', room, event: event.type }, table, next);
+    dispatch(this, { to: 'visit', event, room }, effects);
   }
 
   /** Keeps a step for whoever follows a real run. */
@@ -214,7 +254,7 @@ export class Generations implements Host<number> {
 
   /** The stream that has claimed the session gets it. */
   resume(): void {
-    this.at.stream = this.#bound;
+    this.at.stream = this.#binding.next;
     this.session(events.resumed);
   }
 
@@ -263,46 +303,51 @@ export class Generations implements Host<number> {
     if (effect === 'endDirected' && directed === 'forgotten' && !this.#wasAvailable) return;
     if (effect === 'closeRoute' && wire.to === 'route' && closeRoute === 'forgotten') return;
     if (wire.to === 'directed') this.directed(wire.room, wire.event);
-    else if (wire.to !== 'farewell') this.carry((effect === 'drainRoute' && drainRoute) || wire);
-    else if (this.#surroundings.isRoom?.(wire.room) !== false) this.farewell(wire.room, wire.event);
+    else if (wire.to !== 'visit') this.carry((effect === 'drainRoute' && drainRoute) || wire);
+    else this.visit(wire.room, wire.event);
   }
 
   perform(effect: OuterEffect<number>, { to, event }: Cause<number>): void {
     const { type } = effect;
-    const { routeFrom, self, timer } = this.#variant;
-    if (type === 'echoAvailable') {
-      this.at.isRouted ||= routeFrom === 'presence' && this.at.route === 0;
-      this.put('self available');
-    } else if (type === 'routePresence' || type === 'sendUnavailable') {
+    const { self, timer } = this.#variant;
+    if (type === 'echoAvailable') this.put('self available');
+    else if (type === 'routePresence' || type === 'sendUnavailable') {
       const { room } = effect;
       const isAvailable = type === 'routePresence' && event === events.told;
       const what = isAvailable ? 'told available' : 'told unavailable';
       this.outputs.push({ what, room, ...(type === 'sendUnavailable' && { isByServer: true }) });
-      if (room >= this.#rooms.remote) this.#visit(room, isAvailable);
+      if (room >= this.#rooms.remote) this.#answerAtOnce(room, isAvailable);
       this.#surroundings.told?.(room);
     } else if (type === 'echoUnavailable' && self !== 'omitted') this.put('self unavailable');
-    else if (type === 'speakForRoom') this.put('goodbye', effect.room);
+    else if (type === 'speakForRoom' && !this.#isSilent(event, effect.room)) this.put('goodbye', effect.room);
+    else if (type === 'deliverAnswer' && !this.#isSilent(event, effect.room))
+      this.put(readAs[event.type] ?? 'error', effect.room);
     else if (type === 'startTimer' && to === 'route' && timer !== 'never') this.at.timer = true;
     else if (type === 'cancelTimer' && to === 'route') this.at.timer &&= timer === 'kept';
     else if (type === 'closeRoute') this.at.isRouted = false;
   }
 
-  performOnStream(effect: string): void {
+  #isSilent({ type }: Cause<number>['event'], room: number): boolean {
+    if (type !== this.#variant.silentOn) return false;
+    return type !== 'room.left' || this.isIn('directed', this.at.directed[room] ?? 0, 'told');
+  }
+
+  performInner(effect: string, { room = 0 }: Cause<number>): void {
     if (effect === 'closeStream') this.outputs.push({ what: 'close' });
     else if (effect === 'sendStreamError') this.outputs.push({ what: 'error' });
-    else if (effect === 'awaitAck' && this.#surroundings.isAckOwed?.() === true) this.carry(wires.farewell.oweAnswer);
+    else if (effect === 'sendPing') this.outputs.push({ what: 'ping', room });
+    else if (effect === 'awaitAck' && this.#surroundings.isAckOwed?.() === true) this.carry(wires.visit.oweAnswer);
   }
 
   rooms(): Iterable<number> {
-    return this.at.farewell.keys();
+    return this.at.visit.keys();
   }
 
-  owesGoodbye(room: number): boolean {
-    return this.#variant.deadline !== 'silent' && this.hasVisit(this.at.farewell[room] ?? 0);
+  roomAt(room: number): number | undefined {
+    return this.#surroundings.isRoom?.(room) === false ? undefined : room;
   }
 
-  /** Whether a room owes its goodbye to this session, and not only to a former one. */
-  hasVisit(farewell: number): boolean {
-    return this.tables.farewell.state(farewell).context.visits > 0;
+  openRoute(): void {
+    if (!this.at.isRouted) Object.assign(this.at, { route: 0, isRouted: true });
   }
 }

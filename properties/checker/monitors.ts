@@ -1,5 +1,5 @@
 /** What must hold of every step of the composed system, and of every state that nothing leaves: T1, T2,
- *  T6 and T8 of THEOREMS, in the words of the RFCs. Judged from what is put out and from the sessions,
+ *  T6, T8 and T17 of THEOREMS, in the words of the RFCs. Judged from what is put out and from the sessions,
  *  never from how a machine came to it. @module */
 import type { Output } from './generation.ts';
 
@@ -17,12 +17,19 @@ export interface Observed {
   readonly told: readonly number[];
   /** By room: the last thing it was told is that the resource is there. */
   readonly isThere: readonly boolean[];
+  /** By room: the last that the client has read of its own place there is a welcome. */
+  readonly believes: readonly boolean[];
   /** Without its presence, it would be eligible for messages to the bare JID. */
   readonly isEligibleWithoutPresence: boolean;
 }
 
-/** What made the step. */
-export type Cause = 'stanza' | 'end' | 'eof' | 'replaced' | 'deadline' | 'room' | 'late goodbye' | 'resumption';
+/** What made the step. A room's answer is `room`. An error in its place is `error` while the client waits for the end
+ *  of a visit, and otherwise `idle error`. What is `late` is meant for a former session; a welcome counts as that only
+ *  while this session has no visit that it could be taken for. */
+export type Cause =
+  | 'stanza' | 'end' | 'eof' | 'replaced' | 'deadline' | 'resumption' | 'check'
+  | 'room' | 'error' | 'idle error'
+  | 'late goodbye' | 'late welcome';
 
 /** In words, by name. */
 export const statements = {
@@ -32,7 +39,7 @@ export const statements = {
   'T2.a': 'Presence never closes a route.',
   'T2.b': 'A live resource that becomes unavailable is told so before its route closes.',
   'T2.c': 'A route stays until each of its rooms has said goodbye, or until the time is over and the server has said it for them, or until the transport is dead.',
-  'T2.c echo': 'A room\'s answer that arrives for a route is put out.',
+  'T2.c echo': 'A room\'s answer that arrives for a route is put out, unless it is meant only for a former session.',
   'T2.d': 'Nothing is put out after the closing tag.',
   'T2.e': 'No route drains for ever.',
   'T2.f': 'A goodbye settles only what is owed to the session that was in the room.',
@@ -40,6 +47,7 @@ export const statements = {
   'T6 ghost': 'No room keeps an occupant that has gone.',
   'T8': 'A session that has ended leaves no route and no timer.',
   'T8 eof': 'A route does not outlive its transport, unless its session may be resumed.',
+  'T17 closing': 'A client that keeps reading is never left believing that it is in a room when its route closes.',
 } as const;
 export type Statement = keyof typeof statements;
 
@@ -61,7 +69,9 @@ export function brokenByStep(before: Observed, after: Observed, outputs: readonl
   if (closed && !hasEnded(after)) broken.push('T2.a');
   if (isAvailable(before) && !isAvailable(after) && after.isLive && !isIn('self unavailable')) broken.push('T2.b');
   if (closed && after.isLive && cause !== 'replaced' && after.told.some((visits, room) => visits > 0 && !(cause === 'deadline' && isIn('goodbye', room)))) broken.push('T2.c');
-  if (cause === 'room' && lasts(before) && before.isLive && !outputs.some(({ what }) => what === 'goodbye' || what === 'welcome')) broken.push('T2.c echo');
+  const isAnswered = outputs.some(({ what }) => what === 'goodbye' || what === 'welcome' || what === 'refusal');
+  if ((cause === 'room' || cause === 'error') && lasts(before) && before.isLive && !isAnswered) broken.push('T2.c echo');
+  if (closed && after.isLive && after.believes.includes(true)) broken.push('T17 closing');
   if (saysAfterClosing(before, outputs)) broken.push('T2.d');
   if (cause === 'late goodbye' && (closed || after.route !== before.route)) broken.push('T2.f');
   if (outputs.some(({ what, room, isByServer }) => what === 'told unavailable' && isByServer === true && room !== undefined && before.isThere[room] === false)) broken.push('T6 doubled');
@@ -73,7 +83,7 @@ export function brokenByStep(before: Observed, after: Observed, outputs: readonl
 function saysAfterClosing(before: Observed, outputs: readonly Output[]): boolean {
   let isLate = isClosed(before);
   for (const { what } of outputs) {
-    if (isLate && what !== 'told unavailable' && what !== 'told available' && what !== 'processed') return true;
+    if (isLate && what !== 'told unavailable' && what !== 'told available' && what !== 'ping' && what !== 'processed') return true;
     if (what === 'close') isLate = true;
   }
   return false;

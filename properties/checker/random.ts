@@ -8,7 +8,7 @@ import type { Composed } from './composed.ts';
 import { movesOf } from './explore.ts';
 import type { Move } from './explore.ts';
 import { nameOf } from './scope.ts';
-import type { Scope } from './scope.ts';
+import type { Mishaps, Scope } from './scope.ts';
 
 /** What a search is given. */
 export interface RandomSearch {
@@ -38,7 +38,7 @@ interface History {
 /** Plays random histories until one breaks what is looked for, and shrinks it.
  *  @param system the system, which may be used again: it only remembers what it has worked out
  *  @example
- *  const { runs, dialogue } = searchRandomly(new Composed(scope, { routeFrom: 'presence' }), { runs: 1000, seed: 1, until: 'T1.a' }); */
+ *  const { runs, dialogue } = searchRandomly(new Composed(scope, { wiring: openfireWires }), { runs: 1000, seed: 1, until: 'T1.a' }); */
 export function searchRandomly(system: Composed, { runs, seed, until }: RandomSearch): RandomFinding {
   const commands = commandsOf(system.scope);
   const histories = historiesOf(commands);
@@ -68,10 +68,22 @@ export function commandsOf(scope: Scope): readonly string[] {
     return [
       `${name} connects`, ...(rebinds > 0 ? [`${name} connects again`] : []), ...said.map((item) => `${name}: ${item}`),
       ...(budget.expel > 0 ? [`server ends ${name}'s stream`] : []), ...(drops > 0 ? [`${name} is cut off`] : []),
+      ...mishapsOf(scope, name),
     ];
   });
-  return [...commands.flat(), ...(remoteMayDie ? ['remote server dies'] : [])];
+  const vanishings = remoteRoomsOf(scope, 'vanishings').map((room) => `${room} vanishes`);
+  return [...commands.flat(), ...vanishings, ...(remoteMayDie ? ['remote server dies'] : [])];
 }
+
+/** The remote rooms by name; none unless the scope has this mishap. */
+const remoteRoomsOf = ({ rooms, mishaps }: Scope, mishap: keyof Mishaps): string[] =>
+  Array.from({ length: (mishaps?.[mishap] ?? 0) > 0 ? rooms.remote : 0 }, (_, room) => `room ${room + 1}`);
+
+/** The mishaps of one resource. To refuse a join, and to time out, are ways in which the world takes a stanza. */
+const mishapsOf = (scope: Scope, name: string): string[] => [
+  ...remoteRoomsOf(scope, 'kicks').map((room) => `${room} removes ${name}`),
+  ...remoteRoomsOf(scope, 'checks').map((room) => `server checks ${name}'s place in ${room}`),
+];
 
 function historiesOf(commands: readonly string[]): fc.Arbitrary<History> {
   return fc.record({

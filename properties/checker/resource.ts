@@ -8,34 +8,30 @@ import type { Generation, Output, Variant } from './generation.ts';
 import { brokenByStep } from './monitors.ts';
 import type { Cause, Observed, Statement } from './monitors.ts';
 import { Numbering } from './numbering.ts';
+import { blankMemory, causeOf, remember } from './reader.ts';
+import type { Memory } from './reader.ts';
 import { nameOf } from './scope.ts';
 import type { Budget, Scope } from './scope.ts';
+import { answers } from './stanzas.ts';
+import type { Answer, RoomStanza } from './stanzas.ts';
 
 /** What a client is to its server. */
 export type Phase = 'absent' | 'open' | 'ended' | 'cut' | 'gone';
 
 /** A state of a resource, in full. */
-export interface ResourceState {
+export interface ResourceState extends Memory {
   readonly phase: Phase;
   readonly used: Readonly<Record<Exclude<keyof Budget, 'join' | 'leave'>, number>>;
   readonly joins: readonly number[];
   readonly leaves: readonly number[];
   readonly rebinds: number;
   readonly claims: number;
+  readonly checks: number;
   /** What the client has sent and the server has not taken. */
   readonly queue: readonly string[];
   readonly generation: Generation | null;
   /** The same generation, had it sent no presence: only its machines that presence could touch. */
   readonly silent: { readonly stream: number; readonly session: number; readonly route: number; readonly isRouted: boolean } | null;
-  readonly told: readonly number[];
-  readonly isThere: readonly boolean[];
-}
-
-/** For a room of the remote server: that a generation of the resource is there, or is gone. */
-export interface ToRoom {
-  readonly room: number;
-  readonly generation: number;
-  readonly isGone: boolean;
 }
 
 /** What a resource can do, or what can happen to it. */
@@ -43,7 +39,7 @@ export interface ResourceMove {
   /** By resource, in words. */
   readonly labels: readonly string[];
   readonly next: number;
-  readonly sends: readonly ToRoom[];
+  readonly sends: readonly RoomStanza[];
   /** The same for the same {@link sends}; 0 for none. */
   readonly sendsNumber: number;
   readonly shown: string;
@@ -60,6 +56,11 @@ export interface ResourceMove {
 const acts = ['available', 'negative', 'unavailable'] as const;
 /** The causes that have nothing to do with presence. */
 const ofSession: readonly Cause[] = ['end', 'eof', 'replaced', 'resumption'];
+const requestOf: Readonly<Partial<Record<Output['what'], RoomStanza['what']>>> = {
+  'told available': 'join',
+  'told unavailable': 'unavailable',
+  ping: 'ping',
+};
 const NOTHING: readonly never[] = [];
 
 /** All states that one resource reaches, by number; 0 is the first. Every resource of a system shares it. */
@@ -68,7 +69,7 @@ export class Resources extends Numbering<ResourceState> {
   readonly #scope: Scope;
   readonly #moves: (readonly ResourceMove[] | undefined)[] = [];
   readonly #heard = new Map<number, ResourceMove>();
-  readonly #sends = new Numbering<readonly ToRoom[]>();
+  readonly #sends = new Numbering<readonly RoomStanza[]>();
   readonly #labels = new Map<string, readonly string[]>();
   readonly #observed: (Observed | undefined)[] = [];
 
@@ -76,9 +77,11 @@ export class Resources extends Numbering<ResourceState> {
     super();
     this.#sends.numberOf(NOTHING);
     this.#scope = scope;
-    this.generations = new Generations(scope.rooms, variant, tablesOf(substitutes));
+    this.generations = new Generations(scope.rooms, variant, tablesOf(substitutes), {
+      keepsLeft: scope.mishaps !== undefined,
+    });
     const none = Array.from({ length: scope.rooms.remote + scope.rooms.local }, () => 0);
-    this.numberOf({ phase: 'absent', used: { available: 0, negative: 0, unavailable: 0, expel: 0 }, joins: none, leaves: none, rebinds: 0, claims: 0, queue: [], generation: null, silent: null, told: none, isThere: none.map(() => false) });
+    this.numberOf({ phase: 'absent', used: { available: 0, negative: 0, unavailable: 0, expel: 0 }, joins: none, leaves: none, rebinds: 0, claims: 0, checks: 0, queue: [], generation: null, silent: null, ...blankMemory(none.length) });
   }
 
   /** Everything that it can do by itself. */
@@ -86,15 +89,17 @@ export class Resources extends Numbering<ResourceState> {
     return (this.#moves[number] ??= this.#movesOf(this.state(number)));
   }
 
-  /** A room's answer comes for it.
-   *  @param generation the one that the room means */
-  hears(number: number, { room, generation, isGone }: ToRoom): ResourceMove {
-    const key = ((number * 8 + room) * 8 + generation) * 2 + (isGone ? 1 : 0);
+  /** A room's answer comes for it. */
+  hears(number: number, answer: RoomStanza<Answer>): ResourceMove {
+    const { room, generation, what } = answer;
+    const key = ((number * 8 + room) * 8 + generation) * 8 + answers.indexOf(what);
     let move = this.#heard.get(key);
     if (move === undefined) {
       const state = this.state(number);
-      const cause = isGone && generation !== state.rebinds ? 'late goodbye' : 'room';
-      move = this.#step(state, state, '', cause, () => this.generations.hear(room, isGone));
+      const cause = causeOf(answer, state, state.rebinds);
+      // The core takes the answer to a check only while it could ask again.
+      const isDropped = cause === 'check' && !this.#isChecked(state, room);
+      move = this.#step(state, state, '', cause, (it) => isDropped || it.hear(room, what));
       this.#heard.set(key, move);
     }
     return move;
@@ -121,8 +126,25 @@ export class Resources extends Numbering<ResourceState> {
     if ((phase === 'open' || phase === 'ended') && tables.stream.state(generation.stream).value !== 'closed') moves.push({ ...this.#still({ ...state, phase: 'cut' }, 'they are cut off'), kind: 'drop' });
     if (phase === 'cut' && queue.length === 0) moves.push(this.#step({ ...state, phase: 'gone' }, state, 'server learns that they are cut off', 'eof', (it) => it.stream(events.streamLost)));
     if (generation.timer) moves.push({ ...this.#step(state, state, 'their drain times out', 'deadline', () => this.generations.expire()), kind: 'deadline' });
+    if (state.checks < (this.#scope.mishaps?.checks ?? 0)) moves.push(...this.#checks(state));
     if (this.#scope.claims !== undefined) moves.push(...this.#resumptions(state, generation, this.#scope.claims));
     return moves.filter((move) => move.next !== -1);
+  }
+
+  /** The server asks a remote room whether the resource is still in it (T17). */
+  #checks(state: ResourceState): ResourceMove[] {
+    const asking = { ...state, checks: state.checks + 1 };
+    const rooms = Array.from({ length: this.#scope.rooms.remote }, (_, room) => room);
+    return rooms.filter((room) => this.#isChecked(state, room)).map((room) =>
+      this.#step(asking, state, `server checks their place in room ${room + 1}`, 'check', (it) => {
+        it.visit(room, events.check);
+      }));
+  }
+
+  /** The core checks the rooms that owe a goodbye to a session that lasts. */
+  #isChecked({ generation }: ResourceState, room: number): boolean {
+    if (generation === null || this.generations.isIn('session', generation.session, 'ended')) return false;
+    return this.generations.tables.visit.state(generation.visit[room] ?? 0).context.visits > 0;
   }
 
   /** What a client does to be able to come back, and how it comes back or doesn't (XEP-0198 §3, §5). */
@@ -162,7 +184,7 @@ export class Resources extends Numbering<ResourceState> {
 
   #connect(state: ResourceState): ResourceMove {
     const { generation, rebinds } = state;
-    const again: ResourceState = { ...state, phase: 'open', rebinds: generation === null ? rebinds : rebinds + 1, told: state.told.map(() => 0), isThere: state.isThere.map(() => false) };
+    const again: ResourceState = { ...state, phase: 'open', rebinds: generation === null ? rebinds : rebinds + 1, ...blankMemory(state.told.length) };
     if (generation === null && this.#scope.queue > 0) return this.#still({ ...again, queue: ['bind'] }, 'they connect');
     const bound: ResourceState = { ...again, generation: this.generations.bind(), silent: { stream: this.generations.bind().stream, session: 0, route: 0, isRouted: true } };
     if (generation === null) return this.#still(bound, 'they connect');
@@ -231,28 +253,22 @@ export class Resources extends Numbering<ResourceState> {
     generations.begin(generation);
     act(generations);
     const { at, outputs } = generations;
-    const told = [...sent.told];
-    const isThere = [...sent.isThere];
-    const sends: ToRoom[] = [];
-    for (const { what, room = -1 } of outputs) {
-      if (what === 'told available') {
-        if (isThere[room] !== true) told[room] = (told[room] ?? 0) + 1;
-        isThere[room] = true;
-      } else if (what === 'told unavailable') isThere[room] = false;
-      else if (what === 'goodbye' && cause !== 'deadline' && cause !== 'late goodbye') told[room] = Math.max(0, (told[room] ?? 0) - 1);
-      if (what.startsWith('told') && room < this.#scope.rooms.remote) sends.push({ room, generation: sent.rebinds, isGone: what === 'told unavailable' });
-    }
-    const after: ResourceState = { ...sent, generation: at, silent: without, told, isThere };
-    const next = this.numberOf(after);
+    const sends = outputs.flatMap(({ what: output, room = Infinity }): RoomStanza[] => {
+      const what = requestOf[output];
+      return what !== undefined && room < this.#scope.rooms.remote ? [{ room, generation: sent.rebinds, what }] : [];
+    });
+    const after: ResourceState = { ...sent, generation: at, silent: without, ...remember(sent, outputs, cause) };
+    // What a client believes matters only while it has a route.
+    const next = this.numberOf(at.isRouted ? after : { ...after, believes: after.believes.map(() => false) });
     const broken = brokenByStep(this.#observe(before), this.#observe(after), outputs, cause, ordered);
     const shown = outputs.filter(({ what }) => what !== 'processed').map(({ what, room }) => (room === undefined ? what : `${what} ${room + 1}`)).join(', ');
     return { labels: this.#labelled(label), next, sends, sendsNumber: this.#sends.numberOf(sends), shown, outputs, broken, times: 0 };
   }
 
-  #observe({ phase, generation, silent, told, isThere }: ResourceState): Observed {
+  #observe({ phase, generation, silent, told, isThere, believes }: ResourceState): Observed {
     const { tables } = this.generations;
     const isLive = phase !== 'gone';
-    if (generation === null || silent === null) return { isLive, stream: 'none', session: 'none', presence: 'none', route: 'none', isRouted: false, hasTimer: false, told, isThere, isEligibleWithoutPresence: false };
+    if (generation === null || silent === null) return { isLive, stream: 'none', session: 'none', presence: 'none', route: 'none', isRouted: false, hasTimer: false, told, isThere, believes, isEligibleWithoutPresence: false };
     return {
       isLive,
       stream: String(tables.stream.state(generation.stream).value),
@@ -263,6 +279,7 @@ export class Resources extends Numbering<ResourceState> {
       hasTimer: generation.timer,
       told,
       isThere,
+      believes,
       isEligibleWithoutPresence: silent.isRouted && ['open', 'detached'].includes(tables.route.state(silent.route).value),
     };
   }

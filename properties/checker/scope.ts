@@ -24,8 +24,22 @@ export interface Scope {
   readonly drops: number;
   /** Whether the remote server may die, so that a room never answers. */
   readonly remoteMayDie: boolean;
+  /** What the remote rooms may do beside welcoming and saying goodbye. For scopes without `rebinds`. */
+  readonly mishaps?: Mishaps;
   /** Whether the resources of a user, and the users, are taken as interchangeable. */
   readonly symmetry: boolean;
+}
+
+/** How often each may happen. */
+export interface Mishaps {
+  /** Joins that are refused, in all. */
+  readonly refusals: number;
+  /** Occupants that are removed, in all. */
+  readonly kicks: number;
+  /** Rooms that vanish without a word. All presence to such a room comes back as an error or as a timeout. */
+  readonly vanishings: number;
+  /** Times that the server asks a room whether a resource is still in it (T17), per resource. */
+  readonly checks: number;
 }
 
 /** How often a resource may do each thing. */
@@ -45,22 +59,38 @@ export const quietScope: Scope = {
   budget: { available: 1, negative: 0, unavailable: 1, join: 1, leave: 1, expel: 0 },
 };
 
+const visitor: Scope = {
+  ...quietScope, users: 1, budget: { ...quietScope.budget, available: 0, unavailable: 0, join: 2, leave: 2 },
+};
+const none: Mishaps = { refusals: 0, kicks: 0, vanishings: 0, checks: 0 };
+
+/** One client that comes and goes, and a room that does more than answer. */
+export const mishapScopes = {
+  refusing: { ...visitor, mishaps: { ...none, refusals: 2 } },
+  kicking: { ...visitor, mishaps: { ...none, kicks: 2 } },
+  vanishing: { ...visitor, mishaps: { ...none, vanishings: 1, checks: 1 } },
+  all: { ...visitor, drops: 1, mishaps: { refusals: 1, kicks: 1, vanishings: 1, checks: 1 } },
+} as const satisfies Record<string, Scope>;
+
 /** `a1`, `b1`, `b2` …: the user's letter and the resource's number. */
 export function nameOf({ resourcesPerUser }: Scope, resource: number): string {
   return `${String.fromCharCode(97 + Math.floor(resource / resourcesPerUser))}${(resource % resourcesPerUser) + 1}`;
 }
 
 /** A scope in words. */
-export function boundsOf({ users, resourcesPerUser, rooms, budget, messages, rebinds, claims, queue, link, drops, remoteMayDie }: Scope): string {
+export function boundsOf(scope: Scope): string {
+  const { users, resourcesPerUser, rooms, budget, messages, rebinds, claims, queue, link, drops, remoteMayDie } = scope;
+  const mishaps = Object.entries(scope.mishaps ?? {}).flatMap(([what, times]) => (times > 0 ? `${what} ×${times}` : []));
   const acts = Object.entries(budget).filter(([, times]) => times > 0).map(([what, times]) => `${what} ×${times}`).join(', ');
   const hasRooms = rooms.remote + rooms.local > 0 && budget.join > 0;
   return [
-    `${users} users, ${resourcesPerUser} resource${resourcesPerUser > 1 ? 's' : ''} each`,
+    `${users} user${users > 1 ? 's' : ''}, ${resourcesPerUser} resource${resourcesPerUser > 1 ? 's' : ''} each`,
     `each may ${acts}${hasRooms ? ' (joins and leaves per room)' : ''}, end its stream`,
     ...(messages > 0 ? [`messages in all: ${messages}`] : []),
     ...(rebinds > 0 ? [`be bound again ×${rebinds}`] : []),
     ...(claims === undefined ? [] : [`enable acknowledgements or resumption, and ask to resume ×${claims}`]),
     ...(hasRooms ? [`rooms: ${rooms.remote} remote, ${rooms.local} local`, `${link} stanzas between the servers each way`] : []),
+    ...(mishaps.length > 0 ? [`rooms' ${mishaps.join(', ')}`] : []),
     queue > 0 ? `${queue} stanzas between client and server` : 'the server takes what a client sends at once',
     `transports that die: ${drops}`,
     ...(hasRooms && rooms.remote > 0 ? [`remote server ${remoteMayDie ? 'may die' : 'lives'}`] : []),

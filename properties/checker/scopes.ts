@@ -4,7 +4,7 @@
 import type { Check, CheckScope } from './check.ts';
 import { Composed } from './composed.ts';
 import { statements } from './monitors.ts';
-import { boundsOf, quietScope } from './scope.ts';
+import { boundsOf, mishapScopes, quietScope } from './scope.ts';
 import type { Scope } from './scope.ts';
 
 const { budget } = quietScope;
@@ -13,6 +13,7 @@ const messages: Scope = { ...quietScope, messages: 2, rooms: { remote: 0, local:
 const silent: Scope = { ...quietScope, budget: { ...budget, available: 0, unavailable: 0 } };
 const resuming: Scope = { ...quietScope, claims: 1, drops: 1, rebinds: 1, budget: { ...budget, unavailable: 0 } };
 const pairs: Scope = { ...quietScope, resourcesPerUser: 2, symmetry: true, messages: 1 };
+const { refusing, kicking, vanishing } = mishapScopes;
 
 /** A scope of the composed system. */
 export interface ComposedScope extends CheckScope {
@@ -31,8 +32,12 @@ export const composedScopes: readonly ComposedScope[] = [
   of('a room, a transport dies', 'test', { ...joins, drops: 1 }, [43_240, 151_940, 21]),
   of('a room, the remote server dies', 'test', { ...joins, remoteMayDie: true }, [14_803, 55_220, 21]),
   of('two rooms', 'test', { ...silent, rooms: { remote: 2, local: 0 }, budget: { ...silent.budget, leave: 0 }, link: 4 }, [12_333, 33_484, 26]),
-  of('a room that is left and entered again', 'test', { ...silent, budget: { ...silent.budget, join: 2, leave: 2 } }, [139_657, 419_682, 30]),
-  of('a resource that is bound again', 'test', { ...silent, rebinds: 1, budget: { ...silent.budget, join: 2, leave: 0 } }, [32_171, 103_200, 24]),
+  of('a room that is left and entered again', 'test', { ...silent, budget: { ...silent.budget, join: 2, leave: 2 } }, [183_933, 556_816, 30]),
+  of('a resource that is bound again', 'test', { ...silent, rebinds: 1, budget: { ...silent.budget, join: 2, leave: 0 } }, [48_107, 155_414, 24]),
+  of('a room that refuses', 'test', refusing, [848, 1901, 15]),
+  of('a room that removes an occupant', 'test', kicking, [1002, 2377, 17]),
+  of('a room that vanishes', 'test', vanishing, [16_682, 43_068, 19]),
+  of('a room that refuses, removes and vanishes', 'pull request', mishapScopes.all, [100_438, 292_850, 21]),
   of('resumption and a message', 'test', { ...resuming, messages: 1, rooms: messages.rooms }, [23_957, 99_570, 16]),
   of('resumption and a room', 'pull request', { ...resuming, symmetry: true, budget: { ...silent.budget, leave: 0 } }, [177_188, 709_882, 25]),
   of('a room and messages, with client queues', 'pull request', { ...joins, messages: 1, queue: 3 }, [404_577, 1_635_216, 32]),
@@ -48,8 +53,8 @@ export const composedScopes: readonly ComposedScope[] = [
 /** The composed system. */
 export const composedCheck: Check = {
   name: 'composed system',
-  about: 'Clients, their server, and a remote server with rooms: streams, sessions, presence, directed presence, farewells and routes together.',
+  about: 'Clients, their server, and a remote server with rooms: streams, sessions, presence, directed presence, visits and routes together.',
   statements,
-  machines: ['stream', 'session', 'presence', 'directed-presence', 'farewell', 'route'],
+  machines: ['stream', 'session', 'presence', 'directed-presence', 'visit', 'route'],
   scopes: composedScopes,
 };

@@ -163,7 +163,7 @@ function transitionsOf({ scope, resources }: Composed, before: Uint8Array, after
     const isNew = was.rebinds !== is.rebinds;
     const former = machinesOf(tables, was.generation);
     return machinesOf(tables, is.generation).flatMap(({ machine, room, number, value }, index): Transition[] => {
-      if (former[index]?.number === number || (isNew && machine !== 'farewell')) return [];
+      if (former[index]?.number === number || (isNew && machine !== 'visit')) return [];
       return [{ machine, of: ownerOf(scope, r, room), event: { type: label }, from: former[index]?.value, to: value, effects: [], ignored: false }];
     });
   }).flat();
@@ -189,13 +189,14 @@ const ownerOf = (scope: Scope, resource: number, room: number | undefined): stri
 function queuesOf(system: Composed, state: Uint8Array): readonly TraceQueue[] {
   const { scope, resources } = system;
   const { toRemote, fromRemote } = system.remoteOf(state);
-  const itemText = ({ room, resource, isGone }: Item, answer: boolean): string => answer
-    ? `room ${room + 1}'s ${isGone ? 'goodbye' : 'welcome'} to ${nameOf(scope, resource)}`
-    : `${nameOf(scope, resource)}'s ${isGone ? 'unavailable' : 'join'} to room ${room + 1}`;
+  const requestText = ({ room, resource, what }: Item): string =>
+    `${nameOf(scope, resource)}'s ${what} to room ${room + 1}`;
+  const answerText = ({ room, resource, what }: Item<string>): string =>
+    `room ${room + 1}'s ${what} to ${nameOf(scope, resource)}`;
   return [
     ...Array.from({ length: scope.users * scope.resourcesPerUser }, (_, r) => ({ name: `${nameOf(scope, r)} → server`, items: resources.state(resourceOf(state, r)).queue })),
-    { name: 'server → remote server', items: toRemote.map((item) => itemText(item, false)) },
-    { name: 'remote server → server', items: fromRemote.map((item) => itemText(item, true)) },
+    { name: 'server → remote server', items: toRemote.map(requestText) },
+    { name: 'remote server → server', items: fromRemote.map(answerText) },
   ].filter(({ items }) => items.length > 0);
 }
 
@@ -207,13 +208,13 @@ interface MachineState {
   readonly value: unknown;
 }
 
-function machinesOf(tables: Tables, { stream, session, presence, route, directed, farewell }: Generation): readonly MachineState[] {
+function machinesOf(tables: Tables, { stream, session, presence, route, directed, visit }: Generation): readonly MachineState[] {
   return [
     { machine: 'stream', number: stream, value: tables.stream.state(stream).value },
     { machine: 'session', number: session, value: tables.session.state(session).value },
     { machine: 'presence', number: presence, value: tables.presence.state(presence).value },
     ...directed.map((number, room) => ({ machine: 'directed-presence', room, number, value: tables.directed.state(number).value })),
-    ...farewell.map((number, room) => ({ machine: 'farewell', room, number, value: tables.farewell.state(number).value })),
+    ...visit.map((number, room) => ({ machine: 'visit', room, number, value: tables.visit.state(number).value })),
     { machine: 'route', number: route, value: tables.route.state(route).value },
   ];
 }
@@ -225,7 +226,7 @@ function shownOf(scope: Scope, { label, shown }: Move): TraceStep['shown'] {
   const subject = names.findIndex((name) => name === /\b[a-z]\d+\b/.exec(label)?.[0]);
   if (!shown.startsWith('message: ')) {
     return shown.split(', ').map((what) => {
-      const [, room] = /^told \S+ (\d+)$/.exec(what) ?? [];
+      const [, room] = /^(?:told \S+|ping) (\d+)$/.exec(what) ?? [];
       return { to: room === undefined ? names[subject] ?? '' : `room ${room}`, what };
     });
   }

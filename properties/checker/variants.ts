@@ -1,9 +1,10 @@
 /** Servers that get it wrong, each in one way: the negative controls of the checker. A checker that
  *  does not refute all of them checks too little. Two of them are Openfire's. @module */
+import { openfireWires } from '../../machines/openfire-wires.ts';
 import { wires } from '../../machines/wires.ts';
 import type { Variant } from './generation.ts';
 import type { Statement } from './monitors.ts';
-import { quietScope } from './scope.ts';
+import { mishapScopes, quietScope } from './scope.ts';
 import type { Scope } from './scope.ts';
 
 /** A wrong server, what it breaks, and the scope in which that shows. */
@@ -28,19 +29,39 @@ const dropping: Scope = { ...joins, drops: 1 };
 const returning: Scope = { ...quietScope, budget: { ...quietScope.budget, join: 2, leave: 1 } };
 const rebinding: Scope = { ...returning, rebinds: 1 };
 const twoRooms: Scope = { ...joins, rooms: { remote: 2, local: 0 } };
+const { refusing, kicking, vanishing } = mishapScopes;
+
+/** The one wire that is the bug OF-2012. */
+const routeRemoved: Variant = { wiring: { ...wires, presence: { broadcastUnavailable: wires.stream.abandonRoute } } };
 
 export const negativeControls: readonly NegativeControl[] = [
-  { name: 'openfire-route-on-initial-presence', about: 'There is no route to a resource before its initial presence.', variant: { routeFrom: 'presence' }, scope: messages, refutes: 'T1.a', steps: 3, within: 160 },
-  { name: 'openfire-route-on-initial-presence, compared', about: 'There is no route to a resource before its initial presence, so presence decides.', variant: { routeFrom: 'presence' }, scope: messages, refutes: 'T1.b', steps: 3, within: 160 },
-  { name: 'openfire-route-on-initial-presence, in a room', about: 'There is no route to a resource before its initial presence, so a room\'s goodbye is lost.', variant: { routeFrom: 'presence' }, scope: quietScope, refutes: 'T2.c echo', steps: 4, within: 80 },
-  { name: 'openfire-4.6.0-route-removed-on-unavailable', about: 'Unavailable presence removes the route (OF-2012).', variant: { onUnavailable: wires.stream.abandonRoute }, scope: joins, refutes: 'T2.a', steps: 3, within: 140 },
-  { name: 'openfire-4.6.0-route-removed-on-unavailable, a message', about: 'Unavailable presence removes the route, so a message is stored although its recipient is connected (OF-2012).', variant: { onUnavailable: wires.stream.abandonRoute }, scope: messages, refutes: 'T1.a', steps: 5, within: 6_200 },
-  { name: 'openfire-4.6.0-route-removed-on-unavailable, in a room', about: 'Unavailable presence removes the route, so a room\'s goodbye is lost (OF-2012).', variant: { onUnavailable: wires.stream.abandonRoute }, scope: joins, refutes: 'T2.c echo', steps: 6, within: 420 },
+  { name: 'openfire-route-on-initial-presence', about: 'There is no route to a resource before its initial presence.', variant: { wiring: openfireWires }, scope: messages, refutes: 'T1.a', steps: 3, within: 160 },
+  { name: 'openfire-route-on-initial-presence, compared', about: 'There is no route to a resource before its initial presence, so presence decides.', variant: { wiring: openfireWires }, scope: messages, refutes: 'T1.b', steps: 3, within: 160 },
+  { name: 'openfire-route-on-initial-presence, in a room', about: 'There is no route to a resource before its initial presence, so a room\'s goodbye is lost.', variant: { wiring: openfireWires }, scope: quietScope, refutes: 'T2.c echo', steps: 4, within: 80 },
+  { name: 'openfire-4.6.0-route-removed-on-unavailable', about: 'Unavailable presence removes the route (OF-2012).', variant: routeRemoved, scope: joins, refutes: 'T2.a', steps: 3, within: 140 },
+  { name: 'openfire-4.6.0-route-removed-on-unavailable, a message', about: 'Unavailable presence removes the route, so a message is stored although its recipient is connected (OF-2012).', variant: routeRemoved, scope: messages, refutes: 'T1.a', steps: 5, within: 6_200 },
+  { name: 'openfire-4.6.0-route-removed-on-unavailable, in a room', about: 'Unavailable presence removes the route, so a room\'s goodbye is lost (OF-2012).', variant: routeRemoved, scope: joins, refutes: 'T2.c echo', steps: 6, within: 420 },
   { name: 'stored-although-connected', about: 'A message is stored although a resource is connected, because none is available.', variant: { eligible: 'available only' }, scope: messages, refutes: 'T1.a', steps: 3, within: 160 },
   { name: 'heard-once-available', about: 'What a resource sends is processed only once it is available.', variant: { processes: 'available only' }, scope: messages, refutes: 'T1.d', steps: 2, within: 50 },
   { name: 'no-drain', about: 'The route closes with the stream, whatever is owed to it.', variant: { drainRoute: wires.session.closeRoute }, scope: joins, refutes: 'T2.c', steps: 3, within: 110 },
   { name: 'drain-ends-at-first-goodbye', about: 'A drain ends with the first goodbye, though two rooms owe one.', variant: { settles: 'the first of two' }, scope: twoRooms, refutes: 'T2.c', steps: 9, within: 330 },
-  { name: 'silent-deadline', about: 'At the deadline the route closes, and nobody speaks for the room.', variant: { deadline: 'silent' }, scope: joins, refutes: 'T2.c', steps: 4, within: 190 },
+  { name: 'silent-deadline', about: 'At the deadline the route closes, and nobody speaks for the room.', variant: { silentOn: 'wait.ended' }, scope: joins, refutes: 'T2.c', steps: 4, within: 190 },
+  {
+    name: 'silent-lost-leave', about: 'When a leave comes back as an error, nobody speaks for the room.',
+    variant: { silentOn: 'room.refused' }, scope: vanishing, refutes: 'T17 closing', steps: 8, within: 1_200,
+  },
+  {
+    name: 'silent-check', about: 'When a check finds that a room has lost an occupant, the client is not told.',
+    variant: { silentOn: 'check.absent' }, scope: vanishing, refutes: 'T17 closing', steps: 9, within: 16_000,
+  },
+  {
+    name: 'silent-removal', about: 'When a room removes an occupant, the client is not told.',
+    variant: { silentOn: 'room.left' }, scope: kicking, refutes: 'T17 closing', steps: 7, within: 2_100,
+  },
+  {
+    name: 'silent-refusal', about: 'When a room refuses a join, the client is not told.',
+    variant: { silentOn: 'room.refused' }, scope: refusing, refutes: 'T2.c echo', steps: 4, within: 100,
+  },
   { name: 'no-deadline', about: 'A drain has no deadline.', variant: { timer: 'never' }, scope: dying, refutes: 'T2.e', steps: 6, within: 250 },
   { name: 'draining-accepts-messages', about: 'A route that drains takes new messages.', variant: { eligible: 'draining too' }, scope: both, refutes: 'T1.a', steps: 5, within: 2_600 },
   { name: 'any-goodbye-settles', about: 'A late goodbye settles what is owed for a later visit.', variant: { settles: 'any goodbye' }, scope: returning, refutes: 'T2.c', steps: 9, within: 3_800 },

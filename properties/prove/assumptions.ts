@@ -18,7 +18,9 @@ export const assumed = {
     check: '`test/machine-formats/portable.test.ts` and `test/properties/prove.test.ts`, in sample states',
   },
   core: {
-    words: 'The core joins the machines as the explorer does, and takes one event at a time.',
+    words:
+      'The core, which runs the same `dispatch`, gives the machines the events that stanzas and timers stand for, '
+      + 'one at a time, and carries out the effects that leave them.',
     check: '`test/properties/ways.test.ts` and `ways.long.test.ts`, over recorded runs of the core',
   },
   users: {

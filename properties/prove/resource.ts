@@ -7,6 +7,7 @@ import type { Substitutes } from '../checker/check.ts';
 import { Generations, events } from '../checker/generation.ts';
 import type { Generation, Output, Tables, Variant } from '../checker/generation.ts';
 import { entryOf } from '../checker/machines/alone.ts';
+import type { Answer } from '../checker/stanzas.ts';
 import { availableStates } from '../checker/view.ts';
 import { Choices } from './choices.ts';
 import { Formula, all, choice, mapValues, not, plus, textOf } from './formula.ts';
@@ -77,13 +78,17 @@ export class AnyResource extends Generations {
       session: table('session'),
       presence: table('presence'),
       directed: table('directed-presence'),
-      farewell: table('farewell'),
+      visit: table('visit'),
       route: table('route'),
     };
-    super({ remote: room === 'remote' ? 1 : 0, local: room === 'local' ? 1 : 0 }, variant, tables as unknown as Tables);
+    super(
+      { remote: room === 'remote' ? 1 : 0, local: room === 'local' ? 1 : 0 },
+      variant,
+      tables as unknown as Tables,
+      { keepsLeft: true },
+    );
     this.#choices = choices;
-    this.#isPresenceRead =
-      variant.onUnavailable !== undefined || variant.processes !== undefined || variant.directed !== undefined;
+    this.#isPresenceRead = variant.processes !== undefined || variant.directed !== undefined;
     this.#room = room;
     this.#tables = Object.values(tables);
     this.#known = this.#tables.map(({ known }) => known);
@@ -171,16 +176,24 @@ export class AnyResource extends Generations {
 
   /** What happens between the resource and the room that is looked at. */
   #ofRoom(): readonly Happening[] {
-    const refuse = (): void => {
-      this.#end();
-      this.farewell(0, { type: 'room.refused' });
+    const ask = (): void => {
+      // A second request before the answer to the first is what `assumed.joins` leaves out.
+      const { there, inside, visits, formerly } = this.#memory;
+      const isOnly = new Formula(`(= (+ ${textOf(visits)} ${textOf(formerly)}) 1)`);
+      this.#choices.assume(not(all([there, not(inside), isOnly])));
+      this.directed(0, events.told);
+    };
+    const forget = (): void => {
+      this.#choices.assume(this.isIn('visit', this.at.visit[0] ?? 0, 'outside.left'));
+      this.visit(0, events.expired);
     };
     return [
-      this.#stanza('available presence to the room', () => this.directed(0, events.told)),
+      this.#stanza('available presence to the room', ask),
       this.#stanza('unavailable presence to the room', () => this.directed(0, events.untold)),
-      ['the room shows the resource in', 'other', () => this.#answer(false, true, () => this.hear(0, false))],
-      ['the room does not let the resource in', 'goodbye', () => this.#answer(false, false, refuse)],
-      ['the room says goodbye', 'goodbye', () => this.#answer(true, false, () => this.hear(0, true))],
+      ['the room shows the resource in', 'other', () => this.#answer(false, true, 'welcome')],
+      ['the room does not let the resource in', 'goodbye', () => this.#answer(false, false, 'refusal')],
+      ['the room says goodbye', 'goodbye', () => this.#answer(true, false, 'goodbye')],
+      ['a visit that has ended is forgotten', 'other', forget],
     ];
   }
 
@@ -206,10 +219,14 @@ export class AnyResource extends Generations {
     return this.#isPresenceRead && this.#tableOf('presence').isAmong(this.at.presence, availableStates);
   }
 
-  override hasVisit(farewell: number): boolean {
-    const visits = this.#tableOf('farewell').read(farewell)['farewell.visits'];
-    const has = new Formula(`(> ${visits} 0)`);
-    return this.#choices.which([has, not(has)]) === 0;
+  override isIn(machine: keyof Tables, number: number, state: string): boolean {
+    return this.#tableOf(machine).isAmong(number, [state]);
+  }
+
+  override isOwing(room: number): boolean {
+    const { 'visit.visits': visits, 'visit.former': former } = this.#tableOf('visit').read(this.at.visit[room] ?? 0);
+    const owes = new Formula(`(> (+ ${visits} ${former}) 0)`);
+    return this.#choices.which([owes, not(owes)]) === 0;
   }
 
   /** Nobody follows: to name a state would mean to look at each. */
@@ -220,10 +237,10 @@ export class AnyResource extends Generations {
     if (event.type !== 'presence.available') this.#othersAtOnce();
   }
 
-  override hear(room: number, isGoodbye: boolean): void {
+  override hear(room: number, answer: Answer): void {
     this.#count();
-    if (isGoodbye) this.#end();
-    super.hear(room, isGoodbye);
+    if (answer !== 'welcome') this.#end();
+    super.hear(room, answer);
   }
 
   /** A visit has ended: the oldest that has not, since a room answers in order. */
@@ -250,13 +267,13 @@ export class AnyResource extends Generations {
   }
 
   /** The room answers: a request to enter with a welcome or a refusal, and an occupant with a goodbye. */
-  #answer(isInside: boolean, willBe: boolean, act: () => void): void {
+  #answer(isInside: boolean, willBe: boolean, answer: Answer): void {
     const { inside, visits, formerly } = this.#memory;
     this.#choices.assume(
       isInside ? inside : all([not(inside), new Formula(`(> (+ ${textOf(visits)} ${textOf(formerly)}) 0)`)]),
     );
     this.#memory.inside = willBe;
-    act();
+    this.hear(0, answer);
   }
 
   /** Another room comes to owe a goodbye, or says it. That it orders exactly this is what the proof shows of the room
@@ -265,7 +282,7 @@ export class AnyResource extends Generations {
     const { others } = this.#memory;
     if (more === -1) this.#choices.assume(new Formula(`(> ${textOf(others)} 0)`));
     this.#memory.others = plus(others, more);
-    this.carry(wires.farewell[more === 1 ? 'oweAnswer' : 'settleAnswer']);
+    this.carry(wires.visit[more === 1 ? 'oweAnswer' : 'settleAnswer']);
   }
 
   /** The resource is gone, and any number of other rooms of this server say goodbye at once. */
@@ -281,7 +298,7 @@ export class AnyResource extends Generations {
       return;
     this.#memory.others = new Formula(`(- ${textOf(others)} ${goodbyes.text})`);
     if (!(this.at.isRouted as boolean)) return;
-    const route = this.#tableOf('route').repeated(this.at.route, wires.farewell.settleAnswer.event as never, goodbyes);
+    const route = this.#tableOf('route').repeated(this.at.route, wires.visit.settleAnswer.event as never, goodbyes);
     if (route === undefined) this.#isFollowed = false;
     else this.at.route = route;
   }
@@ -292,19 +309,19 @@ export class AnyResource extends Generations {
     this.#memory = anything();
     this.#counted = 0;
     this.#isFollowed = true;
-    const [stream = 0, session = 0, presence = 0, directed = 0, farewell = 0, route = 0] = this.#tables.map((table) =>
+    const [stream = 0, session = 0, presence = 0, directed = 0, visit = 0, route = 0] = this.#tables.map((table) =>
       table.any(),
     );
     this.outputs = [];
     this.at = Object.defineProperties(
-      { stream, session, presence, route, ...this.#rooms(directed, farewell) },
+      { stream, session, presence, route, ...this.#rooms(directed, visit) },
       { isRouted: this.#bit('routed'), timer: this.#bit('timer') },
     ) as unknown as AnyResource['at'];
   }
 
-  #rooms(directed: number, farewell: number): Pick<AnyResource['at'], 'directed' | 'farewell' | 'occupies'> {
-    if (this.#room === 'none') return { directed: [], farewell: [], occupies: [] };
-    return { directed: [directed], farewell: [farewell], occupies: Object.defineProperty([], 0, this.#bit('inside')) };
+  #rooms(directed: number, visit: number): Pick<AnyResource['at'], 'directed' | 'visit' | 'occupies'> {
+    if (this.#room === 'none') return { directed: [], visit: [], occupies: [] };
+    return { directed: [directed], visit: [visit], occupies: Object.defineProperty([], 0, this.#bit('inside')) };
   }
 
   /** Something that is true or false, found out when it is asked for. */
@@ -327,8 +344,8 @@ export class AnyResource extends Generations {
     };
   }
 
-  #become({ stream, session, presence, route, directed, farewell, isRouted, timer }: Generation): void {
-    Object.assign(this.at, { stream, session, presence, route, directed, farewell, isRouted, timer });
+  #become({ stream, session, presence, route, directed, visit, isRouted, timer }: Generation): void {
+    Object.assign(this.at, { stream, session, presence, route, directed, visit, isRouted, timer });
   }
 
   /** The values of all variables. */
@@ -338,10 +355,10 @@ export class AnyResource extends Generations {
       session,
       presence,
       directed: [directed],
-      farewell: [farewell],
+      visit: [visit],
       route,
     } = this.at;
-    const numbers = [stream, session, presence, directed, farewell, route];
+    const numbers = [stream, session, presence, directed, visit, route];
     return Object.assign(
       {},
       ...this.#tables.map((table, index) => (numbers[index] === undefined ? {} : table.read(numbers[index]))),

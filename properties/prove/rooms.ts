@@ -1,10 +1,14 @@
 /** The step from one room to many. The proofs run the composition with one room, and take all others for a count in the
  *  route. That is right if each room is treated as if it were the only one, whatever its name and its place among the
  *  others. This file compares the code with that statement. Not here: the proof for one room (resource.ts). @module */
-import type { ResourceEvent, ResourceState, ResourceStep } from '../../machines/resource/api.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { ResourceEvent, ResourceState, ResourceStep, ResourceVisit } from '../../machines/resource/api.ts';
 import { dispatch } from '../../machines/resource/composition.ts';
 import type { Host } from '../../machines/resource/composition.ts';
+import { visitsOf } from '../../machines/resource/draft.ts';
+import { farewellOf } from '../../machines/resource/farewell-view.ts';
 import { initialResource, stepResource } from '../../machines/resource/step.ts';
+import { isOwing } from '../../machines/visit.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
 import { entryOf } from '../checker/machines/alone.ts';
 
@@ -35,16 +39,15 @@ const transitionsOf = (machine: string) =>
 type Transition = ReturnType<typeof transitionsOf>[number];
 
 /** What `dispatch` asks of its host, in order.
- *  @param owing for each room, whether it owes a goodbye
+ *  @param rooms how many there are
  *  @param from the room whose machine has made the transition */
-function callsOf(code: Composition, { cause, effects }: Transition, owing: readonly boolean[], from?: number) {
+function callsOf(code: Composition, { cause, effects }: Transition, rooms: number, from?: number) {
   const calls: object[] = [];
   const host: Host<number> = {
     send: (wire, effect) => calls.push({ ...wire, effect }),
     perform: (effect) => calls.push(effect),
-    performOnStream: (effect) => calls.push({ effect }),
-    rooms: () => owing.keys(),
-    owesGoodbye: (room) => owing[room] === true,
+    performInner: (effect, { room }) => calls.push({ effect, room }),
+    rooms: () => upTo(rooms),
   };
   code.dispatch(host, from === undefined ? cause : { ...cause, room: from }, effects);
   return calls;
@@ -59,24 +62,22 @@ const seenBy = <Name, Item extends object>(room: Name, name: Name, items: readon
 
 /** `dispatch` keeps no state, so each transition is tried by itself. The proofs call their room 0. */
 function dependenceInDispatch(code: Composition): string | undefined {
-  const few = [1, 2, 3].flatMap((size) => upTo(2 ** size).map((bits) => upTo(size).map((at) => (bits >> at) % 2 > 0)));
-  const lists = [...few, upTo(MOST_ROOMS).map(() => true)];
-  for (const machine of ['stream', 'session', 'presence', 'route', 'directed-presence', 'farewell']) {
-    const isOfRoom = machine === 'directed-presence' || machine === 'farewell';
+  for (const machine of ['stream', 'session', 'presence', 'route', 'directed-presence', 'visit']) {
+    const isOfRoom = machine === 'directed-presence' || machine === 'visit';
     for (const transition of transitionsOf(machine).filter(({ effects }) => effects.length > 0)) {
-      for (const owing of lists) {
-        const isIndependent = (owes: boolean, room: number): boolean => {
-          const calls = callsOf(code, transition, owing, isOfRoom ? room : undefined);
-          const alone = callsOf(code, transition, [owes], isOfRoom ? 0 : undefined);
+      for (const rooms of [1, 2, 3, MOST_ROOMS]) {
+        const isIndependent = (room: number): boolean => {
+          const calls = callsOf(code, transition, rooms, isOfRoom ? room : undefined);
+          const alone = callsOf(code, transition, 1, isOfRoom ? 0 : undefined);
           const isRestAlike = isOfRoom
             ? calls.length === alone.length
-            : isSame(seenBy(-1, 0, calls), callsOf(code, transition, []));
+            : isSame(seenBy(-1, 0, calls), callsOf(code, transition, 0));
           return isRestAlike && isSame(seenBy(room, 0, calls), alone);
         };
-        const room = owing.findIndex((owes, each) => !isIndependent(owes, each));
+        const room = upTo(rooms).findIndex((each) => !isIndependent(each));
         if (room === -1) continue;
         const effects = transition.effects.map(({ type }) => type).join(', ');
-        return `room ${room + 1} of ${owing.length}, when dispatch gets ${effects} of the ${machine}`;
+        return `room ${room + 1} of ${rooms}, when dispatch gets ${effects} of the ${machine}`;
       }
     }
   }
@@ -103,17 +104,23 @@ const ofResource: readonly ResourceEvent[] = [
 const ofRoom = ['directed.available', 'directed.unavailable', 'room.entered', 'room.refused', 'room.left'] as const;
 
 /** A resource with these rooms, whose route counts those that owe a goodbye. */
-function withRooms({ route, ...state }: ResourceState, rooms: ResourceState['rooms']): ResourceState {
-  const owed = rooms.filter(({ farewell }) => farewell.context.visits > 0).length;
-  return { ...state, route: { ...route, context: { ...route.context, owed } }, rooms };
+function withRooms({ route, ...state }: ResourceState, all: readonly ResourceVisit[]): ResourceState {
+  const owed = all.filter(({ visit }) => visit.context.visits > 0).length;
+  const owing = all.filter(({ visit }) => isOwing(visit));
+  return {
+    ...state,
+    route: { ...route, context: { ...route.context, owed } },
+    visits: [...owing, ...all.filter((each) => !owing.includes(each))],
+    rooms: owing.map(({ room, directed, visit }) => ({ room, directed, farewell: farewellOf(visit) })),
+  };
 }
 
 /** The states of a resource with one room, to which at most one visit is open. */
 function statesWithOneRoom(code: Composition): ResourceState[] {
   const states = new Map<string, ResourceState>();
   const reach = (state: ResourceState): void => {
-    const { visits = 0, former = 0, requests = 0 } = state.rooms[0]?.farewell.context ?? {};
-    if (visits + former + requests <= 1) states.set(JSON.stringify(withRooms(state, state.rooms)), state);
+    const { visits = 0, former = 0, requests = 0 } = visitsOf(state)[0]?.visit.context ?? {};
+    if (visits + former + requests <= 1) states.set(JSON.stringify(withRooms(state, visitsOf(state))), state);
   };
   reach(code.initialResource());
   for (const state of states.values()) {
@@ -127,6 +134,7 @@ function statesWithOneRoom(code: Composition): ResourceState[] {
 /** A resource as the proofs see it: with one of its rooms, and the others only in the route's count. */
 const only = (room: string, state: ResourceState): ResourceState => ({
   ...state,
+  visits: seenBy(room, ONLY, visitsOf(state)),
   rooms: seenBy(room, ONLY, state.rooms),
 });
 
@@ -137,7 +145,7 @@ function dependentEvent(code: Composition, state: ResourceState, steps: Resource
   const isAlike = (step: ResourceStep, event: ResourceEvent): boolean => {
     const expected = code.stepResource(alone, event);
     const actual = [only(room, step.state), seenBy(room, ONLY, step.effects)];
-    return isSame(actual, [expected.state, expected.effects]);
+    return isDeepStrictEqual(actual, [expected.state, expected.effects]);
   };
   const othersIn = (items: readonly object[]) => items.filter((item) => 'room' in item && item.room !== room);
   const isBoundAlike = (): boolean => isSame(only(room, code.initialResource(state)), code.initialResource(alone));
@@ -146,8 +154,8 @@ function dependentEvent(code: Composition, state: ResourceState, steps: Resource
     ofResource.find((event, index) => !isAlike(steps[index] as ResourceStep, event))?.type
     ?? ofRoom.find((type) => {
       const step = code.stepResource(state, { type, room });
-      const others = othersIn([...step.state.rooms, ...step.effects]);
-      return !isAlike(step, { type, room: ONLY }) || !isSame(others, othersIn(state.rooms));
+      const others = othersIn([...visitsOf(step.state), ...step.effects]);
+      return !isAlike(step, { type, room: ONLY }) || !isSame(others, othersIn(visitsOf(state)));
     })
   );
 }
@@ -157,7 +165,7 @@ function dependentEvent(code: Composition, state: ResourceState, steps: Resource
 function dependenceInSteps(code: Composition): string | undefined {
   const groups = Map.groupBy(statesWithOneRoom(code), (state) => JSON.stringify(withRooms(state, [])));
   for (const group of groups.values()) {
-    const kinds = group.flatMap(({ rooms }) => rooms);
+    const kinds = group.flatMap(visitsOf);
     for (const size of [2, MOST_ROOMS]) {
       const rooms = upTo(size).flatMap((at) =>
         seenBy(ONLY, `room ${at + 1}`, kinds.slice(at % kinds.length).slice(0, 1)),

@@ -93,26 +93,34 @@ const priorities: Invariant = {
   words: 'Only a client that has sent a negative priority has opted out of messages.',
   formula: implies(isIn('presence', negativeStates), '(< presence.priority 0)'),
 };
-const farewells: readonly Invariant[] = [
+const outside = ['outside.none', 'outside.left'];
+const staying = ['visiting.asked', 'visiting.present'];
+const visits: readonly Invariant[] = [
   {
     words:
       'The server counts the visits to a room as they are: '
       + 'those of this session, those of former sessions, and whether the room has the resource in.',
     formula: both(
-      '(= farewell.visits visits)',
-      '(= farewell.former formerly)',
+      '(= visit.visits visits)',
+      '(= visit.former formerly)',
       '(>= visits 0)',
       '(>= formerly 0)',
-      '(= farewell.requests 0)',
-      `(= ${isIn('farewell', ['none'])} (= (+ visits formerly) 0))`,
-      `(= ${isIn('farewell', ['present'])} inside)`,
-      implies('there', '(> visits 0)'),
-      implies(not(isIn('farewell', ['none'])), '(= farewell.isLeaving (not there))'),
+      '(= visit.requests 0)',
+      '(= visit.isInside inside)',
+      '(not visit.isSpokenFor)',
+      '(not visit.isChecking)',
+      isIn('visit', [...outside, ...staying, 'visiting.leaving', 'owedToFormer']),
+      `(= ${isIn('visit', outside)} (= (+ visits formerly) 0))`,
+      `(= ${isIn('visit', [...outside, 'owedToFormer'])} (= visits 0))`,
+      `(= ${isIn('visit', staying)} there)`,
+      implies(isIn('visit', outside), not('inside')),
+      implies(isIn('visit', ['visiting.present']), '(and inside (= (+ visits formerly) 1))'),
+      implies(both(isIn('visit', ['visiting.asked']), 'inside'), '(> (+ visits formerly) 1)'),
     ),
   },
   {
     words: 'The route counts the rooms that owe this session a goodbye: this room, if it does, and the others.',
-    formula: both('(>= others 0)', implies('routed', '(= route.owed (+ (ite (> farewell.visits 0) 1 0) others))')),
+    formula: both('(>= others 0)', implies('routed', '(= route.owed (+ (ite (> visit.visits 0) 1 0) others))')),
   },
   { words: 'A route drains only while a goodbye is owed to it.', formula: implies(isDraining, '(> route.owed 0)') },
 ];
@@ -248,7 +256,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
       'A route waits for the goodbye of every room that owes one, '
       + 'or for its deadline, when the server says goodbye for the rooms. '
       + 'Only a lost connection or a new session with the same full JID ends the wait earlier.',
-    invariants: [...sessions, ending, ...farewells],
+    invariants: [...sessions, ending, ...visits],
     isAboutRooms: true,
     step: implies(
       both(closes, not('by.lost'), not('by.replaced')),

@@ -24,7 +24,7 @@ describe('every interleaving', () => {
   });
 
   test('what the statements are about has happened, so none holds for want of it', () => {
-    expect([...seen].sort()).toEqual(['close', 'delivered', 'drain timed out', 'error', 'goodbye', 'processed', 'self available', 'self unavailable', 'stored', 'told available', 'told unavailable', 'welcome']);
+    expect([...seen].sort()).toEqual(['close', 'delivered', 'drain timed out', 'error', 'goodbye', 'ping', 'processed', 'refusal', 'self available', 'self unavailable', 'stored', 'told available', 'told unavailable', 'welcome']);
   });
 });
 

@@ -11,7 +11,7 @@ const { dispatch, initialResource, stepResource } = composition;
 const seeing = (change: (host: Required<Host<unknown>>) => Partial<Host<unknown>>): Partial<Composition> => ({
   dispatch: (host, ...rest) => dispatch({ ...host, ...change(host as Required<Host<unknown>>) }, ...rest),
 });
-const withFirstRoom = (state: ResourceState): ResourceState => ({ ...state, rooms: state.rooms.slice(0, 1) });
+const withFirstRoom = (state: ResourceState): ResourceState => ({ ...state, visits: state.visits?.slice(0, 1) ?? [] });
 
 test.each<[string, Partial<Composition>, string]>([
   ['tells only the first room', seeing((host) => ({ rooms: () => [...host.rooms()].slice(0, 1) })), 'room 2 of 2'],
@@ -22,7 +22,11 @@ test.each<[string, Partial<Composition>, string]>([
     seeing((host) => ({ rooms: () => [...host.rooms()].filter((room) => room === 0) })),
     'room 2 of 2',
   ],
-  ['asks the first room what each owes', seeing((host) => ({ owesGoodbye: () => host.owesGoodbye(0) })), 'room 2 of 2'],
+  [
+    'speaks only for the first room',
+    seeing((host) => ({ visits: () => [...host.rooms()].slice(0, 1) })),
+    'room 2 of 2',
+  ],
   [
     "gives each room's events to the first",
     seeing((host) => ({ send: (wire, effect) => host.send('room' in wire ? { ...wire, room: 0 } : wire, effect) })),

@@ -54,7 +54,7 @@ describe("what is wrong can't be proved", () => {
           : [...theorems].map((theorem) => ({ mutant: `${machine}: ${where}: ${operator}`, theorem }));
       }),
     );
-  test.each(['stream', 'session', 'farewell', 'route'])(
+  test.each(['stream', 'session', 'visit', 'route'])(
     'no mutant of the %s that breaks a theorem within bounds',
     { timeout: 600_000 },
     async (machine) => {
@@ -91,7 +91,7 @@ describe('the proofs are about what happens', () => {
 
   test('every state that the explorer reaches in the scopes of the tests has the invariants', async () => {
     const states = composedScopes
-      .filter(({ run }) => run === 'test')
+      .filter(({ run, scope }) => run === 'test' && scope.mishaps === undefined)
       .flatMap(({ scope }) => statesOf(new Composed(scope)));
     const distinct = [...new Map(states.map((state) => [JSON.stringify(state), state])).values()];
     expect(distinct.length).toBeGreaterThan(30);
@@ -106,7 +106,7 @@ describe('the proofs are about what happens', () => {
       ...(invariant.match(/[^\s()]+/g) ?? []),
       ...distinct.flatMap((state) => Object.values(state)),
     ]);
-    const machines = ['stream', 'session', 'presence', 'route', 'farewell'].map(
+    const machines = ['stream', 'session', 'presence', 'route', 'visit'].map(
       (machine) =>
         `(declare-datatype ${machine}.states (${[...names]
           .filter((name) => name.startsWith(`${machine}.`) && !(name in (distinct[0] ?? {})))
@@ -131,7 +131,13 @@ function statesOf(system: Composed): readonly Readonly<Record<string, string>>[]
     machine: string,
     { value, context }: { readonly value: unknown; readonly context: unknown },
   ): Record<string, string> => ({
-    [machine]: `${machine}.${String(value)}`,
+    [machine]: `${machine}.${
+      typeof value === 'string'
+        ? value
+        : Object.entries(value ?? {})
+            .flat()
+            .join('.')
+    }`,
     ...Object.fromEntries(
       Object.entries(context ?? {}).map(([key, each]) => [
         `${machine}.${key}`,
@@ -141,24 +147,25 @@ function statesOf(system: Composed): readonly Readonly<Record<string, string>>[]
   });
   return Array.from({ length: system.resources.size }, (_, number) => system.resources.state(number)).flatMap(
     ({ generation, told, isThere }) => {
-      const rooms = generation?.farewell.map((farewell) => tables.farewell.state(farewell)) ?? [];
-      return generation === null
+      const rooms = generation?.visit.map((visit) => tables.visit.state(visit)) ?? [];
+      // A second request before the answer to the first is what `assumed.joins` leaves out.
+      return generation === null || rooms.some(({ context }) => context.requests > 0)
         ? []
-        : rooms.map((farewell, room) => ({
+        : rooms.map((visit, room) => ({
             ...valuesOf('stream', tables.stream.state(generation.stream)),
             ...valuesOf('session', tables.session.state(generation.session)),
             ...valuesOf('presence', tables.presence.state(generation.presence)),
             ...valuesOf('route', tables.route.state(generation.route)),
-            ...valuesOf('farewell', farewell),
+            ...valuesOf('visit', visit),
             routed: String(generation.isRouted),
             timer: String(generation.timer),
             others: String(rooms.filter((other, index) => index !== room && other.context.visits > 0).length),
             there: String(isThere[room]),
             // An observer hears no goodbye once the route is gone.
-            visits: String(generation.isRouted ? told[room] : farewell.context.visits),
+            visits: String(generation.isRouted ? told[room] : visit.context.visits),
             // The explorer keeps these in the room, or not at all.
-            formerly: String(farewell.context.former),
-            inside: String(farewell.value === 'present'),
+            formerly: String(visit.context.former),
+            inside: String(visit.context.isInside),
           }));
     },
   );

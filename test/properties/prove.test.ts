@@ -91,7 +91,7 @@ describe('proved for any number of steps', () => {
 
 describe('the formulas say what the machines do', () => {
   const machines = catalogue.filter(({ name }) =>
-    ['stream', 'session', 'presence', 'directed-presence', 'farewell', 'route', 'inbox'].includes(name),
+    ['stream', 'session', 'presence', 'directed-presence', 'farewell', 'visit', 'route', 'inbox'].includes(name),
   );
 
   /** Any context of a machine: small numbers, and whether an object is there. */

@@ -52,7 +52,7 @@ describe('the model in Promela', () => {
 
   test('every step that a machine has taken is a line of it, but for the way to resource binding', () => {
     const absent = Object.entries(system.resources.generations.tables).flatMap(([machine, table]) => [...table.taken()].flatMap(({ number, event, cell }) => {
-      const at = machine === 'directed' || machine === 'farewell' ? `g_${machine}[room]` : `g_${machine}`;
+      const at = machine === 'directed' || machine === 'visit' ? `g_${machine}[room]` : `g_${machine}`;
       const line = `:: ${at} == ${number} -> ${at} = ${cell.next}`;
       return linesOf(model, `${machine}_${identifierOf(event)}`).some((each) => each.trim().split(';')[0] === line) ? [] : [identifierOf(event)];
     }));
@@ -72,7 +72,8 @@ describe('the model in Promela', () => {
 });
 
 describe.skipIf(missing.length > 0)(`SPIN and the explorer${reason}`, () => {
-  const small = composedScopes.filter(({ name }) => ['messages, opting out, a transport dies', 'two rooms'].includes(name));
+  const names = ['messages, opting out, a transport dies', 'two rooms', 'a room that vanishes'];
+  const small = composedScopes.filter(({ name }) => names.includes(name));
   const controls = negativeControls.filter(({ name }) => ['openfire-4.6.0-route-removed-on-unavailable, in a room', 'no-deadline'].includes(name));
 
   test.each(small)('$name: the same verdict, states, transitions and depth', ({ name, scope, pinned }) => {
@@ -92,7 +93,7 @@ describe.skipIf(missing.length > 0)(`SPIN and the explorer${reason}`, () => {
   const model = promelaOf(system);
 
   test('a step that the explorer has not taken is found', () => {
-    const step = linesOf(model, 'farewell_room_entered').find((line) => line.trim().startsWith(':: g_farewell')) ?? '';
+    const step = linesOf(model, 'visit_room_entered').find((line) => line.trim().startsWith(':: g_visit')) ?? '';
     expect(verify(model.replace(`${step}\n`, ''))).toMatchObject({ isBeyond: true });
   });
 

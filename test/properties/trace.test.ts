@@ -1,6 +1,7 @@
 /** The traces of the explorer: every counterexample can be written down, read and taken again, on the same
  *  system; docs/reference/trace.md. @module */
 import { describe, expect, test } from 'vitest';
+import { phaseOf } from '../../machines/visit.ts';
 import { TraceError, decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
 import { checks } from '../../properties/checks.ts';
@@ -27,6 +28,9 @@ const noDrain = refutationOf(controlNamed('no-drain'));
 const replayed = (trace: Trace): TraceStep[] => [...replayExplorer(trace)];
 const withReplay = (replay: Trace['header']['replay']): Trace => ({ ...noDrain, header: { ...noDrain.header, replay } });
 
+/** The innermost name of a state. */
+const nameOf = (value: unknown): string => phaseOf({ value } as never);
+
 describe('the shortest way of a negative control', () => {
   test.each(negativeControls)('$name: is read as it was written, and breaks $refutes again', (control) => {
     const trace = refutationOf(control);
@@ -41,21 +45,21 @@ describe('the shortest way of a negative control', () => {
 
   test('tells what the machines did, and what came out for whom', () => {
     const lines = noDrain.steps.map(({ label, transitions, shown, broken }) => [
-      label, ...transitions.map(({ machine, of, from, to }) => `${machine} of ${of}: ${String(from)} → ${String(to)}`), ...shown.map(({ to, what }) => `${what} > ${to}`), ...broken ?? [],
+      label, ...transitions.map(({ machine, of, from, to }) => `${machine} of ${of}: ${nameOf(from)} → ${nameOf(to)}`), ...shown.map(({ to, what }) => `${what} > ${to}`), ...broken ?? [],
     ]);
     expect(lines).toEqual([
       ['a1 connects'],
-      ['a1: join 1', 'directed-presence of a1 room 1: untold → told', 'farewell of a1 room 1: none → asked', 'route of a1: open → open', 'told available 1 > room 1'],
+      ['a1: join 1', 'directed-presence of a1 room 1: untold → told', 'visit of a1 room 1: none → asked', 'route of a1: open → open', 'told available 1 > room 1'],
       [
         'a1: </stream>', 'stream of a1: bound → closed', 'session of a1: connected → ended', 'presence of a1: connected → ended', 'directed-presence of a1 room 1: told → untold',
-        'farewell of a1 room 1: asked → asked', 'route of a1: open → closed', 'told unavailable 1 > room 1', 'close > a1', 'T2.c',
+        'visit of a1 room 1: asked → leaving', 'route of a1: open → closed', 'told unavailable 1 > room 1', 'close > a1', 'T2.c',
       ],
     ]);
   });
 
   test('tells which machines begin, and what waits where, until it changes', () => {
-    expect(noDrain.steps.map(({ begun, queues }) => [begun?.map(({ machine, of, state }) => `${machine} of ${of}: ${String(state)}`) ?? [], queues])).toEqual([
-      [['stream of a1: bound', 'session of a1: connected', 'presence of a1: connected', 'directed-presence of a1 room 1: untold', 'farewell of a1 room 1: none', 'route of a1: open'], undefined],
+    expect(noDrain.steps.map(({ begun, queues }) => [begun?.map(({ machine, of, state }) => `${machine} of ${of}: ${nameOf(state)}`) ?? [], queues])).toEqual([
+      [['stream of a1: bound', 'session of a1: connected', 'presence of a1: connected', 'directed-presence of a1 room 1: untold', 'visit of a1 room 1: none', 'route of a1: open'], undefined],
       [[], [{ name: 'server → remote server', items: ['a1\'s join to room 1'] }]],
       [[], [{ name: 'server → remote server', items: ['a1\'s join to room 1', 'a1\'s unavailable to room 1'] }]],
     ]);

@@ -3,8 +3,9 @@
  *  around its machines (world.ts), what must hold (judge.ts). @module */
 import { events, expiry } from '../generation.ts';
 import type { Scope } from '../scope.ts';
+import { answerEvents } from '../stanzas.ts';
 import { atRest, decide, judge } from './judge.ts';
-import { all, call, count, move, sizesOf, when } from './text.ts';
+import { all, call, count, move, sizesOf, some, when } from './text.ts';
 import type { Model } from './text.ts';
 import { acts, begin, bind, putBack, rebind, twin } from './world.ts';
 
@@ -32,9 +33,56 @@ function resourceMoves(model: Model, r: number): string[] {
       move('is known to be cut off', `${phase} == cut && here[${r}] && ${queue > 0 ? `len(queue[${r}]) == 0` : 'true'} && (session_is_resumable(session[${r}]) || ${mayEnd})`, end(events.streamLost, 'eof'), `${phase} = gone`)]),
     ...resumptionMoves(model, r, mayEnd),
     move('drain times out', `timer[${r}]`, step(model, r, 'deadline', ['g_timer = false', call('route', expiry)])),
-    ...(scope.rooms.remote === 0 ? [] : [move('hears a room', `fromRemote?[_,${r},_,_]`, step(model, r, 'room', [
-      'fromRemote?room,_,x,isGone', when(`isGone && x != rebinds[${r}]`, 'cause = by_late'), 'if :: isGone -> goodbye() :: else -> welcome() fi']))]),
+    ...(scope.rooms.remote === 0 ? [] : hearingMoves(model, r)),
+    ...(scope.mishaps === undefined ? [] : checkingMoves(model, r, scope.mishaps.checks)),
   ];
+}
+
+/** The server takes what has come from a room. */
+function hearingMoves(model: Model, r: number): string[] {
+  const hears = (what: string, guard: string, ...act: readonly string[]): string =>
+    move(`hears a ${what}`, `fromRemote?[_,${r},_,a_${what}] && ${guard}`,
+      step(model, r, 'room', ['fromRemote?room,_,x,_', ...act]));
+  const isLate = `x != rebinds[${r}]`;
+  const usual = [
+    hears('welcome', 'true', when(`${isLate} && g_told[room] == 0`, 'cause = by_other'), 'welcome()'),
+    hears('goodbye', 'true', when(isLate, 'cause = by_late'), 'goodbye()'),
+  ];
+  if (model.scope.mishaps === undefined) return usual;
+  const byError = 'cause = (g_told[room] > 0 -> by_error : by_other)';
+  const checked = (event: object): string =>
+    when('!session_is_ended(g_session) && hasVisit(g_visit[room])', call('visit', event));
+  // The server withdraws a join that has timed out, and that takes a place on the link.
+  const withdraws = count(model.scope.rooms.remote).map((room) => {
+    const at = r * sizesOf(model.scope).width + room;
+    return `fromRemote?[${room},_,_,_] && directed_is_told(directed[${at}]) && leavesInDoubt(visit[${at}])`;
+  });
+  return [
+    ...usual,
+    hears('refusal', 'true', call('visit', answerEvents.refusal)),
+    hears('error', 'true', byError, call('visit', answerEvents.error)),
+    hears('timeout', `(!${some(withdraws)} || ${fits(model.scope, '1')})`, byError, call('visit', answerEvents.timeout)),
+    hears('pong', 'true', 'cause = by_check', checked(answerEvents.pong)),
+    hears('denial', `(!${some(pingsAgain(model, r))} || ${fits(model.scope, '1')})`,
+      'cause = by_check', checked(answerEvents.denial)),
+  ];
+}
+
+/** For each room: its denial is next, and is out of date, so that the server asks again. */
+const pingsAgain = ({ scope }: Model, r: number): string[] => count(scope.rooms.remote).map((room) => {
+  const at = r * sizesOf(scope).width + room;
+  return `fromRemote?[${room},_,_,_] && !session_is_ended(session[${r}]) && pingsAgain(visit[${at}])`;
+});
+
+/** The server asks a room whether a resource is still in it. */
+function checkingMoves(model: Model, r: number, most: number): string[] {
+  const { scope } = model;
+  return count(scope.rooms.remote).map((room) => {
+    const at = r * sizesOf(scope).width + room;
+    const isChecked = `here[${r}] && !session_is_ended(session[${r}]) && hasVisit(visit[${at}])`;
+    return move('checks a room', `checks[${r}] < ${most} && ${isChecked} && ${fits(scope, '1')}`,
+      `checks[${r}] = checks[${r}] + 1`, step(model, r, 'check', [`room = ${room}`, call('visit', events.check)]));
+  });
 }
 
 /** What a client does to be able to come back, and how it comes back or doesn't. */
@@ -136,12 +184,35 @@ function remoteMoves({ scope }: Model): string[] {
   const hasPlace = `len(fromRemote) < ${scope.link}`;
   const takes = count(remote).flatMap((room) => count(resources).flatMap((r) => {
     const at = r * remote + room;
+    const next = (what: string): string => `alive && toRemote?[${room},${r},_,a_${what}]`;
+    const answers = (about: string, guard: string, what: string, ...body: readonly string[]): string =>
+      move(about, `${guard} && ${hasPlace}`, 'toRemote?_,_,x,_', `fromRemote!${room},${r},x,a_${what}`, body, 'x = 0');
+    const [isIn, isThere] = [`occupant[${at}] != 0`, `!vanished[${room}]`];
+    const goodbye = [`fromRemote!${room},${r},occupant[${at}] - 1,a_goodbye`, `occupant[${at}] = 0`];
+    const usual = [
+      answers('room takes a join', `${next('join')} && ${isThere}`, 'welcome', `occupant[${at}] = x + 1`),
+      move('room takes an unavailable', `${next('unavailable')} && ${isIn} && ${hasPlace}`, 'toRemote?_,_,_,_', goodbye),
+      move("room takes a stranger's unavailable", `${next('unavailable')} && !(${isIn}) && ${isThere}`,
+        'toRemote?_,_,_,_'),
+    ];
+    if (scope.mishaps === undefined) return usual;
+    const { refusals, kicks } = scope.mishaps;
+    const isLost = `(${next('join')} || ${next('unavailable')}) && vanished[${room}]`;
     return [
-      move('room takes a join', `alive && toRemote?[${room},${r},_,false] && ${hasPlace}`, 'toRemote?_,_,x,_', `fromRemote!${room},${r},x,false`, `occupant[${at}] = x + 1`, 'x = 0'),
-      move('room takes an unavailable', `alive && toRemote?[${room},${r},_,true] && occupant[${at}] != 0 && ${hasPlace}`, 'toRemote?_,_,_,_', `fromRemote!${room},${r},occupant[${at}] - 1,true`, `occupant[${at}] = 0`),
-      move('room takes a stranger\'s unavailable', `alive && toRemote?[${room},${r},_,true] && occupant[${at}] == 0`, 'toRemote?_,_,_,_'),
+      ...usual,
+      answers('room refuses a join', `${next('join')} && ${isThere} && refusals < ${refusals}`, 'refusal',
+        'refusals = refusals + 1'),
+      move('room removes an occupant', `alive && ${isIn} && kicks < ${kicks} && ${hasPlace}`, goodbye, 'kicks = kicks + 1'),
+      answers('presence comes back', isLost, 'error'),
+      answers('presence times out', isLost, 'timeout'),
+      answers("room takes an occupant's ping", `${next('ping')} && ${isIn}`, 'pong'),
+      answers("room takes a stranger's ping", `${next('ping')} && !(${isIn})`, 'denial'),
     ];
   }));
+  const vanishings = scope.mishaps?.vanishings ?? 0;
+  const vanishes = count(vanishings === 0 ? 0 : remote).map((room) =>
+    move('room vanishes', `alive && !vanished[${room}] && vanishings < ${vanishings}`, `vanished[${room}] = true`,
+      'vanishings = vanishings + 1', count(resources).map((r) => `occupant[${r * remote + room}] = 0`)));
   const lost = ['toRemote', 'fromRemote'].map((link) => `do :: len(${link}) > 0 -> ${link}?_,_,_,_ :: else -> break od`);
-  return [...takes, ...(scope.remoteMayDie ? [move('remote server dies', 'alive', lost, nobody, 'alive = false')] : [])];
+  return [...takes, ...vanishes, ...(scope.remoteMayDie ? [move('remote server dies', 'alive', lost, nobody, 'alive = false')] : [])];
 }

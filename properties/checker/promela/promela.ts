@@ -3,10 +3,13 @@
  *  reached is `assert(false)`. One process, one loop, one `d_step` a move; its state says what a state of
  *  resource.ts and remote.ts says, so states and transitions are equal in number. Not here: all that is
  *  written by hand (world.ts, moves.ts, judge.ts), how SPIN is run (properties/spin.ts). @module */
-import { wires } from '../../../machines/wires.ts';
+import { phaseOf } from '../../../machines/visit.ts';
+import { newRoute, wires } from '../../../machines/wires.ts';
+import type { Wire, Wiring } from '../../../machines/wires.ts';
 import type { Composed } from '../composed.ts';
 import type { Variant } from '../generation.ts';
 import { events, expiry } from '../generation.ts';
+import { answerEvents } from '../stanzas.ts';
 import { movesOf } from './moves.ts';
 import { call, carry, count, identifierOf, some, toEveryRoom, when } from './text.ts';
 import type { Model } from './text.ts';
@@ -19,7 +22,7 @@ interface Step {
   readonly effects: readonly string[];
 }
 
-type MachineName = 'stream' | 'session' | 'presence' | 'directed' | 'farewell' | 'route';
+type MachineName = 'stream' | 'session' | 'presence' | 'directed' | 'visit' | 'route';
 
 /** The events that a machine is told in this system. */
 const alphabets: Readonly<Record<MachineName, readonly object[]>> = {
@@ -30,14 +33,17 @@ const alphabets: Readonly<Record<MachineName, readonly object[]>> = {
   ],
   presence: [events.available, events.negative, events.unavailable, wires.session.endPresence.event],
   directed: [events.told, events.untold, events.heard, events.gone],
-  farewell: [events.told, events.untold, events.entered, events.left, events.rebound],
-  route: [...Object.values(wires.farewell), ...Object.values(wires.session)]
+  visit: [
+    events.told, events.untold, events.entered, events.enteredUntold, events.enteredLate, events.overdue, events.closed,
+    events.rebound, events.expired, events.check, ...Object.values(answerEvents),
+  ],
+  route: [...Object.values(wires.visit), ...Object.values(wires.session)]
     .flatMap<object>(({ to, event }) => (to === 'route' ? event : [])).concat(events.replaced, expiry),
 };
 
 /** The states that the model asks for by name. */
 const values: Readonly<Record<MachineName, readonly string[]>> = {
-  stream: ['bound', 'closing', 'closed'], session: ['connected', 'resumable', 'detached', 'returning', 'ended'], presence: ['available', 'availableNegative'], directed: ['told'], farewell: ['none'], route: ['open', 'detached', 'draining', 'closed'],
+  stream: ['bound', 'closing', 'closed'], session: ['connected', 'resumable', 'detached', 'returning', 'ended'], presence: ['available', 'availableNegative'], directed: ['told'], visit: ['none', 'left'], route: ['open', 'detached', 'draining', 'closed'],
 };
 
 /** Writes the model of a system that has been explored to its end.
@@ -49,9 +55,11 @@ const values: Readonly<Record<MachineName, readonly string[]>> = {
 export function promelaOf(system: Composed, variant: Variant = {}): string {
   const { scope } = system;
   const { generations } = system.resources;
-  const model: Model = { scope, variant, bound: generations.bind().stream };
+  const { stream: bound, route, isRouted } = generations.bind();
+  const model: Model = { scope, variant, bound, route, isRouted };
   const steps = stepsOf(system);
-  const inlines = Object.entries(alphabets).flatMap(([machine, alphabet]) => alphabet.map((event) => inlineOf(model, machine as MachineName, event, steps.get(call(machine, event)) ?? [])));
+  const isLeft = (number: number): boolean => phaseOf(generations.tables.visit.state(number)) === 'left';
+  const inlines = Object.entries(alphabets).flatMap(([machine, alphabet]) => alphabet.map((event) => inlineOf(model, machine as MachineName, event, steps.get(call(machine, event)) ?? [], isLeft)));
   const registers = inlines.flatMap(({ register }) => register ?? []);
   return `${[
     '/* Written by properties/checker/promela; the steps of the machines are those of machines/*.ts. */',
@@ -82,26 +90,31 @@ function predicates(system: Composed): string[] {
   const { tables } = system.resources.generations;
   const named = Object.entries(values).flatMap(([machine, asked]) => asked.map((value) => {
     const table = tables[machine as MachineName];
-    const those = count(table.size).filter((number) => table.state(number).value === value).map((number) => `(s) == ${number}`);
+    const those = count(table.size).filter((number) => phaseOf(table.state(number) as never) === value).map((number) => `(s) == ${number}`);
     return `#define ${machine}_is_${value}(s) (${those.length === 0 ? 'false' : those.join(' || ')})`;
   }));
   const priority = count(tables.presence.size).reduceRight((rest, number) => `((p) == ${number} -> ${tables.presence.state(number).context.priority} : ${rest})`, '0');
   const among = (size: number, holds: (number: number) => boolean): string =>
     some(count(size).filter(holds).map((number) => `(s) == ${number}`));
   const isAcknowledged = among(tables.session.size, (number) => tables.session.state(number).context.isAcknowledged === true);
-  const hasVisit = among(tables.farewell.size, (number) => system.resources.generations.hasVisit(number));
+  const hasVisit = among(tables.visit.size, (number) => tables.visit.state(number).context.visits > 0);
+  const orders = (event: object, effect: string): string =>
+    some([...tables.visit.taken()].flatMap(({ number, event: taken, cell }) =>
+      (taken === event && cell.effects.some(({ type }) => type === effect) ? `(s) == ${number}` : [])));
   return [
+    `#define leavesInDoubt(s) ${orders(answerEvents.timeout, 'leaveRoom')}`,
+    `#define pingsAgain(s) ${orders(answerEvents.denial, 'sendPing')}`,
     ...named, `#define priorityOf(p) ${priority}`,
     `#define isAcknowledged(s) ${isAcknowledged}`, `#define hasVisit(s) ${hasVisit}`,
   ];
 }
 
 /** One machine and one event: a line for each cell, and then what the cells order, each effect once. */
-function inlineOf(model: Model, machine: MachineName, event: object, steps: readonly Step[]): { readonly text: string; readonly register?: string } {
+function inlineOf(model: Model, machine: MachineName, event: object, steps: readonly Step[], isLeft: (visit: number) => boolean): { readonly text: string; readonly register?: string } {
   const name = `${machine}_${identifierOf(event)}`;
-  const at = machine === 'directed' || machine === 'farewell' ? `g_${machine}[room]` : `g_${machine}`;
+  const at = machine === 'directed' || machine === 'visit' ? `g_${machine}[room]` : `g_${machine}`;
   const isDoubled = machine === 'directed' && event === events.gone && model.variant.directed === 'doubled';
-  const { onUnavailable } = model.variant;
+  const expires = machine === 'visit' && model.scope.mishaps === undefined && steps.some(({ next }) => isLeft(next));
   const effects = inOrder(steps.map((step) => step.effects)).map((effect) => ({ effect, meaning: meaningOf(model, machine, event, effect) })).filter(({ meaning }) => meaning !== undefined);
   const cells = steps.map(({ from, next, effects: ordered }) => {
     const orders = effects.reduce((bits, { effect }, index) => (ordered.includes(effect) ? bits | (1 << index) : bits), 0);
@@ -109,9 +122,9 @@ function inlineOf(model: Model, machine: MachineName, event: object, steps: read
   });
   const body = [
     ['  if', ...cells, '  :: else -> assert(false)', '  fi'].join('\n'),
+    ...(expires ? [`  ${when(`visit_is_left(${at})`, call('visit', events.expired))}`] : []),
     ...effects.map(({ meaning }, index) => `  ${when(`do_${name} & ${1 << index}`, meaning ?? '')}`),
     ...(effects.length === 0 ? [] : [`  do_${name} = 0`]),
-    ...(machine === 'presence' && event === events.unavailable && onUnavailable !== undefined ? [`  ${when('isAvailable(presence[who])', carry(onUnavailable))}`] : []),
   ].join(';\n');
   const text = `inline ${name}() {\n${machine === 'route' ? `  if :: !g_routed -> skip :: else ->\n${body}\n  fi` : body}\n}`;
   return effects.length === 0 ? { text } : { text, register: `do_${name}` };
@@ -130,29 +143,49 @@ function inOrder(lists: readonly (readonly string[])[]): string[] {
   return order;
 }
 
-/** What an effect does in the model; nothing, where the system does not look at it. */
-function meaningOf({ scope, variant }: Model, machine: MachineName, event: object, effect: string): string | undefined {
+/** What an effect does in the model, its own work before its wire; nothing, where the system does not look at it. */
+function meaningOf(model: Model, machine: MachineName, event: object, effect: string): string | undefined {
   const [type = '', how = ''] = effect.split(' ');
-  if (machine === 'session') return sessionMeaning(variant, type);
-  const isTold = event === events.told;
-  const gone = toEveryRoom(scope, call('directed', events.gone));
-  const meanings: Readonly<Record<string, string | undefined>> = {
-    'stream.endSession': how === '' ? undefined : carry(wires.stream.endSession[how as keyof typeof wires.stream.endSession]),
-    'stream.abandonRoute': carry(wires.stream.abandonRoute), 'stream.closeStream': 'sayClose()', 'stream.sendStreamError': 'says()', 'stream.processStanza': 'o_processed = true',
-    'presence.broadcastAvailable': `${variant.routeFrom === 'presence' ? 'g_routed = g_routed || g_route == 0; ' : ''}saySelfAvailable(); ${toEveryRoom(scope, call('directed', events.heard))}`,
-    'presence.broadcastUnavailable': 'saySelfUnavailable()', 'presence.echoUnavailable': 'saySelfUnavailable()',
-    'presence.endDirected': variant.directed === 'forgotten' ? when('isAvailable(presence[who])', gone) : gone,
-    'directed.routePresence': isTold ? 'tellAvailable()' : 'tellUnavailable()', 'directed.sendUnavailable': 'tellGone()',
-    'farewell.oweAnswer': carry(wires.farewell.oweAnswer), 'farewell.settleAnswer': carry(wires.farewell.settleAnswer),
-    'route.startTimer': variant.timer === 'never' ? undefined : 'g_timer = true', 'route.cancelTimer': variant.timer === 'kept' ? undefined : 'g_timer = false',
-    'route.replaceStream': carry(wires.route.replaceStream), 'route.replaceSession': carry(wires.route.replaceSession),
-    'route.speakForRooms': 'speakForRooms()', 'route.closeRoute': `g_routed = false; ${carry(wires.route.closeRoute)}`,
-  };
-  return meanings[`${machine}.${type}`];
+  const parts = [workOf(model, `${machine}.${type}`, event), wireOf(model.variant, machine, type, how)];
+  return parts.filter((part) => part !== undefined).join('; ') || undefined;
 }
 
-function sessionMeaning(variant: Variant, type: string): string | undefined {
-  if (type === 'drainRoute' && variant.drainRoute !== undefined) return carry(variant.drainRoute);
-  if (type === 'closeRoute' && variant.closeRoute === 'forgotten') return undefined;
-  return type in wires.session ? carry(wires.session[type as keyof typeof wires.session]) : undefined;
+function workOf({ scope, variant }: Model, effect: string, event: object): string | undefined {
+  const { type } = event as { readonly type: string };
+  const gone = toEveryRoom(scope, call('directed', events.gone));
+  const said = { 'room.entered': 'sayWelcome()', 'room.left': 'sayGoodbye()' }[type] ?? 'sayRefusal()';
+  const isSilent = type === variant.silentOn;
+  const ifAsked = type === 'room.left' ? when('!directed_is_told(g_directed[room])', said) : undefined;
+  // The last goodbye closes a route, so a room may be at work already.
+  const closed = `outer = room; room = 0; ${toEveryRoom(scope, call('visit', events.closed))}; room = outer; outer = 0`;
+  return {
+    'stream.closeStream': 'sayClose()',
+    'stream.sendStreamError': 'says()',
+    'stream.processStanza': 'o_processed = true',
+    'presence.broadcastAvailable': `saySelfAvailable(); ${toEveryRoom(scope, call('directed', events.heard))}`,
+    'presence.broadcastUnavailable': 'saySelfUnavailable()',
+    'presence.echoUnavailable': 'saySelfUnavailable()',
+    'presence.endDirected': variant.directed === 'forgotten' ? when('isAvailable(presence[who])', gone) : gone,
+    'directed.routePresence': event === events.told ? 'tellAvailable()' : 'tellUnavailable()',
+    'directed.sendUnavailable': 'tellGone()',
+    'visit.deliverAnswer': isSilent ? ifAsked : said,
+    'visit.speakForRoom': isSilent ? undefined : 'sayGoodbye()',
+    'visit.leaveRoom': call('directed', events.gone),
+    'visit.sendPing': 'sendPing()',
+    'route.startTimer': variant.timer === 'never' ? undefined : 'g_timer = true',
+    'route.cancelTimer': variant.timer === 'kept' ? undefined : 'g_timer = false',
+    'route.speakForRooms': toEveryRoom(scope, call('visit', events.overdue)),
+    'route.closeRoute': `${closed}; g_routed = false`,
+  }[effect];
+}
+
+/** @param how the event that ends a session */
+function wireOf(variant: Variant, machine: MachineName, effect: string, how: string): string | undefined {
+  if (effect === 'drainRoute' && variant.drainRoute !== undefined) return carry(variant.drainRoute);
+  if (machine === 'session' && effect === 'closeRoute' && variant.closeRoute === 'forgotten') return undefined;
+  const wiring: Wiring = variant.wiring ?? wires;
+  const found = wiring[machine]?.[effect];
+  const wire = found === undefined || 'to' in found ? found : found[how];
+  if (wire === newRoute) return when('!g_routed', 'g_route = 0; g_routed = true');
+  return wire && carry(wire as Wire);
 }

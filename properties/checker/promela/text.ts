@@ -10,10 +10,16 @@ export interface Model {
   readonly variant: Variant;
   /** The number of the state of a stream that has a resource. */
   readonly bound: number;
+  /** The number of the state of a route that has just been bound, and whether it is in the routing table. */
+  readonly route: number;
+  readonly isRouted: boolean;
 }
 
 /** An event as part of a name: its type, and what else it says. */
-export const identifierOf = (event: object): string => Object.values(event).join('_').replaceAll('-1', 'below').replaceAll(/\W/g, '_');
+export const identifierOf = (event: object): string =>
+  Object.entries(event)
+    .map(([key, value]) => (key.startsWith('is') ? key : String(value)))
+    .join('_').replaceAll('-1', 'below').replaceAll(/\W/g, '_');
 
 /** Calls the inline that steps one machine by one event. */
 export const call = (machine: string, event: object): string => `${machine}_${identifierOf(event)}()`;

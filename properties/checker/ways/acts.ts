@@ -45,9 +45,9 @@ export const acts: Readonly<Record<string, Act>> = {
   'directed-presence directed.unavailable': explored(
     'the client tells somebody that it is gone, such as a room that it leaves',
   ),
-  'farewell room.entered': explored('a room welcomes the client'),
-  'farewell room.left': explored('a room says goodbye to the client'),
-  'farewell session.replaced': explored('what a room owed to the former session'),
+  'visit room.entered': explored('a room welcomes the client'),
+  'visit room.left': explored('a room says goodbye to the client'),
+  'visit session.replaced': explored('what a room owed to the former session'),
   'route xstate.after.drainTimeout.route.draining': explored('the drain times out'),
   'route route.displaced': added('more routes drain than may, and this is the oldest'),
   'route answer.settled': returning('the client has acknowledged everything'),
@@ -67,19 +67,31 @@ export const acts: Readonly<Record<string, Act>> = {
   'directed-presence resource.unavailable': added(
     'the server tells somebody that the client is gone, who is told no more',
   ),
-  'farewell directed.available': added('a room lets in a client that has not asked in the usual way'),
-  'farewell directed.unavailable': added(
-    'the server tells a room that the client is gone, as it does for who blocks it',
-  ),
-  'farewell directed.repeated': added('the client asks a room again before it has answered'),
-  'farewell room.refused': added('a room refuses the client'),
+  'visit directed.available': added('a room lets in a client that has not asked in the usual way'),
+  'visit directed.unavailable': added('the server tells a room that the client is gone, as it does for who blocks it'),
+  'visit room.unreachable': added('the server gives a room up'),
+  'visit check.due': explored('the server asks a room whether the client is in it'),
+  'visit check.passed': explored('a check does not find the client out of a room'),
+  'visit check.absent': explored('a check finds the client out of a room'),
+  'visit check.ambiguous': added("a check finds nobody of the client's nick in a room"),
+  'visit check.failed': added('a check of a room fails'),
+  'visit session.replacing': added("the server says a room's goodbye to a session that is about to be replaced"),
+  'visit visit.expired': added('the server waits no longer for what a room may still say'),
+  'visit room.refused': explored('a room refuses the client, or presence to it comes back as an error'),
 };
 
-/** One object for each event, since a table remembers steps by it. Only presence keeps the values of the real run. */
+/** What the machines read of an event, beside its type. Of other machines' events only the type is kept. */
+const fields: Readonly<Partial<Record<string, string[]>>> = {
+  presence: ['type', 'priority', 'probe'],
+  visit: ['type', 'isUntold', 'isLate', 'isByRoom', 'isInDoubt'],
+};
+
+/** One object for each event, since a table remembers steps by it. */
 const known = new Map<string, object>(Object.values(events).map((event) => [event.type, event]));
 function eventOf({ machine, event }: Seen): object {
-  const key = machine === 'presence' ? JSON.stringify(event, ['type', 'priority', 'probe']) : event.type;
-  const found = known.get(key) ?? (machine === 'presence' ? (JSON.parse(key) as object) : { type: key });
+  const kept = fields[machine];
+  const key = kept === undefined ? event.type : JSON.stringify(event, kept);
+  const found = known.get(key) ?? (kept === undefined ? { type: key } : (JSON.parse(key) as object));
   known.set(key, found);
   return found;
 }
@@ -89,8 +101,7 @@ export function take(generations: Generations, seen: Seen): void {
   const { machine, room = -1 } = seen;
   const event = eventOf(seen);
   if (seen.event.type === expiry.type) generations.expire();
-  else if (event === events.entered || event === events.left) generations.hear(room, event === events.left);
   else if (machine === 'directed-presence') generations.directed(room, event as never);
-  else if (machine === 'farewell') generations.farewell(room, event as never);
+  else if (machine === 'visit') generations.visit(room, event as never);
   else generations.carry({ to: machine, event } as Wire);
 }

@@ -2,6 +2,7 @@
  *  must be the one that the composed system does, machine by machine and in the same order, and what the client is sent
  *  must be what it puts out. Where the composed system leaves a choice, such as whether a room answers at once, the run
  *  decides. Not here: what belongs to whom in a trace (ways.ts). @module */
+import { isOwing, phaseOf } from '../../../machines/visit.ts';
 import { viewOf } from '../view.ts';
 import type { View } from '../view.ts';
 import { Generations } from '../generation.ts';
@@ -73,6 +74,7 @@ export class Follower {
     this.#count = count;
     this.#peers = peers;
     this.#generations = new Generations({ remote: peers.length, local: 0 }, {}, undefined, {
+      keepsLeft: true,
       rerouted: () => void this.#views.push(this.#view(this.#generations.at)),
       isRoom: (room) => this.#owes(room),
       told: (room) => this.#answer(room),
@@ -85,7 +87,7 @@ export class Follower {
   bind(stream: string): Refusal | undefined {
     const former = this.#at;
     this.#at = this.#generations.bind(former);
-    if (former !== undefined && former.farewell.join() !== this.#at.farewell.join())
+    if (former !== undefined && former.visit.join() !== this.#at.visit.join())
       return {
         did: 'it binds the full JID, and takes what rooms owe to the former session as owed to the newer one',
         could: ['what rooms owe is owed to the former session'],
@@ -105,9 +107,10 @@ export class Follower {
   /** The server has waited long enough for what rooms may still say. */
   forget(): void {
     const at = this.#at;
-    if (at === undefined) return;
-    const farewell = at.farewell.map((state) => (at.isRouted && this.#generations.hasVisit(state) ? state : 0));
-    this.#at = { ...at, farewell };
+    // With a route, the visits are told so, and that is followed like any other step.
+    if (at === undefined || at.isRouted) return;
+    const { tables } = this.#generations;
+    this.#at = { ...at, visit: at.visit.map((state) => (isOwing(tables.visit.state(state)) ? 0 : state)) };
   }
 
   /** What a decision about a message may have known of the route at some moment since the step began; undefined while
@@ -153,9 +156,7 @@ export class Follower {
 
   /** A room has something to say to a client that is not in it. */
   #isStranger({ room }: Said): boolean {
-    return (
-      room !== undefined && this.#generations.tables.farewell.state(this.#at?.farewell[room] ?? 0).value === 'none'
-    );
+    return room !== undefined && phaseOf(this.#generations.tables.visit.state(this.#at?.visit[room] ?? 0)) === 'none';
   }
 
   #acknowledges({ session }: Generation): boolean {
@@ -228,14 +229,13 @@ export class Follower {
 
   /** A room is known by what the client asks it, or by what it owes already. */
   #owes(room: number): boolean {
-    const { at, tables } = this.#generations;
-    if (tables.farewell.state(at.farewell[room] ?? 0).value !== 'none') return true;
-    return this.#nextFarewell(room)?.event.type.startsWith('directed.') === true;
+    if (this.#generations.isOwing(room)) return true;
+    return this.#nextOfVisit(room)?.event.type.startsWith('directed.') === true;
   }
 
-  /** The first step of a room's farewell that the core has taken, and the composed system has not. */
-  #nextFarewell(room: number): Seen | undefined {
-    const isOfRoom = (step: Seen | Taken): boolean => step.machine === 'farewell' && step.room === room;
+  /** The first step of a room's visit that the core has taken, and the composed system has not. */
+  #nextOfVisit(room: number): Seen | undefined {
+    const isOfRoom = (step: Seen | Taken): boolean => step.machine === 'visit' && step.room === room;
     const seen = this.#left.filter((step) => isOfRoom(step) && !step.ignored);
     return seen[this.#generations.taken.filter(isOfRoom).length];
   }
@@ -245,10 +245,10 @@ export class Follower {
     if (!this.#answersAtOnce) return;
     const { taken } = this.#generations;
     for (;;) {
-      const next = this.#nextFarewell(room);
+      const next = this.#nextOfVisit(room);
       if (next === undefined || !next.event.type.startsWith('room.')) return;
       const before = taken.length;
-      if (`farewell ${next.event.type}` in acts) take(this.#generations, next);
+      if (`visit ${next.event.type}` in acts) take(this.#generations, next);
       if (taken.length === before) return;
     }
   }

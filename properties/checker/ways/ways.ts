@@ -55,10 +55,10 @@ class Run {
 
   constructor(steps: readonly TraceStep[]) {
     const all = steps.flatMap(({ transitions }) => transitions);
-    for (const { machine, of } of all) if (machine === 'farewell') this.#rooms.add(of.slice(of.lastIndexOf(' ') + 1));
+    for (const { machine, of } of all) if (machine === 'visit') this.#rooms.add(of.slice(of.lastIndexOf(' ') + 1));
     const jids = new Set(steps.flatMap(boundIn));
     for (const { machine, of } of all) {
-      const jid = machine === 'directed-presence' || machine === 'farewell' ? ownerIn(of, jids) : undefined;
+      const jid = machine === 'directed-presence' || machine === 'visit' ? ownerIn(of, jids) : undefined;
       if (jid === undefined) continue;
       const peers = this.#peers.get(jid) ?? [];
       const peer = this.#peerOf(of.slice(jid.length + 1));
@@ -145,7 +145,7 @@ class Run {
     if (machine === 'stream') return this.#streams.get(of);
     if (machine === 'session' || machine === 'presence' || machine === 'route')
       return this.#followers.has(of) ? of : undefined;
-    return machine === 'farewell' || machine === 'directed-presence' ? ownerIn(of, this.#followers) : undefined;
+    return machine === 'visit' || machine === 'directed-presence' ? ownerIn(of, this.#followers) : undefined;
   }
 
   #peerOf(address: string): string {
@@ -158,12 +158,11 @@ class Run {
 
   /** A step as the composed system knows it; undefined where nothing has changed for it. */
   #seenOf({ machine, of, event, from, to, ignored }: Transition, jid: string): Seen | undefined {
-    if (machine !== 'farewell' && machine !== 'directed-presence')
+    if (machine !== 'visit' && machine !== 'directed-presence')
       return ignored ? undefined : { machine, event, to, ignored };
     const peer = this.#peerOf(of.slice(jid.length + 1));
     const seen = { machine, room: this.#numberOf(jid, peer), event, to, ignored };
-    // A room puts out to the client what means nothing new to the server, too.
-    if (machine === 'farewell') return ignored && !event.type.startsWith('room.') ? undefined : seen;
+    if (machine === 'visit') return ignored ? undefined : seen;
     return event.type.startsWith('directed.') || (from === 'told' && to === 'untold' && !this.#rooms.has(peer))
       ? seen
       : undefined;

@@ -51,10 +51,10 @@ export const wrongWires: readonly WrongWire[] = [
     name: 'takes the end of a session for unavailable presence',
     around: crossed(wires.session, 'endPresence', { to: 'presence', event: { type: 'presence.unavailable' } }),
   },
-  { name: 'waits for no room', around: crossed(wires.farewell, 'oweAnswer', wires.farewell.settleAnswer) },
+  { name: 'waits for no room', around: crossed(wires.visit, 'oweAnswer', wires.visit.settleAnswer) },
   {
     name: 'takes a goodbye for one more that is owed',
-    around: crossed(wires.farewell, 'settleAnswer', wires.farewell.oweAnswer),
+    around: crossed(wires.visit, 'settleAnswer', wires.visit.oweAnswer),
   },
   {
     name: 'keeps a stream when its route has closed',

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { initialResource, stepResource } from '../../../machines/index.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../../../machines/index.ts';
+import { openfireWires } from '../../../machines/openfire-wires.ts';
 import { Generations, events } from '../../../properties/checker/generation.ts';
 import type { Generation, Variant } from '../../../properties/checker/generation.ts';
 import { alphabet } from './events.ts';
@@ -27,7 +28,7 @@ function take(explorer: Generations, { session }: ResourceState, event: Resource
     case 'room.entered':
     case 'room.refused':
     case 'room.left':
-      return explorer.hear(0, event.type === 'room.left');
+      return explorer.hear(0, event.type === 'room.left' ? 'goodbye' : 'welcome');
     case 'stream.ended':
       return session.value === 'detached' ? explorer.session({ type: 'session.abandoned' }) : explorer.stream(event);
     case 'stream.lost':
@@ -52,15 +53,10 @@ class Recording extends Generations {
   effects: ResourceEffect[] = [];
 
   override perform(...[effect, cause]: Parameters<Generations['perform']>): void {
-    this.effects.push('room' in effect ? { ...effect, room } : effect);
+    // Both have nobody to tell once the route has closed. The explorer leaves that to `put`.
+    const isForNobody = !this.at.isRouted && (effect.type === 'deliverAnswer' || effect.type === 'speakForRoom');
+    if (!isForNobody) this.effects.push('room' in effect ? { ...effect, room } : effect);
     super.perform(effect, cause);
-  }
-
-  override hear(number: number, isGoodbye: boolean): void {
-    // The one difference: `stepResource` doesn't pass on a welcome to the former session.
-    if (this.at.isRouted && (isGoodbye || this.hasVisit(this.at.farewell[0]!)))
-      this.effects.push({ type: 'deliverAnswer', room });
-    super.hear(number, isGoodbye);
   }
 }
 
@@ -94,7 +90,7 @@ test('stepResource and the explorer have the same effects and states after every
   expect(compare({})).toBe(1_440);
 });
 
-test.each<Variant>([{ deadline: 'silent' }, { former: 'forgotten' }, { closeRoute: 'forgotten' }])(
+test.each<Variant>([{ wiring: openfireWires }, { former: 'forgotten' }, { closeRoute: 'forgotten' }])(
   'the wrong composition %j is told apart',
   (variant) => expect(() => compare(variant)).toThrow('They differ'),
 );
