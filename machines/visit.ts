@@ -48,7 +48,8 @@ export interface VisitContext {
   readonly visits: number;
   /** Those of former sessions, which it ends first. */
   readonly former: number;
-  /** Further requests to enter, sent before the room had answered the first. */
+  /** Further requests to enter, sent before the room had answered the first. They count for the newest visit: if one
+   *  was of an earlier visit, that ends too soon, and the room's welcome begins it anew. */
   readonly requests: number;
   /** The room has welcomed the oldest of these visits. */
   readonly isInside: boolean;
@@ -137,7 +138,6 @@ export const visitMachine = setup({
     noteEnd: assign(({ context: { visits, former } }) => ({
       visits: former > 0 ? visits : visits - 1,
       former: Math.max(0, former - 1),
-      requests: 0,
       isInside: false,
       isSpokenFor: false,
     })),
@@ -166,7 +166,7 @@ export const visitMachine = setup({
     isLast: ({ context }) => isLast(context),
     isShown: ({ context }) => isLast(context) && context.isInside,
     isUnwelcomed: ({ context }) => !context.isInside,
-    isAnswered: ({ context }) => context.isInside || context.requests > 0,
+    isAnswered: ({ context }) => context.isInside || (context.requests > 0 && isLast(context)),
     isSpokenFor: ({ context }) => context.isSpokenFor,
     isWithheld: ({ context }) => isWithheld(context),
     isLastWithheld: ({ context }) => isLast(context) && isWithheld(context),
@@ -282,9 +282,8 @@ export const visitMachine = setup({
           meta: entering,
           on: {
             'directed.available': [
-              // The room answers each request, and may refuse one and grant the next. Behind an earlier visit, a
-              // refusal could be of either; there the welcome begins a new visit, and nothing is awaited in vain.
-              { guard: 'isLast', meta: entering, actions: 'noteRequest' },
+              // The room answers each request, and may refuse one and grant the next.
+              { guard: 'isUnwelcomed', meta: entering, actions: 'noteRequest' },
               { guard: 'isChecking', meta: checking, actions: 'noteNoCheck' },
             ],
             'directed.unavailable': { target: 'leaving', meta: exiting },

@@ -113,7 +113,7 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
       isLast: isLastVisit,
       isShown: all(isLastVisit, context('isInside')),
       isUnwelcomed: not(context('isInside')),
-      isAnswered: { or: [context('isInside'), { '>': [context('requests'), 0] }] },
+      isAnswered: { or: [context('isInside'), all({ '>': [context('requests'), 0] }, isLastVisit)] },
       isSpokenFor: context('isSpokenFor'),
       isWithheld,
       isLastWithheld: all(isLastVisit, isWithheld),
@@ -136,7 +136,7 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
       noteEnd: {
         visits: { if: [hasFormer, context('visits'), less('visits')] },
         former: { max: [0, less('former')] },
-        requests: 0, isInside: false, isSpokenFor: false,
+        isInside: false, isSpokenFor: false,
       },
       noteFormer: { visits: 0, former: openVisits, isSpokenFor: isWithheld, isChecking: false },
       noteExpired: {
