@@ -19,7 +19,8 @@ import { SILENT_ROOM } from './guarantees/silent-room.ts';
 test('Presence may choose which of your resources gets a message; it never decides whether you get it', () =>
   check(first(), delivery));
 
-test("Nobody's route closes before they have been told that they left", () => check(second(), farewell));
+test("Nobody's route closes before they have been told that they left", () =>
+  check(second(), farewell, second({}, hasLeftAllRooms)));
 
 const delivery = new Obligations('arrivals', 'unchanged', 'once', 'in order', 'independent');
 
@@ -87,13 +88,13 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
 const farewell = new Obligations('welcomes', 'goodbyes of rooms', 'echoes', 'own goodbyes', 'closing tags');
 
 /** Each session reads exactly what it is owed of itself and of its place in each room. At the end, all log out. */
-export const second = (options?: ServersOptions) =>
+export const second = (options?: ServersOptions, judge = isToldAll) =>
   fc.asyncProperty(histories('visits'), fc.scheduler(), async (history, scheduler) => {
     await play(history, {
       ...options,
       scheduler,
       lastStep: ({ state }) => (state === 'closed' ? undefined : 'close'),
-      atRest: ({ sessions }) => sessions.filter(({ state }) => state !== 'detached').forEach(isToldAll),
+      atRest: ({ sessions }) => sessions.filter(({ state }) => state !== 'detached').forEach(judge),
     });
   });
 
@@ -103,6 +104,12 @@ function isToldAll(session: Session): void {
   if (session.state === 'connected') return;
   // Only what has come before the closing tag counts as read.
   farewell.expect('closing tags', session.nick, session.hasClosingTag).toBe(true);
+  hasLeftAllRooms(session);
+}
+
+/** The guarantee at its plainest: a session that has ended has read the goodbye of each room that has welcomed it. */
+function hasLeftAllRooms(session: Session): void {
+  if (session.state === 'connected') return;
   expect(roomsOf(session), `the rooms that ${session.nick} has not been told of leaving`).toEqual([]);
 }
 

@@ -71,15 +71,28 @@ async function save(property: Property, [history, used]: [History, fc.Scheduler]
   return trace === undefined ? [] : [saveTrace(file, trace)];
 }
 
+/** Checks a property, and shrinks one counterexample: that of its plainer part, if that has one. */
+async function search(whole: Property, plainer: Property | undefined, numRuns: number) {
+  // A bias would keep most of these few histories short.
+  const options = { seed: Number(WAYSTATE_SEED), numRuns, unbiased: true };
+  const found = await fc.check(whole, { ...options, endOnFailure: plainer !== undefined });
+  if (plainer === undefined || found.counterexamplePath === null) return { property: whole, details: found };
+  const details = await fc.check(plainer, options);
+  if (details.failed) return { property: plainer, details };
+  const shrunk = await fc.check(whole, { ...options, path: found.counterexamplePath });
+  return { property: whole, details: { ...shrunk, numRuns: found.numRuns } };
+}
+
 /** `fc.assert`, whose report would list each task of the scheduler.
+ *  @param plainer a part of the property. If both fail, its counterexample is shown: the whole may shrink to a fault
+ *    that says less, such as a lost welcome in place of a lost goodbye.
  *  @throws (rejects) Error with the shrunk history if the property fails, or if it has judged too little */
-export async function check(property: Property, obligations: Obligations<string>): Promise<void> {
+export async function check(whole: Property, obligations: Obligations<string>, plainer?: Property): Promise<void> {
   const { counts } = obligations;
   const runs = Number(WAYSTATE_RUNS);
   print(`${expect.getState().currentTestName}\n  `);
-  property.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
-  // A bias would keep most of these few histories short.
-  const details = await fc.check(property, { seed: Number(WAYSTATE_SEED), numRuns: runs, unbiased: true });
+  for (const each of [whole, plainer]) each?.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
+  const { property, details } = await search(whole, plainer, runs);
   const { failed, counterexample, errorInstance, numRuns, numShrinks, seed } = details;
   print(failed ? '\n  FAILS\n\n' : '\n');
   if (failed && counterexample === null)

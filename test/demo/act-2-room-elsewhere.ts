@@ -17,7 +17,7 @@ export async function roomElsewhere(transcript: Transcript): Promise<boolean> {
   transcript.act('Second case: a room on another server.');
   transcript.note('A server that closes the route when presence goes, or the stream before the room has answered, never');
   transcript.note('lets its user know that she has left. Here the route waits for the room, wherever that is.');
-  const scene = new Scene(transcript, ['farewell', 'route']);
+  const scene = new Scene(transcript, ['visit', 'route']);
   return betweenServers(scene.observer, async (verona, mantua) => {
     const played = await play(scene, verona, mantua);
     // The stop of both servers is no part of the act.

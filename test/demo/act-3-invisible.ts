@@ -27,7 +27,7 @@ export async function invisible(transcript: Transcript): Promise<boolean> {
   transcript.act('Third case: invisible.');
   transcript.note('Unavailable, a privacy list, available again: to a server that ties routes to presence that is a departure.');
   transcript.note('Here it is four stanzas in the life of one session.');
-  const scene = new Scene(transcript, ['farewell', 'presence']);
+  const scene = new Scene(transcript, ['visit', 'presence']);
   return betweenServers(scene.observer, async (verona, mantua) => {
     const played = await play(scene, verona, mantua);
     // The stop of both servers is no part of the act.

@@ -69,7 +69,7 @@ export class Transcript {
 
   /** One step of one machine. */
   transition(name: string, { machine, from, to, event, effects }: Transition): void {
-    const moved = from === to ? `stays ${stateOf(to)}` : `${stateOf(from)} → ${stateOf(to)}`;
+    const moved = stateOf(from) === stateOf(to) ? `stays ${stateOf(to)}` : `${stateOf(from)} → ${stateOf(to)}`;
     this.#row('', machine, `${this.#in('machine', `${name}: ${moved}`.padEnd(widths.moved))}on ${event.type}`);
     if (effects.length > 0) this.#row('', '', this.#in('quiet', `orders ${effects.map(({ type }) => type).join(', ')}`));
   }

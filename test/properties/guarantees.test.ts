@@ -94,6 +94,18 @@ test.for(['unavailable', 'invisible', 'close'] as const)('Openfire loses a goodb
   expect(await faultOf(second(), [arrival, [{ by, does }]])).toMatch(/^goodbyes of rooms/);
 });
 
+test.for([
+  ['holds', true, /whole/],
+  ['fails too', false, /part/],
+] as const)('a property fails, and its plainer part %s', async ([, isHolding, fault]) => {
+  const propertyOf = (name: string, holds: boolean) =>
+    fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async ({ rounds }) => {
+      if (!holds && rounds.length > 0) throw new Error(name);
+    });
+  const checked = check(propertyOf('whole', false), new Obligations('welcomes'), propertyOf('part', isHolding));
+  await expect(checked).rejects.toThrow(new RegExp(`times:\\n  round 0: \\n  ${fault.source}$`));
+});
+
 test('a property that judges nothing fails', async () => {
   const idle = fc.asyncProperty<[History, fc.Scheduler]>(histories('visits'), fc.scheduler(), async () => {});
   await expect(check(idle, new Obligations('welcomes'))).rejects.toThrow('No obligation was judged of: welcomes');
