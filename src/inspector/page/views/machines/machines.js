@@ -4,11 +4,8 @@
 import { cites, h, hueOf } from '../../shared/dom.js';
 import { diagramPage } from './machine-diagram.js';
 import { machineMenu } from './machine-menu.js';
-import { matrixPage } from './matrix.js';
 import { ownMachinePage } from './own-machine.js';
 import { onOwnChange, ownList } from '../../shared/own.js';
-import { referencePage } from './reference.js';
-import { sourcePage } from './source.js';
 import { machines } from '../../shared/sheets.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
@@ -107,12 +104,20 @@ function machinesIn(main, all, wanted) {
  *  @param {string} kind
  *  @returns {MachinePage} */
 function pageOf(sheet, kind) {
-  switch (kind) {
-    case 'matrix': return { element: matrixPage(sheet) };
-    case 'source': return { element: sourcePage(`/machines/${sheet.name}.ts`, `machines/${sheet.name}.ts`) };
-    case 'page': return { element: referencePage(sheet.name) };
-    default: return diagramPage(sheet);
-  }
+  if (kind === '') return diagramPage(sheet);
+  const element = h('div', {});
+  otherPageOf(sheet, kind).then((content) => element.append(content));
+  return { element };
+}
+
+/** The pages beside the diagram are loaded when they are opened, to keep the first load small.
+ *  @param {MachineSheet} sheet
+ *  @param {string} kind */
+async function otherPageOf(sheet, kind) {
+  const { name } = sheet;
+  if (kind === 'matrix') return (await import('./matrix.js')).matrixPage(sheet);
+  if (kind === 'page') return (await import('./reference.js')).referencePage(name);
+  return (await import('./source.js')).sourcePage(`/machines/${name}.ts`, `machines/${name}.ts`);
 }
 
 /** @param {MachineSheet} sheet
