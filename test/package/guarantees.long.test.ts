@@ -84,7 +84,11 @@ describe.runIf(isInstalled)(
     test('it opens on the bug and its cure, with every state in sight', async () => {
       const page = await opened('', { viewport: { width: 1440, height: 790 } });
       expect(await inSight(page.locator('strong'))).toEqual([`Juliet reads “${GOODBYE}”.`, `“${GOODBYE}” is lost.`]);
-      expect(await inSight(page.getByText('This is a model of that rule'))).toHaveLength(1);
+      expect(await inSight(page.locator('.guarantees-wires'))).toEqual([
+        'Wires: none leads from presence to the route.',
+        'Wires: logging in closes the route; going available opens a new route; '
+          + 'going unavailable closes the route.',
+      ]);
       expect(await inSight(page.locator('.resource text'))).toHaveLength(17);
       await picture(page, 'guarantees');
     });

@@ -4,8 +4,8 @@ import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { wires } from '../../../machines/wires.ts';
-import type { Wire } from '../../../machines/wires.ts';
 import { embeddingOf, escapeKey, pathOf } from '../../machine-formats/model.ts';
+import { wiresFrom } from './wiring.ts';
 
 /** One state of a machine. */
 export interface StateSheet {
@@ -85,12 +85,7 @@ function below(node: AnyStateNode): AnyStateNode[] {
 }
 
 function wiresOf(machine: string): WireSheet[] {
-  const own = Object.entries((wires as Readonly<Record<string, Readonly<Record<string, Wire | Readonly<Record<string, Wire>>>>>>)[machine] ?? {});
-  return own.flatMap(([effect, wire]) => (isWire(wire) ? [wire] : Object.values(wire)).map(({ to, event }) => ({ effect, to, event: event.type })));
-}
-
-function isWire(wire: Wire | Readonly<Record<string, Wire>>): wire is Wire {
-  return typeof wire['to'] === 'string';
+  return wiresFrom(wires, machine).map(({ effect, to, event }) => ({ effect, to, event: event.type }));
 }
 
 function stateOf(node: AnyStateNode): StateSheet {

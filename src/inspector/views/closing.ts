@@ -1,6 +1,6 @@
 /** Why a route was closed: the steps from what ended the session to the closing tag, each with its section, read from
  *  the transitions that were recorded. Spec: RFC 6120 §4.4, DESIGN D5. Not here: the order itself, which is the
- *  machines' (machines/stream.ts, session.ts, route.ts, farewell.ts). @module */
+ *  machines' (machines/stream.ts, session.ts, route.ts, visit.ts). @module */
 import type { Reason } from './reason.ts';
 import { takenOf } from '../data/sheets.ts';
 import { isAway } from '../record/subject.ts';
@@ -25,7 +25,7 @@ export function closingOf(subject: Subject): readonly Reason[] {
   if (isAway(states.get('session'))) return [began, { step: 'session', text: 'The session continues. Its client can resume it and then gets everything that has arrived in the meantime. Other users do not see that the client was disconnected.', spec: 'XEP-0198 §5, DESIGN D6' }];
   return [
     began,
-    ...(states.has('route') ? [...leaveTaking(after, cause), ...routeOf(after, farewellsOf(after, states), cause)] : [{ step: 'route', text: 'The client had not bound a resource, so there was no route to close.', spec: 'RFC 6120 §7.1' }]),
+    ...(states.has('route') ? [...leaveTaking(after, cause), ...routeOf(after, owedOf(after, states), cause)] : [{ step: 'route', text: 'The client had not bound a resource, so there was no route to close.', spec: 'RFC 6120 §7.1' }]),
     ...after.filter(({ machine, from }) => machine === 'stream' && !goesOn(from)).map((step) => reason('stream', tagOf(step), step)),
   ];
 }
@@ -98,13 +98,14 @@ interface Owed {
 }
 
 /** Rooms that had not said goodbye when the session ended. */
-function farewellsOf(after: readonly Step[], states: ReadonlyMap<string, string>): readonly Owed[] {
-  const steps = after.filter(({ machine }) => machine === 'farewell');
-  const rooms = new Set([...steps.map(({ part }) => part), ...[...states.keys()].filter((slot) => slot.startsWith('farewell ')).map((slot) => slot.slice('farewell '.length))]);
-  return [...rooms].flatMap((room) => {
+function owedOf(after: readonly Step[], states: ReadonlyMap<string, string>): readonly Owed[] {
+  const steps = after.filter(({ machine }) => machine === 'visit');
+  const standing = [...states.keys()].flatMap((slot) => (slot.startsWith('visit ') ? slot.slice('visit '.length) : []));
+  return [...new Set([...steps.map(({ part }) => part), ...standing])].flatMap((room) => {
     const own = steps.filter(({ part }) => part === room);
-    const before = own[0]?.from ?? states.get(`farewell ${room}`);
-    return before === undefined || before === 'none' ? [] : [{ room, settled: own.find(({ effects }) => orders(effects, 'settleAnswer')) }];
+    const before = own[0]?.from ?? states.get(`visit ${room}`) ?? '';
+    const settled = own.find(({ effects }) => orders(effects, 'settleAnswer'));
+    return before.startsWith('visiting.') ? [{ room, settled }] : [];
   });
 }
 
@@ -117,10 +118,26 @@ function routeOf(after: readonly Step[], owed: readonly Owed[], cause: Step | un
   const settled = owed.flatMap(({ room, settled: step }) => (step === undefined ? [] : [{ room, step }])).sort((a, b) => a.step.n - b.step.n);
   return [
     { step: 'owed', text: debt, spec: 'XEP-0045 §7.14, DESIGN D5', ...(isUnnamed && { verdict: 'unknown' as const }) },
-    ...settled.slice(0, most).map(({ room, step }) => reason('settled', step.event.type === 'room.left' ? `${room} has confirmed that the occupant has left.` : `${room} has refused or could not be reached, so the client does not wait for it any more.`, step)),
+    ...settled.slice(0, most).map(({ room, step }) => reason('settled', settledText(room, step), step)),
     ...(settled.length > most ? [{ step: 'settled', text: `${settled.length - most} other rooms have answered too.`, spec: 'XEP-0045 §7.14' }] : []),
     closed === undefined ? waiting(drains, open) : reason('route', closeText(closed, open, cause), closed),
   ];
+}
+
+/** Why the server has said a room's goodbye itself, by the event of the visit. */
+const reasonsToSpeak: Readonly<Record<string, string>> = {
+  'room.refused': 'The leave came back as an error',
+  'room.unreachable': 'The room could not be reached',
+  'check.absent': 'A check showed that the client was no occupant any more',
+  'check.failed': 'A check whether the client was still an occupant failed',
+  'session.replacing': 'Another stream bound the full JID before the room had answered',
+};
+
+function settledText(room: string, { event: { type }, effects }: Step): string {
+  if (orders(effects, 'speakForRoom'))
+    return `${reasonsToSpeak[type] ?? type}, so the server sent the last presence on behalf of ${room}.`;
+  if (type === 'room.left') return `${room} has confirmed that the occupant has left.`;
+  return `${room} has refused or could not be reached, so the client does not wait for it any more.`;
 }
 
 function waiting(drains: Step | undefined, open: readonly string[]): Reason {

@@ -93,7 +93,8 @@ class Scenario {
       this.#say(this.#who, presence === 'available' ? '<presence/>' : '<presence><priority>-1</priority></presence>');
       this.#write(this.#who, 'receives', '<presence type="absent"/>');
     }
-    for (const target of targets) if (stateOf('directed-presence', target) === 'told') this.#hadTold(target, (room) => stateOf('farewell', room) === 'present');
+    const isIn = (room: string): boolean => stateOf('visit', room) === 'visiting.present';
+    for (const target of targets) if (stateOf('directed-presence', target) === 'told') this.#hadTold(target, isIn);
   }
 
   /** It had entered a room, or told somebody else of its presence. */

@@ -72,7 +72,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await web.picture(page, 'trace-article');
     await page.getByText('juliet closes its stream').click();
     await page.locator('.card.has-moved.m-route .levels .lit', { hasText: 'draining' }).waitFor();
-    await page.locator('.card.m-farewell', { hasText: 'present' }).waitFor();
+    await page.locator('.card.m-visit .levels .lit', { hasText: 'leaving' }).waitFor();
     await page.keyboard.press('End');
     await page.locator('.card.m-route code.state', { hasText: 'closed' }).waitFor();
     await page.keyboard.press('ArrowLeft');
@@ -199,6 +199,16 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     expect(web.complaints).toEqual([]);
   });
 
+  test('a trace of an earlier release, in which the room had the machine farewell, is explained', async () => {
+    const [header] = example('article').split('\n');
+    const move = { machine: 'farewell', of: 'juliet@localhost/a garden@rooms.localhost', from: 'asked', to: 'present' };
+    const transitions = [{ ...move, event: { type: 'room.entered' }, effects: [], ignored: false }];
+    const step = JSON.stringify({ step: 1, label: 'the room answers', transitions, shown: [] });
+    const page = await withFile(`${header}\n${step}\n`);
+    await page.locator('.card.m-farewell', { hasText: 'present' }).waitFor();
+    await page.locator('.done.m-farewell', { hasText: 'asked → present' }).getByText('XEP-0045').waitFor();
+  });
+
   test('as one file of HTML it opens from a disk, asks for nothing, and shows the same', async () => {
     const file = join(directory, 'shared.html');
     writeFileSync(file, bundleOf(example('openfire-route-removed').replace('A server that', '</script>A server that')));
@@ -206,7 +216,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await page.getByRole('heading', { name: '</script>A server that removes the route' }).waitFor();
     await page.keyboard.press('End');
     await page.locator('.breach', { hasText: 'T2.c echo' }).waitFor();
-    await page.locator('.card.m-farewell code.state').first().waitFor();
+    await page.locator('.card.m-visit code.state').first().waitFor();
     await page.locator('.card.m-route summary').first().click();
     await page.locator('.card.m-route svg').first().waitFor();
     expect(await page.getByRole('navigation', { name: 'Views' }).getByRole('link').allTextContents()).toEqual(['Traces', 'Machines']);

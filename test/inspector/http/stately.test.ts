@@ -2,6 +2,7 @@
  *  out, and that a reader that is slow costs nobody anything. @module */
 import { EventEmitter, once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { wires } from '../../../machines/wires.ts';
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { WebSocket } from 'ws';
@@ -11,7 +12,7 @@ import { defaultConfig } from '../../../src/core/config.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { Recorder } from '../../../src/inspector/record/recorder.ts';
 import { Told } from '../../../src/inspector/http/stately.ts';
-import { actorMessage, actorOf } from '../../../src/inspector/http/stately-messages.ts';
+import { actorMessage, actorOf, orderedBy } from '../../../src/inspector/http/stately-messages.ts';
 import { Subject } from '../../../src/inspector/record/subject.ts';
 import { sheets, statePath, stateValue, statesOf } from '../../../src/inspector/data/sheets.ts';
 import type { TransitionEntry } from '../../../src/inspector/record/subject.ts';
@@ -133,6 +134,10 @@ describe('stately: what is told', () => {
     expect(tool.heard.findLast(({ type, sessionId }) => type === '@xstate.snapshot' && sessionId === 'c1/route')).toMatchObject({ snapshot: { status: 'done' } });
   });
 
+  test('what a room owes is an effect of the visit, and not of the farewell that shares its wires', () => {
+    expect(orderedBy(wires.farewell.oweAnswer.event)).toBe('visit');
+  });
+
   test('of the chosen sessions only, and of one that comes later from its first step', async () => {
     const tool = new Tool('session=c2');
     await once(tool.socket, 'open');
@@ -238,7 +243,7 @@ describe('stately: one that reads slowly', () => {
   });
 
   test('has so many machines at a time; those beyond are counted', () => {
-    for (let n = 0; n < 20; n += 1) told.note(subject, { ...step('present', 'present'), machine: 'farewell', part: `nick ${n}` });
+    for (let n = 0; n < 20; n += 1) told.note(subject, { ...step('present', 'present'), machine: 'visit', part: `nick ${n}` });
     expect(new Set(socket.sent.filter(({ type }) => type === '@xstate.actor').map(({ sessionId }) => sessionId)).size).toBe(10);
     told.note(subject, step('open', 'open'));
     expect(socket.sent.find((message) => '_dropped' in message)).toMatchObject({ _dropped: 12 });

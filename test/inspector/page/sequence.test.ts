@@ -79,10 +79,26 @@ romeo/orchard sends
 
   test('a machine that takes part has a lifeline, a timer comes by itself, an ignored event is marked', () => {
     const entry = { n: 1, turn: 1, at: 0, machine: 'route', part: '', from: 'draining', to: 'closed', effects: [], ignored: false, event: { type: 'xstate.after.drainTimeout.route.draining' } };
-    const { arrows, lifelines } = arrowsOf([entry, { ...entry, n: 2, turn: 2, machine: 'farewell', event: { type: 'room.left' }, from: 'none', to: 'none', ignored: true }], { sheets });
-    expect(arrows.map(told)).toEqual(['route → route: after drainTimeout [closed]', 'peers → farewell: room.left']);
+    const { arrows, lifelines } = arrowsOf([entry, { ...entry, n: 2, turn: 2, machine: 'visit', event: { type: 'room.left' }, from: 'owedToFormer', to: 'owedToFormer', ignored: true }], { sheets });
+    expect(arrows.map(told)).toEqual(['route → route: after drainTimeout [closed]', 'peers → visit: room.left']);
     expect(arrows.map(({ isIgnored }) => isIgnored)).toEqual([false, true]);
-    expect(lifelines.map(({ id }) => id)).toContain('farewell');
+    expect(lifelines.map(({ id }) => id)).toContain('visit');
+  });
+
+  const step = (machine: string, type: string, ...effects: string[]) => ({
+    ...{ n: 1, turn: 1, at: 0, machine, part: '', from: 'any', to: 'any', ignored: false },
+    ...{ event: { type }, effects: effects.map((name) => ({ type: name })) },
+  });
+
+  test.each(['visit', 'farewell'])('the route hears of an answer from the machine that has moved: %s', (machine) => {
+    const entries = [step(machine, 'room.left', 'settleAnswer'), step('route', 'answer.settled')];
+    expect(arrowsOf(entries, { sheets }).arrows.map(told).at(-1)).toBe(`${machine} → route: answer.settled`);
+  });
+
+  test('each visit hears from the route that it waits no longer', () => {
+    const visit = step('visit', 'wait.ended');
+    const { arrows } = arrowsOf([step('route', 'route.displaced', 'speakForRooms'), visit, visit], { sheets });
+    expect(arrows.map(told).slice(-2)).toEqual(['route → visit: wait.ended', 'route → visit: wait.ended']);
   });
 
   test('an order of one turn is not taken for that of another', () => {

@@ -139,6 +139,29 @@ describe('why a route was closed', () => {
     expect(closing().find(({ step }) => step === 'settled')?.spec).toBe('XEP-0045 §7.14');
   });
 
+  test('a leave that comes back as an error: the server speaks for the room at once', async () => {
+    await enter();
+    juliet.close();
+    await net.settle();
+    const addresses = `from="${occupant}" to="juliet@verona.test/balcony"`;
+    const condition = '<remote-server-not-found xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/>';
+    service.say(`<presence ${addresses} type="error"><error type="cancel">${condition}</error></presence>`);
+    await net.settle();
+    expect([steps('settled'), steps('route')]).toEqual([
+      [`The leave came back as an error, so the server sent the last presence on behalf of ${room}.`],
+      ['That was the last answer, so the route closed.'],
+    ]);
+  });
+
+  test('a room that was left before is not waited for', async () => {
+    await enter();
+    juliet.send(`<presence to="${occupant}" type="unavailable"/>`);
+    await leave();
+    juliet.close();
+    await net.settle();
+    expect(steps('owed')).toEqual(['The client was not waiting for the last presence of any room.']);
+  });
+
   test('a room that does not answer: at the deadline the server speaks in its name (status 333)', async () => {
     await enter();
     juliet.close();

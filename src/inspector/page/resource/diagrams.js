@@ -3,15 +3,15 @@
 import { svg } from '../sequence/drawing.js';
 import { h, hueOf, setText } from '../shared/dom.js';
 import { eventName } from '../shared/sheets.js';
-import { firedWires, routeMovedByPresence } from './fired.js';
+import { firedWires, isTie, routeMovedByPresence, wiresOf } from './fired.js';
 import { layoutOf, pathBetween, sizes } from './layout.js';
 
 /** @import { MachineSheet } from '../../data/sheets.ts' */
 /** @import { Fired, Move } from './fired.js' */
-/** The states by machine, and the moves that have just led there. `isTied`: whether the route follows presence,
- *  where that is known.
+/** The states by machine, and the moves that have just led there. `wires`: those that are running, where that is
+ *  known. `isTied`: where it is not, the route has been seen to follow presence.
  *  @typedef {{ readonly states: Readonly<Record<string, string>>, readonly moves: readonly Move[],
- *    readonly isTied: boolean | undefined }} ResourceStep */
+ *    readonly wires?: readonly Fired[] | undefined, readonly isTied?: true | undefined }} ResourceStep */
 
 /** @typedef {readonly [question: string, answers: Readonly<Record<string, string>>]} Question */
 /** What each machine decides, and the answer of each state in which it is not "no".
@@ -43,14 +43,16 @@ export function resourceDiagrams(sheets) {
   let shown = '';
   return {
     element,
+    /** The wires of a running server. */
+    serverWires: wiresOf(sheets),
     /** @param {ResourceStep} step */
     show(step) {
       // A live page is told the same many times a second.
       if (JSON.stringify(step) === shown) return;
       shown = JSON.stringify(step);
-      const fired = firedWires(step.moves, sheets);
+      const fired = firedWires(step.moves, sheets, step.wires);
       for (const figure of figures) figure.show(step, fired);
-      const tie = tieOf(routeMovedByPresence(step.moves, sheets), step.isTied);
+      const tie = tieOf(routeMovedByPresence(step.moves, sheets, step.wires), step.wires?.some(isTie) ?? step.isTied);
       wires.replaceChildren(sessionWire('route', fired), sessionWire('presence', fired), tie);
     },
   };
@@ -65,7 +67,7 @@ function sessionWire(target, fired) {
   return h('p', { class: `wire to-${target}${effects.length > 0 ? ' has-fired' : ''}` }, label);
 }
 
-/** The place of the wire that Waystate doesn't have.
+/** The place of a wire from presence to the route, which a right server doesn't have.
  *  @param {Move | undefined} move
  *  @param {boolean | undefined} isTied */
 function tieOf(move, isTied) {
@@ -112,7 +114,7 @@ function figureOf(sheet, [question, answers]) {
       element.classList.toggle('has-moved', last !== undefined);
       picture.setAttribute('aria-label', `${name}: ${current ?? 'not begun'}`);
       const sender = wire === undefined ? '' : h('small', {}, `${wire.effect} of the ${wire.from}`);
-      const words = eventName(last?.event.type ?? '').split(/(?<=\.)/);
+      const words = eventName(last?.event.type ?? '', name).split(/(?<=\.)/);
       cause.replaceChildren(h('code', {}, ...words.flatMap((word) => [word, h('wbr')])), sender);
       draw();
     },

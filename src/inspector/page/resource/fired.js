@@ -6,17 +6,26 @@
  *    readonly to: string, readonly effects: readonly { readonly type: string }[], readonly ignored: boolean }} Move */
 /** @typedef {{ readonly from: string, readonly effect: string, readonly to: string, readonly event: string }} Fired */
 
-/** The wires of machines/wires.ts whose effect and event are both among some moves.
- *  @param {readonly Move[]} moves
+/** The wires of machines/wires.ts.
  *  @param {ReadonlyMap<string, MachineSheet>} sheets
  *  @returns {Fired[]} */
-export function firedWires(moves, sheets) {
+export const wiresOf = (sheets) =>
+  [...sheets.values()].flatMap(({ name, wires }) => wires.map((wire) => ({ from: name, ...wire })));
+
+/** @param {Fired} wire */
+export const isTie = ({ from, to }) => from === 'presence' && to === 'route';
+
+/** The wires whose effect and event are both among some moves.
+ *  @param {readonly Move[]} moves
+ *  @param {ReadonlyMap<string, MachineSheet>} sheets
+ *  @param {readonly Fired[]} [wires] those that are running
+ *  @returns {Fired[]} */
+export function firedWires(moves, sheets, wires = wiresOf(sheets)) {
   const readings = moves.filter(({ ignored }) => !ignored).map((move) => readingOf(move, sheets.get(move.machine)));
   return readings.flatMap(({ machine, events }) => {
-    const found = readings.flatMap(({ machine: from, effects }) =>
-      (sheets.get(from)?.wires ?? [])
-        .filter(({ effect, to, event }) => to === machine && events.includes(event) && effects.includes(effect))
-        .map((wire) => ({ from, ...wire })),
+    const leading = wires.filter(({ to, event }) => to === machine && events.includes(event));
+    const found = readings.flatMap(({ machine: sender, effects }) =>
+      leading.filter(({ from, effect }) => from === sender && effects.includes(effect)),
     );
     // Where the states leave a choice of wires, none is claimed.
     return new Set(found.map(({ from, effect }) => `${from} ${effect}`)).size === 1 ? found.slice(0, 1) : [];
@@ -25,12 +34,24 @@ export function firedWires(moves, sheets) {
 
 /** The move in which a route has followed presence, which only a wrong server does.
  *  @param {readonly Move[]} moves
- *  @param {ReadonlyMap<string, MachineSheet>} sheets */
-export function routeMovedByPresence(moves, sheets) {
+ *  @param {ReadonlyMap<string, MachineSheet>} sheets
+ *  @param {readonly Fired[]} [wires] those that are running, if they are known */
+export function routeMovedByPresence(moves, sheets, wires) {
   const changed = (/** @type {string} */ name) =>
     moves.find(({ machine, from, to }) => machine === name && from !== to);
   const route = changed('route');
-  if (route === undefined || isEventOf(route, sheets.get('route'))) return undefined;
+  if (route === undefined) return undefined;
+  if (firedWires(moves, sheets, wires).some(isTie)) return route;
+  if (wires !== undefined) return undefined;
+  if (isEventOf(route, sheets.get('route'))) {
+    // A trace doesn't name its wires. Presence has closed the route if no other machine has ordered that.
+    const isOrdered = moves.some(({ machine, effects }) =>
+      sheets
+        .get(machine)
+        ?.wires.some(({ effect, event }) => event === route.event.type && effects.some(({ type }) => type === effect)),
+    );
+    return route.event.type === 'route.abandoned' && changed('presence') && !isOrdered ? route : undefined;
+  }
   const isAlone = changed('presence') !== undefined && changed('session') === undefined;
   return isAlone || route.event.type.startsWith('presence.') ? route : undefined;
 }
@@ -44,7 +65,7 @@ const isEventOf = (move, sheet) => sheet?.transitions.some(({ event }) => event 
 function readingOf(move, sheet) {
   /** @type {readonly Pick<TransitionSheet, 'event' | 'effects'>[]} */
   const fitting =
-    isEventOf(move, sheet) || move.event.type.startsWith('presence.')
+    isEventOf(move, sheet) || move.event.type.startsWith('presence.') || move.event.type === 'xstate.init'
       ? [{ event: move.event.type, effects: move.effects.map(({ type }) => type) }]
       : (sheet?.transitions.filter(({ source, target = source }) => source === move.from && target === move.to) ?? []);
   return {

@@ -26,18 +26,20 @@ import { openingOf, stanzaWords } from './stanza.js';
 
 const always = ['stream', 'session', 'presence', 'route'];
 /** These come next, if they take part, and then any other machine. */
-const sometimes = ['farewell', 'roster', 'iq', 'directed-presence', 'delivery'];
+const sometimes = ['visit', 'farewell', 'roster', 'iq', 'directed-presence', 'delivery'];
 /** A head has little room. @type {Readonly<Record<string, string>>} */
 const shortNames = { 'directed-presence': 'directed' };
 /** Effects by which somebody else hears of it: contacts, rooms, other resources, other servers. */
 const toPeers = new Set([
   'broadcastAvailable', 'broadcastUnavailable', 'sendProbes', 'routePresence', 'sendUnavailable', 'endDirected', 'speakForRooms', 'redistributeQueue',
   'routeStanza', 'sendAvailable', 'deliverStanza', 'broadcastPresence', 'broadcastNick', 'expelOccupants',
+  'sendPing', 'sendLookup',
 ]);
 /** What comes to a machine by itself: timers, and answers of the server's own. */
-const byItself = /^(xstate\.after|sasl|bind\.(succeeded|failed)|tls\.established)/;
+const byItself = /^(xstate\.after|sasl|bind\.(succeeded|failed)|tls\.established|check\.due|visit\.expired)/;
 /** What others cause. */
-const byPeers = /^(room\.|roster\.changed|resource\.replaced|session\.replaced|inbound\.|key\.|occupant\.|affiliation\.)/;
+const byPeers =
+  /^(room\.|check\.|roster\.changed|resource\.replaced|session\.replaced|inbound\.|key\.|occupant\.|affiliation\.)/;
 
 /** The diagram of a session that is open, or of whatever else is.
  *  @param {readonly CitedEntry[]} entries
@@ -94,6 +96,8 @@ function goodbyesFirst(entries) {
 function ordersOf(sheets) {
   /** @type {{ readonly by: string, readonly to: string, readonly event: string }[]} */
   const open = [];
+  /** The events that a route gives to each of its visits. */
+  const toVisits = new Set();
   return {
     /** @param {string} by @param {readonly { readonly type: string }[]} effects */
     give(by, effects) {
@@ -101,9 +105,12 @@ function ordersOf(sheets) {
       // The core tells the delivery machine of this itself, while it takes the route out of the table.
       const isClosing = by === 'route' && effects.some(({ type }) => type === 'closeRoute');
       if (isClosing) open.push({ by, to: 'delivery', event: 'route.closed' });
+      if (isClosing) toVisits.add('route.closed');
+      if (by === 'route' && effects.some(({ type }) => type === 'speakForRooms')) toVisits.add('wait.ended');
     },
     /** Who has ordered an event. @param {string} machine @param {string} type */
     claim(machine, type) {
+      if (machine === 'visit' && toVisits.has(type)) return 'route';
       const index = open.findLastIndex(({ to, event }) => to === machine && event === type);
       return index < 0 ? undefined : open.splice(index, 1)[0]?.by;
     },
@@ -117,7 +124,7 @@ export function stepArrow({ machine, event: { type, ...facts }, from, to, effect
   /** @type {readonly [string, string]} */
   const move = ignored ? ['means nothing in', from] : from === to ? ['stays', to] : ['state', `${from} → ${to}`];
   return {
-    text: `${eventName(type)}${part === '' ? '' : ` ${part}`}`, kind: 'event', machine, isIgnored: ignored,
+    text: `${eventName(type, machine)}${part === '' ? '' : ` ${part}`}`, kind: 'event', machine, isIgnored: ignored,
     ...(from !== to && !ignored && { state: to }),
     detail: {
       facts: [move, ...factsOf(facts), ...effects.map((effect) => /** @type {const} */ (['orders', [effect.type, ...factsOf(paramsOf(effect)).map(([name, value]) => `${name} ${value}`)].join(', ')]))],
@@ -203,7 +210,8 @@ export function arrowsOfTrace(steps, { sheets }) {
       const line = enter({ id: `${machine} ${owner}`, name: machine, of: owner, machine });
       // Wires are between the machines of one resource; whose the stream is, its name does not say.
       const asked = orders.claim(machine, event.type);
-      const by = asked === undefined ? undefined : [...lifelines.values()].findLast((each) => each.machine === asked && (each.of === of || asked === 'stream' || machine === 'stream'));
+      const by = asked === undefined ? undefined : [...lifelines.values()].findLast((each) => each.machine === asked
+        && (isOfOneResource(each.of ?? '', of) || asked === 'stream' || machine === 'stream'));
       own.push({ n: next(), turn: step, ...time, from: by?.id ?? 'given', to: line, ...stepArrow({ machine, event, from: pathOf(from), to: pathOf(to), effects, ignored }, part) });
       orders.give(machine, effects);
     }
@@ -213,6 +221,10 @@ export function arrowsOfTrace(steps, { sheets }) {
   });
   return { lifelines: [...lifelines.values()], arrows };
 }
+
+/** A visit belongs to a full JID and a room, a route to the full JID alone.
+ *  @type {(one: string, other: string) => boolean} */
+const isOfOneResource = (one, other) => one === other || one.startsWith(`${other} `) || other.startsWith(`${one} `);
 
 /** A state of a trace as its path.
  *  @param {unknown} value

@@ -73,8 +73,12 @@ export function svgOf(text) {
 }
 
 /** A timer is named for its delay and its state: the delay says enough.
- *  @param {string} type */
-export const eventName = (type) => (type.startsWith('xstate.after.') ? `after ${type.split('.')[2]}` : type);
+ *  @param {string} type
+ *  @param {string} [machine] that has taken the event; under wrong wires a route begins anew */
+export function eventName(type, machine) {
+  if (type === 'xstate.init' && machine === 'route') return 'a new route';
+  return type.startsWith('xstate.after.') ? `after ${type.split('.')[2]}` : type;
+}
 
 /** The address of a state or a transition.
  *  @param {string} machine

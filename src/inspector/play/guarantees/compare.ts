@@ -1,21 +1,21 @@
-/** Plays the same steps on two pairs of real cores, one of them under Openfire's rule, and finds where they differ.
+/** Plays the same steps on two pairs of real cores, one of them with Openfire's wires, and finds where they differ.
  *  Runs in the browser. Not here: how it is shown (page/views/guarantees). @module */
 import type { Element } from 'ltx';
-import { openfireWires } from '../../../../machines/openfire-wires.ts';
-import { wires } from '../../../../machines/wires.ts';
 import type { Wiring } from '../../../../machines/wires.ts';
 import { defaultDelays } from '../../../core/config.ts';
 import { userNames, users } from './cases.ts';
 import type { Case, Step, User } from './cases.ts';
 import { Network } from './network.ts';
+import { wirings } from './rules.ts';
+import type { Rule } from './rules.ts';
 import { PlayedUser } from './user.ts';
 import type { Outcome } from './user.ts';
 import { CLOSING_TAG, labelOf, meaningOf } from './words.ts';
 
 export { actions, cases, userNames, users } from './cases.ts';
+export { wiresUnder } from './rules.ts';
 export { meaningOf };
-
-export type Rule = 'waystate' | 'openfire';
+export type { Rule };
 
 /** One user after one step. */
 export interface UserFrame extends Outcome {
@@ -43,22 +43,33 @@ const byUser = <T>(make: (user: User) => T): Record<User, T> => ({ Juliet: make(
 /** Plays a case under both rules.
  *  @throws (rejects) Error for a step of a user who is not connected */
 export async function compare(played: Case): Promise<Comparison> {
-  const { frames: waystate, traceOf } = await play(played, wires);
-  const { frames } = await play(played, openfireWires);
-  const pairs = frames.map((frame, index) => [waystate[index] as Frame, frame] as const);
+  const { frames, traceOf } = await play(played, wirings.waystate);
+  const { frames: wrongFrames } = await play(played, wirings.openfire);
+  const pairs = frames.map((frame, index) => [frame, wrongFrames[index] as Frame] as const);
+  const waystate = pairs.map(([right, wrong]) => ({ ...right, ...byUser((user) => beside(right[user], wrong[user])) }));
   const openfire = pairs.map(([right, wrong]) => ({
     ...wrong,
-    ...byUser((user) => ({ ...wrong[user], missed: missedOf(right[user], wrong[user]) })),
+    ...byUser((user) => ({ ...beside(wrong[user], right[user]), missed: missedOf(right[user], wrong[user]) })),
   }));
   const keyOf = (frame: Frame): string =>
     JSON.stringify(byUser((user) => [frame[user].states['route'], frame[user].read]));
   return { waystate, openfire, firstDifference: pairs.findIndex(([a, b]) => keyOf(a) !== keyOf(b)), traceOf };
 }
 
-const missedOf = (right: Outcome, wrong: Outcome): UserFrame['missed'] =>
-  right.read
-    .filter((xml) => xml !== CLOSING_TAG && !wrong.read.includes(xml))
-    .map((xml) => ({ xml, fate: xml.includes('<body>') ? 'held' : 'lost' }));
+/** Each step is played under both rules, so a user can log in again only when the stream has closed under both. */
+const beside = (own: UserFrame, { possible }: Outcome): UserFrame =>
+  possible.includes('wait') ? { ...own, possible } : own;
+
+/** Stanzas are compared by what they tell, since their details differ once the servers have gone different ways. */
+function missedOf(right: Outcome, wrong: Outcome): UserFrame['missed'] {
+  const gistOf = (xml: string): string => meaningOf(xml) || xml;
+  const unmatched = wrong.read.map(gistOf);
+  return right.read.flatMap((xml) => {
+    const index = unmatched.indexOf(gistOf(xml));
+    if (index >= 0) unmatched.splice(index, 1);
+    return index >= 0 || xml === CLOSING_TAG ? [] : { xml, fate: xml.includes('<body>') ? 'held' : 'lost' };
+  });
+}
 
 async function play({ situation, setup, steps }: Case, wiring: Wiring) {
   const network = new Network();

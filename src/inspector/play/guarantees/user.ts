@@ -74,6 +74,8 @@ export class PlayedUser {
     const who = `${this.#name.toLowerCase()}/setup`;
     await this.server.act({ do: 'connect', who, mayReturn: false });
     if (ROOM.endsWith(users[this.#name].domain)) {
+      // Under Openfire's rule only an available client has a route, and can make a room.
+      await this.server.act({ do: 'send', who, xml: '<presence/>' });
       await this.server.act({ do: 'enter', who });
       await this.server.act({ do: 'send', who, xml: makePersistent });
     }

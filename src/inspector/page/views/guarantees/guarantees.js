@@ -129,7 +129,7 @@ function screenOf(code, sheets, signal) {
     steps.show(comparison, rule, at);
     rules.show(comparison, view);
     owners.show(whose);
-    diagrams.show({ states, moves: transitions.map(moveOf), isTied: rule === 'openfire' });
+    diagrams.show({ states, moves: transitions.map(moveOf), wires: code.wiresUnder(rule).wires });
     users.show(frames);
     limit.hidden = at < MOST_STEPS;
     trace.hidden = rule !== 'waystate';

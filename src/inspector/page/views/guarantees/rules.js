@@ -8,7 +8,7 @@ import { h } from '../../shared/dom.js';
 
 const rules = /** @type {const} */ ([
   ['waystate', 'Waystate', 'The cure: the route follows the session, and waits for rooms.'],
-  ['openfire', 'Openfire’s rule', 'The bug: the route follows presence. This is a model of that rule.'],
+  ['openfire', 'Openfire’s rule', 'The bug: the same server, with other wires between its machines.'],
 ]);
 
 const guarantees = /** @type {const} */ ([
@@ -28,8 +28,10 @@ export function rulesPanel(code, choose) {
       event.preventDefault();
       choose(rule);
     };
-    const label = h('label', { click }, input, h('b', {}, title), ' ', h('small', {}, about));
-    return { rule, input, result, element: h('section', { 'aria-label': title }, label, result) };
+    const wires = code.wiresUnder(rule);
+    const claim = rule === 'waystate' && wires.isTied ? 'Not cured: the route follows presence.' : about;
+    const label = h('label', { click }, input, h('b', {}, title), ' ', h('small', {}, claim));
+    return { rule, input, result, element: h('section', { 'aria-label': title }, label, wiresLine(wires), result) };
   });
   return {
     element: h(
@@ -54,13 +56,19 @@ export function rulesPanel(code, choose) {
   };
 }
 
+/** @param {ReturnType<Code['wiresUnder']>} wires */
+function wiresLine({ isTied, notable }) {
+  const phrases = isTied ? notable : ['none leads from presence to the route', ...notable];
+  return h('p.guarantees-wires', {}, h('b', {}, 'Wires:'), ` ${phrases.join('; ')}.`);
+}
+
 /** @param {User} user
  *  @param {UserFrame} frame */
 function routeSentence(user, { states: { session, presence, route }, isShownInRoom }) {
   if (session === undefined) return `${user} is not logged in.`;
   if (route === 'draining') return `${user}’s session is over, but the route waits for the room’s answer.`;
   if (session === 'ended') return `${user}’s route ${isShownInRoom ? 'has not waited for the room' : 'is closed'}.`;
-  if (presence === 'available') return `${user} is available, and has a route.`;
+  if (presence === 'available') return `${user} is available, ${route === 'open' ? 'and has a' : 'but has no'} route.`;
   return `${user} is not available, ${route === 'open' ? 'but the route is open' : 'so there is no route'}.`;
 }
 

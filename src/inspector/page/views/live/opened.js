@@ -116,8 +116,8 @@ export function openedView({ close }) {
     const states = statesByMachine(row.states);
     resource.hidden = !resourceMachines.every((name) => Object.hasOwn(states, name) && !theirs.has(name));
     // How a program has joined its own actors is not known.
-    const isTied = isActor ? undefined : false;
-    if (!resource.hidden) diagrams?.show({ states, moves: lastMovesIn(entries, states), isTied });
+    const wires = isActor ? undefined : diagrams?.serverWires;
+    if (!resource.hidden) diagrams?.show({ states, moves: lastMovesIn(entries, states), wires });
     keyed(cards, Object.entries(row.states), ([slot]) => slot, ([slot]) => {
       const [machine = ''] = slot.split(' ', 1);
       return cardOf(slot, theirs.get(machine) ?? all.get(machine), described === undefined || all.has(machine));

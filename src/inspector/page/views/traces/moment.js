@@ -74,7 +74,7 @@ function doneBy({ machine, of, event, from, to, effects, ignored }, sheets) {
     h('b', {}, machine), ' ', h('span.jid', {}, of),
     h('span.what', {},
       before === after ? h('span', {}, 'stays ', h('code.state', {}, after)) : h('span', {}, h('code', {}, before), ' → ', h('code.state', {}, after)),
-      ' on ', h('code', { title: factsText(facts) }, eventName(type)), ignored && ' (ignored)',
+      ' on ', h('code', { title: factsText(facts) }, eventName(type, machine)), ignored && ' (ignored)',
       ...effects.map(({ type: name, ...rest }) => h('code.effect', { title: factsText(rest) }, name))),
     !ignored && before !== after && meaning && h('small', {}, meaning),
     !ignored && cites(takenOf(sheet, { event: type, from: before, to: after })?.spec));
