@@ -1,7 +1,7 @@
 /** What keeps the house standing: the direction of imports, no cycles, nothing impure below the
  *  runtime, and for each machine a citation for every state and transition. @module */
 import { existsSync, readdirSync } from 'node:fs';
-import { join, posix } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
 import { baseOfCore, folders, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/tools/layers.ts';
@@ -73,7 +73,7 @@ describe('imports', () => {
   });
 
   test('delivery has no way back into the kernel, and nobody else changes a backlog or a cursor', () => {
-    const layers = 'inbox deliver offer choose receipts entries held delivery offline unreceived report'.split(' ');
+    const layers = 'ports deliver receipts entries held stored offline unreceived report'.split(' ');
     const own = [...layers.map((name) => `src/core/messages/${name}.ts`), 'src/core/kernel/write.ts'];
     expect(own.filter((file) => importsOf(file).includes('src/core/kernel/kernel.ts'))).toEqual([]);
     const others = files.filter((file) => isIn(file, 'src/core') && !isIn(file, 'src/core/messages', 'src/core/state'));
@@ -150,7 +150,7 @@ describe('machines', () => {
   test('every machine is in the catalogue, under its file\'s name', () => {
     const others = ['index', 'vocabulary', 'step', 'interpreter', 'compiled', 'catalogue', 'closing', 'connection', 'watch', 'wires', 'openfire-wires', 'view', 'whether', 'which'];
     others.push('probe');
-    const names = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/hub', 'machines/resource'))
+    const names = files.filter((file) => dirname(file) === 'machines')
       .map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));
     expect(catalogue.map(({ name }) => name).sort()).toEqual(names.sort());
   });

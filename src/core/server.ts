@@ -1,6 +1,7 @@
 /** The sans-I/O server: `step(input, at)` gives the effects, in order; it composes and decides
  *  nothing. Feed it an input, carry out the whole batch in order, feed the results back as inputs.
  *  The same inputs at the same times give the same effects, byte for byte. @module */
+import { takeTurns } from '../../machines/messages/turns.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
 import { Notifier } from './features/push/notifier.ts';
@@ -51,7 +52,7 @@ import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 import { admitRequest } from './features/strangers.ts';
 import { deliver } from './kernel/destination.ts';
-import { takeTurns } from './messages/inbox.ts';
+import { deliveryPortsOf } from './messages/ports.ts';
 import { confirmWritten } from './messages/receipts.ts';
 
 /** The core as its surroundings see it. */
@@ -145,7 +146,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),
     closeLinks: (): void => federation.stop(),
-  }), portsOf);
+  }), (of) => ({ resources: portsOf(of), delivery: deliveryPortsOf(of) }));
   if (config.push === true) kernel.push = new Notifier(kernel);
   if (config.federation !== undefined || (config.components?.length ?? 0) > 0)
     kernel.reconciler = new Reconciler(kernel);

@@ -2,6 +2,7 @@
  *  (messages/accept.ts), how a question is read and answered (archive/query.ts), archives of rooms
  *  (rooms/use-cases/archive.ts). @module */
 import { Element } from 'ltx';
+import { sendResults } from '../messages/stored.ts';
 import type { Fetched } from '../archive/fetched.ts';
 import { runQuery } from '../archive/lookup.ts';
 import { idsOf } from '../archive/marked.ts';
@@ -12,7 +13,6 @@ import { pageLengthOf } from '../config.ts';
 import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel/kernel.ts';
-import { sendResults } from '../messages/offer.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';

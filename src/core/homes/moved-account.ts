@@ -2,20 +2,21 @@
  *  XEP-0198 §5, THEOREMS T4. Not here: one session (moved-session.ts), how the format may change (handoff-state.ts).
  *  @module */
 import { parse } from 'ltx';
+import { wait } from '../../../machines/messages/decide.ts';
+import { hold, schedule } from '../../../machines/messages/held.ts';
+import { awaitStored, beginWait } from '../../../machines/messages/stored.ts';
+import { takeTurns } from '../../../machines/messages/turns.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { RecentPrivateMessages } from '../archive/private-messages.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { MOST_COPIED } from '../messages/carbons.ts';
-import { identified, wait } from '../messages/deliver.ts';
+import { identified } from '../messages/deliver.ts';
 import { admit } from '../messages/entries.ts';
-import { hold, schedule } from '../messages/held.ts';
-import { awaitStored, beginWait } from '../messages/delivery.ts';
 import { mapEntries, packJid, refill, unpackJid } from '../kernel/moved.ts';
 import type { Entries, NoneUndecided } from '../kernel/moved.ts';
 import { admitLost } from '../messages/admission.ts';
-import { takeTurns } from '../messages/inbox.ts';
 import { holdProbe } from '../presence/probe.ts';
 import { Recent } from '../recent.ts';
 import type { Account, Entry, HeldMessage, HeldStanza, Resource } from '../state/resources.ts';

@@ -24,7 +24,7 @@ import { MODULUS } from '../stanzas/acknowledgements.ts';
 import { countWaiting } from '../kernel/write.ts';
 import { kindOf } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
-import type { SavedCursor } from '../state/store-cursor.ts';
+import type { SavedCursor } from '../state/session-cursor.ts';
 import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { MovedStanza, StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
@@ -130,7 +130,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     parted: parted && [...parted],
     neighbours: neighbours && [...neighbours],
     flush: resource.flush,
-    ...resource.cursor.save(resource.isHeldBack, (position) => stanzas.packPosition(position)),
+    ...resource.cursor.save(resource.account.inbox, resource.isHeldBack, (position) => stanzas.packPosition(position)),
   };
 }
 
@@ -187,7 +187,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
     // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
     delivery: unpackState(stepDelivery, { value: moved.flush === undefined ? 'live' : 'confirming', context: {} }),
   } satisfies Partial<Resource>);
-  resource.cursor.restore(moved, kernel.config.offlineLimit);
+  resource.cursor.restore(account.inbox, moved, kernel.config.offlineLimit);
   resource.deferred = new DeferredStanzas();
   for (const xml of moved.deferred)
     resource.deferred.defer(parcelAs(kindOf(parse(xml)), xml), resource.jid, kernel.sizes.deferredLength);

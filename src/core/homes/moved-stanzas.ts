@@ -3,15 +3,16 @@
  *  XEP-0198 §5, DESIGN D11. Not here: stored messages, which the store still has. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { addCopy } from '../../../machines/messages/copies.ts';
+import { advanceEntry } from '../../../machines/messages/entries.ts';
+import { isWithoutPresence } from '../../../machines/messages/entry.ts';
 import { returnError } from '../kernel/destination.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { admit, advanceEntry } from '../messages/entries.ts';
+import { admit } from '../messages/entries.ts';
 import { aboutOf } from '../messages/fate.ts';
-import { addCopy } from '../messages/receipts.ts';
 import { packJid, unpackJid } from '../kernel/moved.ts';
 import { restoredKindOf } from '../stanzas/kind.ts';
-import { isWithoutPresence } from '../state/entry.ts';
 import type { OwedMessage, Parcel, Receipt } from '../state/parcel.ts';
 import type { Account, Copy, Resource, SharedMessage } from '../state/resources.ts';
 
@@ -59,9 +60,9 @@ export class StanzaPacker {
     });
   }
 
-  /** What a position is in the next inbox, where the messages are numbered from 1; -1 stands for -Infinity. */
+  /** What a position is in the next inbox, where the messages are numbered from 1. */
   packPosition(position: number): number {
-    return position === -Infinity ? -1 : this.#positions.findLastIndex((each) => each <= position) + 1;
+    return this.#positions.findLastIndex((each) => each <= position) + 1;
   }
 
   pack({ xml, entry, isRead }: Parcel): MovedStanza {
@@ -112,7 +113,7 @@ export class StanzaUnpacker {
       entry.xml = xml;
       entry.about = aboutOf(kernel, element, to);
       for (const [resource, parcel] of copies) {
-        const copy = addCopy(kernel, entry, resource, parcel, isForAside);
+        const copy = addCopy(kernel, entry, resource, parcel, isForAside) as Copy;
         if (parcel.isRead) copy.isRead = true;
         this.#copies.set(parcel, copy);
       }

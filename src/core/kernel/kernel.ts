@@ -4,6 +4,7 @@
 import type { Element } from 'ltx';
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
+import type { Ports } from '../../../machines/messages/host.ts';
 import { stepShutdown } from '../../../machines/shutdown.ts';
 import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
@@ -31,6 +32,7 @@ import type { StreamId } from '../input.ts';
 import { FIRST_SHARD } from '../shards.ts';
 import { defaultSizes, type Sizes } from '../sizes.ts';
 import { Inboxes } from '../state/inboxes.ts';
+import type { Task } from '../store/task.ts';
 import type { Secrets } from './secrets.ts';
 import type { Service } from './service.ts';
 import type { PeerStream, Push, Reconciliation, Wiring } from './wiring.ts';
@@ -66,6 +68,8 @@ export class Kernel extends TaskRunner implements Host {
   readonly questions = new Map<string, (result: Element | undefined, error?: Element, isAnswered?: true) => void>();
   readonly streams = new Map<StreamId, Stream>();
   readonly inboxes = new Inboxes();
+  /** What the rules of delivery ask of the core (messages/ports.ts). */
+  readonly ports: Ports<Task>;
   readonly accounts = new Map<BareJid, Account>();
   /** By account, who waits for its privacy lists, in order; each is told whether they were loaded (admission.ts). */
   readonly screening = new Map<BareJid, ((isLoaded: boolean) => void)[]>();
@@ -147,7 +151,7 @@ export class Kernel extends TaskRunner implements Host {
     features: readonly Feature[],
     secrets: Secrets,
     wiring: (kernel: Kernel) => Wiring,
-    ports: (kernel: Kernel) => ResourcePorts,
+    portsOf: (kernel: Kernel) => { readonly resources: ResourcePorts; readonly delivery: Ports<Task> },
   ) {
     super();
     this.config = config;
@@ -160,7 +164,9 @@ export class Kernel extends TaskRunner implements Host {
     this.resumptionLimits = { ...defaultResumption, ...config.resumption };
     this.sizes = { ...defaultSizes, ...config.sizes };
     this.wiring = wiring(this);
-    this.resources = new ResourceHost(this, ports(this));
+    const { resources, delivery } = portsOf(this);
+    this.resources = new ResourceHost(this, resources);
+    this.ports = delivery;
     this.features = features;
     this.interceptors = features.filter(({ stanza }) => stanza !== undefined);
     this.extensions = new Extensions(this);

@@ -3,6 +3,10 @@
  *  XEP-0313 §3.5, §6.1, XEP-0359 §3, XEP-0280 §6. Not here: where it goes (deliver.ts), what is worth keeping
  *  (content.ts). @module */
 import type { Element } from 'ltx';
+import { advanceEntry, noteRefused } from '../../../machines/messages/entries.ts';
+import { sendersOf } from '../../../machines/messages/entry.ts';
+import { scheduleNext } from '../../../machines/messages/held.ts';
+import { takeTurns } from '../../../machines/messages/turns.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
@@ -20,13 +24,11 @@ import { copySent } from './carbons.ts';
 import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
 import { hasBeenStored } from './deliver.ts';
-import { admit, advanceEntry, noteRefused, sharedOf } from './entries.ts';
+import { admit, sharedOf } from './entries.ts';
 import { attachEvent, reportOutcome, reportUnarchived, reportUnlessRefused } from './events.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
-import { scheduleNext, sendersOf } from './held.ts';
-import { takeTurns } from './inbox.ts';
 import { noteKept } from './offline.ts';
 import { noteLeft, watchOver } from './unreceived.ts';
 
@@ -121,7 +123,7 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string, positi
   if (reach === 'bounce' || reach === 'drop') return undefined;
   if (reach !== 'store') return entry;
   // Behind a message that may yet be stored, this one is decided about later.
-  if (account?.inbox.mayStore(sendersOf(message), position) === false) return entry;
+  if (account?.inbox.mayStore(sendersOf(message.attrs), position) === false) return entry;
   // Whoever comes while it is written had no part in this.
   kernel.onDecision?.(decisionOf(kernel, message, to, { reach }));
   const screened = account?.exists !== undefined;

@@ -2,6 +2,12 @@
  *  store, while the account is not in memory. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0016 §2.2. Not here: the
  *  archive (accept.ts), the decision (deliver.ts). @module */
 import type { Element } from 'ltx';
+import { addCopy } from '../../../machines/messages/copies.ts';
+import { decide } from '../../../machines/messages/decide.ts';
+import { advanceEntry } from '../../../machines/messages/entries.ts';
+import { sendersOf } from '../../../machines/messages/entry.ts';
+import { put, schedule } from '../../../machines/messages/held.ts';
+import { takeTurns } from '../../../machines/messages/turns.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { invariant } from '../invariant.ts';
@@ -13,20 +19,18 @@ import { kindOf } from '../stanzas/kind.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import type { Parcel } from '../state/parcel.ts';
 import { parcelAs, parcelOf } from '../state/parcel.ts';
-import type { Account, Entry, Resource } from '../state/resources.ts';
+import type { Account, Copy, Entry, Resource } from '../state/resources.ts';
 import { unlessFailed } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { isPrivate } from './carbons.ts';
 import { traitsOf } from './content.ts';
 import { decisionOf } from './decision.ts';
-import { decide, prepareRepeat, store } from './deliver.ts';
-import { admit, advanceEntry, sharedOf } from './entries.ts';
+import { prepareRepeat, store } from './deliver.ts';
+import { admit, sharedOf } from './entries.ts';
 import { aboutOf, bounceUnstored, refuse, settle } from './fate.ts';
-import { put, schedule, sendersOf } from './held.ts';
-import { takeTurns } from './inbox.ts';
 import { isRefusal, reachOf } from './reach.ts';
-import { addCopy, tracked } from './receipts.ts';
+import { tracked } from './receipts.ts';
 import { deliveredTo, lostOn } from './report.ts';
 import { ensureSender, isSigned } from './returned.ts';
 
@@ -119,7 +123,7 @@ const isReady = ({ account, isDraining, isHeldBack }: Resource, message: Element
   && !isHeldBack
   && account.privacy === undefined
   && !account.inbox.mayHaveStored
-  && (account.inbox.waiting.isEmpty || !account.inbox.isBehind(sendersOf(message)))
+  && (account.inbox.waiting.isEmpty || !account.inbox.isBehind(sendersOf(message.attrs)))
   && (message.attrs.type === 'groupchat' || !isPrivate(message));
 
 /** Hands a message over to whoever answers for another domain. One that goes to another server has its fate when it
@@ -143,7 +147,7 @@ export function parcelOfError(kernel: Kernel, sender: Resource, error: Element):
   if (entry === undefined) return parcel;
   entry.xml = serialize(error);
   entry.about = aboutOf(kernel, error, to);
-  return addCopy(kernel, entry, sender, parcel, false);
+  return addCopy(kernel, entry, sender, parcel, false) as Copy;
 }
 
 /** Decides about a message once the account's privacy lists are at hand, and bounces it if they can't be loaded. */

@@ -2,6 +2,7 @@
  *  nor get it. Spec: XEP-0280 §6. Not here: who asks (features/carbons.ts), who gets the message itself (deliver.ts).
  *  @module */
 import { Element } from 'ltx';
+import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { isAllowed, admits } from '../privacy/filter.ts';
@@ -16,7 +17,6 @@ import { parcelAs } from '../state/parcel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
 import { hasWords, isInvitation } from './content.ts';
-import { put } from './held.ts';
 
 /** Messages of which it is remembered that they were copied. */
 export const MOST_COPIED = 400;

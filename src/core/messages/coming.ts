@@ -4,6 +4,7 @@
  *  waits for stored messages (held.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { put, schedule } from '../../../machines/messages/held.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { admits } from '../privacy/filter.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -11,7 +12,6 @@ import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
-import { put, schedule } from './held.ts';
 
 /** Characters of presence that may wait for one resource; what is more is lost on it, as on one that is not
  *  available. */

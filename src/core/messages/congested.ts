@@ -4,6 +4,10 @@
  *  acknowledge (write.ts), when a socket is full (the runtime). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { settleCopy } from '../../../machines/messages/copies.ts';
+import { releaseBeforeStored, withoutReleasing } from '../../../machines/messages/held.ts';
+import { followSessions } from '../../../machines/messages/sessions.ts';
+import { advanceDelivery, beginWait } from '../../../machines/messages/stored.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
@@ -14,10 +18,7 @@ import { restoredKindOf } from '../stanzas/kind.ts';
 import { isCopy } from '../state/resources.ts';
 import { elementNameOf } from '../xml/start-tag.ts';
 import { admitLost } from './admission.ts';
-import { advanceDelivery, beginWait } from './delivery.ts';
-import { releaseBeforeStored, withoutReleasing } from './held.ts';
-import { followSessions } from './inbox.ts';
-import { confirmWritten, settleCopy } from './receipts.ts';
+import { confirmWritten } from './receipts.ts';
 import { reportReturn } from './report.ts';
 import { ensureSender, isSigned } from './returned.ts';
 

@@ -2,9 +2,9 @@
  *  XEP-0334, XEP-0249. Not here: which types of messages are stored at all (machines/whether.ts), and how (offline.ts).
  *  @module */
 import type { Element } from 'ltx';
+import type { MessageTraits } from '../../../machines/messages/entry.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { childElements, childIn, messageTypeOf, ownChildren } from '../stanzas/stanza.ts';
-import type { MessageTraits } from '../state/parcel.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** What an element makes of its message: it has words for a person; or means something at this moment only; or goes

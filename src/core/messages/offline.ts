@@ -1,12 +1,13 @@
 /** Messages for an account that can't be reached: kept, and delivered before anything that came after
  *  them (THEOREMS T4); and those that only resources without available presence have had, which are set aside
  *  for the first with it (DESIGN D10, decision 0022). Spec: XEP-0160, XEP-0203, RFC 6120 §10.1. Not here: whether a message is stored
- *  (machines/whether.ts, content.ts), how stored ones go out (delivery.ts), what waits for them (held.ts). @module */
+ *  (machines/whether.ts, content.ts), how stored ones go out (machines/messages/stored.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { numberIn } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { asideOf, beginWait, flush } from './delivery.ts';
+import { beginWait, flush } from '../../../machines/messages/stored.ts';
+import { asideOf } from './stored.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
 import { OFFLINE_STORAGE } from '../stanzas/kind.ts';
@@ -89,34 +90,24 @@ function sinceOf({ at: now, config: { domain } }: InboxHost, message: Element, a
   return timeOf(message.getChildren('delay', NS.delay).find(({ attrs: { from } }) => from === domain)?.attrs.stamp) ?? at;
 }
 
-/** Whether a message for the user is set aside if only clients without available presence receive it: it would be
- *  stored without them. */
-export const isForAside = (host: InboxHost, { account, traits }: Entry, message: Element): boolean =>
-  account.canSetAside && traits.isStorable && (account.privacy === undefined || admits(host, account, message));
-
-/** Has the store keep a message for the first client that becomes available. Nobody waits for the store: the message is
- *  delivered, whatever becomes of this. */
-export function setAside(host: InboxHost, { account, archived, receivers, xml: sent, at: accepted }: Entry): void {
+/** Prepares to have the store keep a message for the first client that becomes available; undefined if it can't. */
+export function prepareAside(host: InboxHost, { account, archived, xml: sent, at: accepted }: Entry) {
   const { jid, inbox } = account;
   const message = parse(sent);
   const xml = archived === undefined ? stamped(host, message, accepted) : '';
   const isGone = host.accounts.get(jid) !== account || account.isLeaving;
-  if (isGone || inbox.asideLength + xml.length > COPYING_LENGTH) return;
+  if (isGone || inbox.asideLength + xml.length > COPYING_LENGTH) return undefined;
   const sessions = [...account.resources.values()];
   // Whom a privacy list has kept it from is not to have it later.
   const denied = sessions.filter((session) => account.privacy !== undefined && !admits(host, session, message));
-  const aside = asideOf(host, [...denied.map(({ resourcepart }) => resourcepart), ...receivers]);
-  const hasHad = ({ resourcepart }: Resource): boolean => aside.had.includes(resourcepart);
-  // Those that have had all before it have had all with it, and need not read the store.
-  const isUpToDate = ({ isHeldBack, cursor }: Resource): boolean => !isHeldBack && !cursor.lacksStored;
-  const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
-  inbox.noteStored('aside');
-  for (const { cursor } of upToDate) cursor.noteRead(inbox.storedVersion);
-  inbox.asideLength += xml.length;
-  const done = (): void => void (inbox.asideLength -= xml.length);
-  const stored = { account: jid, at: sinceOf(host, message, accepted), xml, limit: aside.limit, screened: true };
-  host.ask({ op: 'offline.append', ...stored, aside, ...(archived !== undefined && { archived }) }, done, done);
-  for (const other of sessions) if (!hasHad(other) && other.isAvailable && !other.hasOptedOut) flush(host, other);
+  const store = (had: readonly string[]): void => {
+    const aside = asideOf(host, had);
+    inbox.asideLength += xml.length;
+    const done = (): void => void (inbox.asideLength -= xml.length);
+    const stored = { account: jid, at: sinceOf(host, message, accepted), xml, limit: aside.limit, screened: true };
+    host.ask({ op: 'offline.append', ...stored, aside, ...(archived !== undefined && { archived }) }, done, done);
+  };
+  return { denied: denied.map(({ resourcepart }) => resourcepart), store };
 }
 
 /** A resource that has opted out was sent a copy of a stored message, and is spared the message when it opts in. Only

@@ -1,61 +1,49 @@
-/** Copies of a message and their receipts. A copy is received when its client acknowledges it, or else when its
+/** The receipts of a message's copies. A copy is received when its client acknowledges it, or else when its
  *  transport confirms it. Spec: XEP-0198 §4, DESIGN D11; decision 0045. Not here: what follows from a receipt
  *  (machines/inbox.ts), what a dead socket leaves unconfirmed (congested.ts). @module */
-import { invariant } from '../invariant.ts';
+import { settleCopy } from '../../../machines/messages/copies.ts';
+import { advanceEntry } from '../../../machines/messages/entries.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { isWithoutPresence } from '../state/entry.ts';
+import { socketOf } from '../kernel/write.ts';
 import type { Notice, Parcel, Receipt } from '../state/parcel.ts';
 import type { Copy, Entry, Resource } from '../state/resources.ts';
 import { isCopy } from '../state/resources.ts';
-import { watchAvailability } from './delivery.ts';
-import { advanceEntry } from './entries.ts';
-import { put } from './held.ts';
 import { reportDelivery } from './report.ts';
 import { updateLater, updateNote } from './unreceived.ts';
 
 /** While a question to a socket has no answer, a message counts as gone once so many characters follow it. */
 const MOST_UNCONFIRMED = 4_194_304;
 
-/** Gives a session a copy, which is still to be written. Add all copies of a message before the first is written: one
- *  that is lost at once must not pass for the last.
- *  @param isForAside the message is set aside if only clients without available presence receive it */
-export function addCopy(
+/** Makes the copy of a message for a session. */
+export function copyOf(
   host: InboxHost,
   entry: Entry,
   route: Resource,
   { xml, kind }: Pick<Parcel, 'xml' | 'kind'>,
-  isForAside: boolean,
+  mark: number | undefined,
 ): Copy {
-  const wasAvailable = isForAside && !route.isAvailable ? watchAvailability(route) : undefined;
   const receipt: Receipt = (isReceived) => {
     if (isReceived) reportDelivery(host, copy);
     if (copy.sequence === undefined) settleCopy(host, copy, isReceived);
     else noteWritten(host, copy);
   };
-  const copy: Copy = { xml, kind, receipt, entry, sequence: undefined, route, wasAvailable };
-  advanceEntry(host, entry, { type: 'copy.sent' }, copy);
+  const copy: Copy = { xml, kind, receipt, entry, sequence: undefined, route, mark };
   return copy;
 }
 
-/** Puts the new copies of a message on their routes, at its position.
- *  @param isFetched tells those for which a result of the archive stands in */
-export function sendCopies(host: InboxHost, copies: readonly Copy[], isFetched?: (copy: Copy) => boolean): void {
-  for (const { entry, route } of copies) {
-    const isInOrder = !route.cursor.isDue(host.at) || route.isHeldBack || route.hasOptedOut || route.isDraining;
-    invariant(isInOrder || isUrgent(entry), 'a session gets the stored messages first');
+/** Whether a copy is to be written. A client that has read a message in the archive is not sent it again (XEP-0313
+ *  §6.3), and that result stands in for the copy.
+ *  @param isLate other sessions have had copies before */
+export function isToBeSent(copy: Copy, isLate: boolean): boolean {
+  const { entry, route } = copy;
+  if (!isLate || !route.cursor.hasFetched(entry.archived) || route.outbox?.hasArchiveResult === true) {
+    tracked(route, entry.notice, copy);
+    return true;
   }
-  for (const copy of copies) {
-    const { entry, route } = copy;
-    if (isFetched?.(copy) === true) {
-      if (route.socket?.parcels.some(({ kind }) => kind.source === 'archive') === true) route.socket.attach(copy);
-      copy.receipt?.(true);
-    } else put(host, route, tracked(route, entry.notice, copy));
-  }
+  if (route.socket?.parcels.some(({ kind }) => kind.source === 'archive') === true) route.socket.attach(copy);
+  copy.receipt?.(true);
+  return false;
 }
-
-/** An error that no archive has is written at once, before its message is acknowledged (returned.ts). */
-export const isUrgent = ({ traits, archived }: Entry): boolean =>
-  traits.routingType === 'error' && archived === undefined;
 
 /** Has the receipt of a parcel also spare the route's device a push notification. */
 export function tracked({ push }: Resource, notice: Notice | undefined, parcel: Parcel): Parcel {
@@ -63,19 +51,22 @@ export function tracked({ push }: Resource, notice: Notice | undefined, parcel: 
   return parcel;
 }
 
-/** Tells the message what came of one of its copies, unless it has left the inbox. */
-export function settleCopy(host: InboxHost, copy: Copy, isReceived: boolean): void {
-  if (copy.entry.hasLeft) return;
-  const type = !isReceived ? 'copy.lost' : isWithoutPresence(copy) ? 'copy.seen' : 'copy.received';
-  advanceEntry(host, copy.entry, { type }, copy);
+/** A client has bound a resource, or has become available. Another session is stalled if its transport is blocked
+ *  with a message that is overdue now. */
+export function noteArrival(newcomer: Resource): void {
+  for (const other of newcomer.account.resources.values()) {
+    const { outbox, stream, socket } = other;
+    if (other !== newcomer) (outbox === undefined && stream.confirms ? socketOf(other) : socket)?.markOverdue();
+    newcomer.account.inbox.isOfferDue ||= other.isStalled;
+  }
 }
 
 function noteWritten(host: InboxHost, copy: Copy): void {
-  const { entry, route, wasAvailable } = copy;
+  const { entry, route, mark } = copy;
   if (entry.hasLeft) return;
   advanceEntry(host, entry, { type: 'copy.written' }, copy);
   if (route.socket?.confirms !== false) return;
-  if (wasAvailable !== undefined) host.inboxes.toAsk.add(route);
+  if (mark !== undefined) host.inboxes.toAsk.add(route);
   if (entry.archived !== undefined) updateLater(host, entry.account.jid);
 }
 
@@ -118,6 +109,6 @@ export function askIfAwaited({ inboxes, notes }: InboxHost, route: Resource): vo
   const keepsAccount = ({ copies }: Entry): boolean =>
     route.route.value === 'closed' && (notes !== undefined || copies.length > 1);
   const isAwaited = (parcel: Parcel): boolean =>
-    isCopy(parcel) && !parcel.entry.hasLeft && (keepsAccount(parcel.entry) || parcel.wasAvailable !== undefined);
+    isCopy(parcel) && !parcel.entry.hasLeft && (keepsAccount(parcel.entry) || parcel.mark !== undefined);
   if (route.socket?.confirms === false && route.socket.parcels.some(isAwaited)) inboxes.toAsk.add(route);
 }

@@ -2,16 +2,16 @@
  *  Spec: RFC 6121 §4.2, §4.4, §4.5. Not here: when (machines/presence.ts), directed presence (directed.ts), subscriptions
  *  (subscriptions.ts), probes that come in (probe.ts). @module */
 import { Element, parse } from 'ltx';
+import { put } from '../../../machines/messages/held.ts';
+import { followRank } from '../../../machines/messages/sessions.ts';
 import type { PresenceEvent } from '../../../machines/presence.ts';
 import { detached } from '../xml/detached.ts';
 import { storedRecord, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { outdate } from '../messages/coming.ts';
-import { put, releasePresence } from '../messages/held.ts';
+import { releasePresence } from '../messages/held.ts';
 import { write } from '../kernel/write.ts';
-import { beginWait, endWait } from '../messages/delivery.ts';
-import { followSessions } from '../messages/inbox.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import type { PresenceBefore } from '../resource/ports.ts';
 import type { Resource } from '../state/resources.ts';
@@ -37,15 +37,13 @@ export function stopHearing(resource: Resource): void {
 export function followPresence(
   kernel: Kernel,
   resource: Resource,
-  { isShown: wasShown, isAvailable: wasAvailable, hasOptedOut: hadOptedOut, priority }: PresenceBefore,
+  before: PresenceBefore,
   event: PresenceEvent,
   stanza: Element | undefined,
 ): void {
-  if (resource.hasOptedOut) endWait(kernel, resource);
-  else if (hadOptedOut && event.type !== 'session.ended') beginWait(kernel, resource);
-  // What nobody has received follows the choice among the resources. The end of a session sees to that itself.
-  const hasOtherRank = wasAvailable ? !resource.isAvailable || resource.priority !== priority : resource.hasOptedOut;
-  if (hasOtherRank && event.type !== 'session.ended') followSessions(kernel, resource.account);
+  const wasShown = before.isShown;
+  // The end of a session sees to its messages itself.
+  if (event.type !== 'session.ended') followRank(kernel, resource, before);
   if (!wasShown && resource.isShown) kernel.reconciler?.watchContacts(resource.account);
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);

@@ -1,10 +1,10 @@
 /** Presence that goes to an address: to the resource that is named, or to all that hear what is for the bare JID.
  *  Spec: RFC 6121 §8.5.2.1.2, §8.5.3.1. Not here: whom a resource tells of itself (broadcast.ts, directed.ts). @module */
 import type { Element } from 'ltx';
+import { put } from '../../../machines/messages/held.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { awaitPresence, isComing, outdate } from '../messages/coming.ts';
-import { put } from '../messages/held.ts';
 import { isLocal, route } from '../kernel/destination.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import { admits } from '../privacy/filter.ts';

@@ -2,6 +2,7 @@
  *  here needs the store, and offline accounts don't answer. Spec: RFC 6121 §4.2.2, §4.3.1. Not here: who asks
  *  (broadcast.ts, directed.ts, privacy-change.ts). @module */
 import type { Element } from 'ltx';
+import { put } from '../../../machines/messages/held.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -16,7 +17,6 @@ import { isShownTo } from './subscribers.ts';
 import { addressTold, isTold } from './told.ts';
 import { isLocal } from '../kernel/destination.ts';
 import { outdate } from '../messages/coming.ts';
-import { put } from '../messages/held.ts';
 import { admits } from '../privacy/filter.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';

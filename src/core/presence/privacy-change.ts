@@ -2,6 +2,7 @@
  *  shown it; the user is told likewise of others. Nobody remembers who was told what: it follows from subscriptions,
  *  directed presence and the filter, and is looked at before the change and after it (THEOREMS T6). Spec: XEP-0016
  *  §2.10, §2.11, XEP-0191 §3.3, §3.4. Not here: which changes there are (features/). @module */
+import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
 import { hearPresence } from './rooms.ts';
@@ -9,7 +10,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Concerned } from '../kernel/wiring.ts';
-import { dropDenied, put } from '../messages/held.ts';
+import { dropDenied } from '../messages/held.ts';
 import { endDirected } from './directed.ts';
 import { countSeers, isShownTo, probe, sendToSubscriber, show } from './subscribers.ts';
 import { addressTold, hasToldResource, noteShown } from './told.ts';

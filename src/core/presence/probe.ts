@@ -1,13 +1,13 @@
 /** Presence probes that somebody sends to an account of this server. Spec: RFC 6121 §4.3.2, §4.6.6.
  *  Not here: the probes that the server would send for its own users (broadcast.ts). @module */
 import { Element } from 'ltx';
+import { hold } from '../../../machines/messages/held.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { hasAsked, isApproved, isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isAnyComing } from '../messages/coming.ts';
-import { hold } from '../messages/held.ts';
 import { NS } from '../xml/namespaces.ts';
 import { deliverPresence } from './deliver.ts';
 import { lastSeenOf, loadLastSeen } from './last-seen.ts';

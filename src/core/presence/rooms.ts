@@ -1,10 +1,11 @@
 /** Presence between rooms and the resources of this server. The rooms may be anywhere. Spec: XEP-0045 §7.14, DESIGN D5.
  *  Not here: what it means for a visit (machines/visit.ts), the rooms of this server (rooms/). @module */
 import type { Element } from 'ltx';
+import { put } from '../../../machines/messages/held.ts';
 import type { Home } from '../kernel/home.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
-import { put, releasePresence } from '../messages/held.ts';
+import { releasePresence } from '../messages/held.ts';
 import { admits } from '../privacy/filter.ts';
 import { answerOf } from '../resource/answers.ts';
 import type { Speaking } from '../resource/ports.ts';

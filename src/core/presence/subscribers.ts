@@ -1,11 +1,11 @@
 /** What a subscriber sees of a resource: whether it is shown, that it is shown, and the probe that asks for it. Spec: RFC 6121 §4.2,
  *  §4.3. Not here: subscriptions themselves (subscriptions.ts), probes that come in (probe.ts). @module */
+import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscriber, subscribersOf } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { put } from '../messages/held.ts';
 import { deliver, isLocal } from '../kernel/destination.ts';
 import { presence } from '../stanzas/stanza.ts';
 import { admits, isAllowed } from '../privacy/filter.ts';

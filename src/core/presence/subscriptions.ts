@@ -2,6 +2,7 @@
  *  roster is written, and then the effects are carried out. Spec: RFC 6121 §3, §A. Not here: what
  *  follows from which state (machines/subscription.ts). @module */
 import type { Element } from 'ltx';
+import { put } from '../../../machines/messages/held.ts';
 import { stepSubscription } from '../../../machines/subscription.ts';
 import type { SubscriptionEvent } from '../../../machines/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../../machines/vocabulary.ts';
@@ -10,7 +11,6 @@ import { isFull, isSubscriber, pushContact, writeContact } from '../accounts/con
 import { detached } from '../xml/detached.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { put } from '../messages/held.ts';
 import { deliver, isLocal } from '../kernel/destination.ts';
 import { sendToSubscriber } from './subscribers.ts';
 import { admits, isAllowed } from '../privacy/filter.ts';

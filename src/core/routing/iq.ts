@@ -1,6 +1,7 @@
 /** Requests and their answers: to whom they go, and who answers when it is the server.
  *  Spec: RFC 6120 §8.2.3, §10.3, RFC 6121 §8.5. Not here: what is answered (features/). @module */
 import { Element } from 'ltx';
+import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { isSubscriber, settleRequest } from '../accounts/contacts.ts';
@@ -12,7 +13,6 @@ import { sourceOf } from '../kernel/authority.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { reportRefusal } from '../messages/fate.ts';
-import { put } from '../messages/held.ts';
 import { noteRead, write } from '../kernel/write.ts';
 import { isTold } from '../presence/told.ts';
 import { admits, denyingItemOf, isAllowed, itemAgainst, refusalOf } from '../privacy/filter.ts';

@@ -1,5 +1,7 @@
 /** Resource binding. Spec: RFC 6120 §7. Not here: the session that begins with it (resource/), binding with the log-in (bind2.ts). @module */
 import { Element } from 'ltx';
+import { beginWait } from '../../../machines/messages/stored.ts';
+import { noteArrival } from '../messages/receipts.ts';
 import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { regroupAll } from '../presence/groups.ts';
@@ -9,8 +11,6 @@ import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { prepareResourcepart } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { beginWait } from '../messages/delivery.ts';
-import { noteArrival } from '../messages/offer.ts';
 import { NS } from '../xml/namespaces.ts';
 import { childElements, ownText } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';

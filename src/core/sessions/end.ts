@@ -1,6 +1,8 @@
 /** What the effects of session and route do to a resource's queues, requests and place in the routing table.
  *  Spec: RFC 6120 §4.4, XEP-0198 §5, DESIGN D1, D5, D6. Not here: when each happens (machines/session.ts,
  *  machines/route.ts), who calls them (resource/). @module */
+import { followSessions, noteClosed, noteDraining, releaseCopies } from '../../../machines/messages/sessions.ts';
+import { takeTurns } from '../../../machines/messages/turns.ts';
 import { letGo } from '../accounts/account.ts';
 import { resumeRequests, settleRequest, suspendRequests } from '../accounts/contacts.ts';
 import { invariant } from '../invariant.ts';
@@ -8,10 +10,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
-import { advanceDelivery } from '../messages/delivery.ts';
-import { releasePresence, withoutReleasing } from '../messages/held.ts';
-import { followSessions, takeTurns } from '../messages/inbox.ts';
-import { noteDraining } from '../messages/offer.ts';
+import { releasePresence } from '../messages/held.ts';
 import { askIfAwaited } from '../messages/receipts.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import type { Resource } from '../state/resources.ts';
@@ -96,11 +95,10 @@ export function redistributeQueue(kernel: Kernel, resource: Resource): void {
 
 /** The client will acknowledge nothing more: what it has not is decided about again, in slices if it is much. */
 export function releaseOutbox(kernel: Kernel, resource: Resource): void {
-  const { outbox, account } = resource;
+  const { outbox } = resource;
   if (outbox === undefined) return;
   if (outbox.resumption !== undefined) kernel.resumable.delete(outbox.resumption.id);
-  withoutReleasing(kernel, () => advanceOutbox(kernel, resource, { type: 'queue.released' }));
-  followSessions(kernel, account);
+  releaseCopies(kernel, resource, () => advanceOutbox(kernel, resource, { type: 'queue.released' }));
 }
 
 export function closeRoute(kernel: Kernel, resource: Resource): void {
@@ -118,9 +116,7 @@ export function closeRoute(kernel: Kernel, resource: Resource): void {
   releaseOutbox(kernel, resource);
   askIfAwaited(kernel, resource);
   dropDeferred(resource);
-  advanceDelivery(kernel, resource, { type: 'route.closed' });
   arriveOrNot(kernel, resource);
-  takeTurns(kernel);
-  followSessions(kernel, account);
+  noteClosed(kernel, resource);
   letGo(kernel, account);
 }

@@ -1,7 +1,7 @@
 /** Gives the host of the resources what it may use of the core (resource/ports.ts). @module */
+import { takeOver } from '../../../machines/messages/sessions.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { releasePresence } from '../messages/held.ts';
-import { takeOver } from '../messages/inbox.ts';
 import {
   answerOwnProbes,
   broadcast,

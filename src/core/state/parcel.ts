@@ -1,13 +1,13 @@
 /** The record of a stanza on its way to one session: data. The same object waits in the backlog, among the deferred
  *  stanzas, and in the outbox or the socket's queue. Spec: XEP-0198 §4; decision 0045. @module */
 import type { Element } from 'ltx';
+import type { Need, Receipt } from '../../../machines/messages/entry.ts';
 import type { MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { StanzaKind } from '../stanzas/kind.ts';
 import { kindOf } from '../stanzas/kind.ts';
 import { serialize } from '../xml/writer.ts';
 
-/** Told once whether a stanza has been acknowledged, where the client does that, or else written. */
-export type Receipt = (isReceived: boolean) => void;
+export type { Receipt };
 
 /** What observers know a message by, beside its recipient. */
 export interface MessageHead {
@@ -38,27 +38,9 @@ export interface Notice {
   readonly settled: Set<string>;
 }
 
-/** Who still needs a message of an inbox. */
-export type Need =
-  /** No client has received it. */
-  | 'any-client'
-  /** Only clients without available presence have (DESIGN D10). */
-  | 'available-client'
-  /** Only ended sessions have copies, so the store may yet get it. */
-  | 'next-session'
-  | 'nobody';
-
-/** What is known of a message of an inbox from its acceptance on. */
-export interface MessageTraits {
-  /** It would wait for a user who is away. */
-  readonly isStorable: boolean;
-  /** It goes to no other session when its own ends (XEP-0198 §5). */
-  readonly isForTheMoment: boolean;
-  readonly routingType: MessageType;
-}
-
 /** A message of an inbox, as the queues of a session see it. */
 export interface OwedMessage {
+  readonly position: number;
   readonly xml: string;
   readonly notice: Notice | undefined;
   readonly neededBy: Need;

@@ -5,6 +5,10 @@ import type { Element } from 'ltx';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import type { stepDirectedPresence } from '../../../machines/directed-presence.ts';
 import type { stepIq } from '../../../machines/iq.ts';
+import type { HeldMessageOf, HeldStanzaOf } from '../../../machines/messages/backlog.ts';
+import type { SharedMessageOf } from '../../../machines/messages/entry.ts';
+import { InboxOf } from '../../../machines/messages/inbox.ts';
+import { holdsBack } from '../../../machines/messages/stored.ts';
 import { initialStates } from '../../../machines/resource/composition.ts';
 import { stepRoster } from '../../../machines/roster.ts';
 import { stepStream } from '../../../machines/stream.ts';
@@ -17,18 +21,17 @@ import type { RecentPrivateMessages } from '../archive/private-messages.ts';
 import type { DeferredStanzas } from './client-state.ts';
 import type { SharedGroups } from '../groups.ts';
 import type { Channel, Input, StreamId } from '../input.ts';
-import { InboxOf } from './inbox.ts';
 import type { Outbox } from './outbox.ts';
 import type { Privacy } from '../privacy/list.ts';
 import type { Collection, Node } from '../pubsub/nodes.ts';
 import type { Recent } from '../recent.ts';
 import type { ResourceView } from './resource-view.ts';
 import type { SessionPush } from './session-push.ts';
-import { StoreCursor } from './store-cursor.ts';
+import { SessionCursor } from './session-cursor.ts';
 import type { Login } from './login.ts';
 import type { AwaitedPresence, Belief, OpenProbe, Parting, Roster } from './presence-records.ts';
-import type { HeldMessageOf, HeldStanzaOf } from './backlog.ts';
-import type { CopyOf, EntryOf, SharedMessageOf } from './entry.ts';
+import type { StanzaCopy, StanzaEntry } from './entry.ts';
+import type { Jid } from '../stanzas/jid.ts';
 import type { Parcel } from './parcel.ts';
 import type { SocketQueue } from './socket-queue.ts';
 
@@ -121,11 +124,11 @@ export interface Ended {
 }
 
 /** The parts of an inbox and of a backlog, for the resources of this file. */
-export type Entry = EntryOf<Resource>;
-export type Copy = CopyOf<Resource>;
-export type SharedMessage = SharedMessageOf<Resource>;
-export type HeldMessage = HeldMessageOf<Resource>;
-export type HeldStanza = HeldStanzaOf<Resource>;
+export type Entry = StanzaEntry<Resource>;
+export type Copy = StanzaCopy<Resource>;
+export type SharedMessage = SharedMessageOf<Entry>;
+export type HeldMessage = HeldMessageOf<Entry, Element, { readonly to: Jid; readonly probe: Element }>;
+export type HeldStanza = HeldStanzaOf<Resource, Parcel>;
 
 /** Whether a parcel is a copy of a message of an inbox. */
 export const isCopy = (parcel: Parcel): parcel is Copy => parcel.entry !== undefined;
@@ -141,7 +144,7 @@ export class Account {
   /** It is being removed: nobody gets in, and who writes to it is told that there is no such account. */
   isLeaving = false;
   /** The messages that it is owed. */
-  readonly inbox: InboxOf<Resource> = new InboxOf<Resource>(this);
+  readonly inbox: InboxOf<Entry, HeldMessage, HeldStanza> = new InboxOf();
   /** Whether the store sets aside what only resources without available presence have had (decision 0022). */
   canSetAside = false;
   /** The stored time at which the user was last seen; null if there is none, undefined until it is read or written. */
@@ -221,7 +224,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   roster = stepRoster.initial;
   delivery = stepDelivery.initial;
   /** Only the inbox's own modules use it (messages/). */
-  readonly cursor: StoreCursor;
+  readonly cursor: SessionCursor;
   /** What the server has asked the client, by the request's `id`. */
   readonly requests = new Map<string, typeof stepIq.initial>();
   lastRequest = 0;
@@ -251,7 +254,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
     this.stream = stream;
     this.client = stream.client;
     this.generation = generation;
-    this.cursor = new StoreCursor(account.inbox);
+    this.cursor = new SessionCursor(account.inbox);
   }
 
   /** An `id` for a request of the server, unique within the stream as RFC 6120 §8.1.3 asks. It counts nothing
@@ -273,10 +276,9 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
     return this.session.value === 'ended';
   }
 
-  /** Stanzas for it are held back (messages/held.ts). */
+  /** Stanzas for it are held back (machines/messages/held.ts). */
   get isHeldBack(): boolean {
-    const { value } = this.delivery;
-    return value !== 'live' && value !== 'waiting' && value !== 'closed';
+    return holdsBack(this.delivery);
   }
 
   /** The delivery machine knows that its socket takes no more. */

@@ -1,10 +1,10 @@
 /** What a client says of stanzas that it has or wants acknowledged. Spec: XEP-0198 §3, §4, §6. Not here: the counts
  *  (outbox.ts), sessions that are asked for before a resource is bound (sessions/resumption.ts). @module */
 import type { Element } from 'ltx';
+import { reportAckDelay } from '../messages/stored.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox } from '../kernel/write.ts';
-import { reportAckDelay } from '../messages/delivery.ts';
 import type { Resource, Stream } from '../state/resources.ts';
 import { beginCounting, enable } from '../sessions/resumption.ts';
 import { NS } from '../xml/namespaces.ts';

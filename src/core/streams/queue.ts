@@ -1,12 +1,12 @@
 /** The order of one stream: what comes over it is processed one by one, and what a stanza needs of
  *  the store holds up the next ones of this stream, and of no other. Spec: RFC 6120 §10.1. @module */
 import type { Element } from 'ltx';
+import { takeTurns } from '../../../machines/messages/turns.ts';
 import { archivesAccounts } from '../config.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { hasOtherWithCarbons } from '../messages/carbons.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { takeTurns } from '../messages/inbox.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import { isWrite } from '../routing/iq.ts';
 import { answerInTime } from './acknowledgements.ts';

@@ -3,8 +3,8 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { BacklogOf } from '../../../machines/messages/backlog.ts';
 import type { ArchivingRequest, ArchivingStore } from '../../../src/core/store/archive-operations.ts';
-import { BacklogOf } from '../../../src/core/state/backlog.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';

@@ -1,11 +1,12 @@
-/** Each of the five invariants of an inbox is asserted (state/inbox.ts). @module */
+/** Each of the five invariants of an inbox is asserted (machines/messages/inbox.ts). @module */
 import { parse } from 'ltx';
 import { beforeEach, expect, test } from 'vitest';
+import { addCopy, sendCopies } from '../../../machines/messages/copies.ts';
+import { wait } from '../../../machines/messages/decide.ts';
+import { advanceEntry } from '../../../machines/messages/entries.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../../../src/core/kernel/kernel.ts';
-import { wait } from '../../../src/core/messages/deliver.ts';
-import { admit, advanceEntry } from '../../../src/core/messages/entries.ts';
-import { addCopy, sendCopies } from '../../../src/core/messages/receipts.ts';
+import { admit } from '../../../src/core/messages/entries.ts';
 import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import { parcelOf } from '../../../src/core/state/parcel.ts';
 import type { Entry, Resource } from '../../../src/core/state/resources.ts';
@@ -41,7 +42,8 @@ test('2: a message leaves once', () => {
 });
 
 test('3: a session has one copy', () => {
-  const { entry } = copy(enter());
+  const entry = enter();
+  copy(entry);
   expect(() => copy(entry)).toThrow('one copy');
 });
 

@@ -4,6 +4,7 @@
  *  and retries (dispatcher.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { sendersOf } from '../../../../machines/messages/entry.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { chosenIn } from '../../../../machines/which.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -25,7 +26,6 @@ import { Dispatcher } from './dispatcher.ts';
 import { Publisher } from './publisher.ts';
 import { PushServices, withoutDevice } from '../../accounts/push-services.ts';
 import type { Change, Enabled } from '../../accounts/push-services.ts';
-import { sendersOf } from '../../messages/held.ts';
 import type { Notice, Parcel } from '../../state/parcel.ts';
 import { deviceOf, PushSession } from './push-session.ts';
 import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
@@ -156,7 +156,8 @@ export class Notifier implements Push {
     const type = messageTypeOf(message);
     if (reach.reach === 'route') return { routes: [reach.route], isForAll: type === 'chat' };
     // The store gets it only once the socket of an ended session is done, which may take a minute.
-    const isLate = reach.reach === 'store' && this.#kernel.accounts.get(to.bare)?.inbox.awaitsEnded(sendersOf(message));
+    const isLate =
+      reach.reach === 'store' && this.#kernel.accounts.get(to.bare)?.inbox.awaitsEnded(sendersOf(message.attrs));
     if (isLate === true) return { routes: [], isForAll: true, isHeld: true };
     return reach.reach === 'eligible' ? { routes: chosenIn(type, reach), isForAll: true } : undefined;
   }

@@ -1,50 +1,45 @@
 /** Which further sessions get a message of an inbox when the sessions change. It only asks, and changes nothing.
- *  Spec: RFC 6121 §8.5.2.1.1, XEP-0198 §5; decisions 0036, 0045. Not here: whether any session does (reach.ts), the
- *  ranks of presence (machines/which.ts). @module */
-import { parse } from 'ltx';
-import { whetherToBare } from '../../../machines/whether.ts';
-import { chosenIn } from '../../../machines/which.ts';
-import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
-import { admits } from '../privacy/filter.ts';
-import type { Entry, Resource } from '../state/resources.ts';
+ *  Spec: RFC 6121 §8.5.2.1.1, XEP-0198 §5; decisions 0036, 0045. Not here: whether any session does (whether.ts), the
+ *  ranks of presence (which.ts). @module */
+import { whetherToBare } from '../whether.ts';
+import { chosenIn } from '../which.ts';
+import type { Entry, Host, Session } from './host.ts';
 
 /** Whether a message waits for a chosen session. One that is away may stay held back for days, and is waited for only
  *  while no other client could go on. */
-export const isWaitedFor = (session: Resource): boolean =>
+export const isWaitedFor = (session: Session): boolean =>
   session.isHeldBack && !(session.isAway && [...session.account.resources.values()].some(({ isAway }) => !isAway));
 
 /** Whether a session has no copy of a message, and has received none. */
-export const lacks = (session: Resource, entry: Entry): boolean =>
+export const lacks = (session: Session, entry: Entry): boolean =>
   [entry, ...entry.siblings].every(
     ({ copies, receivers }) =>
       copies.every(({ route }) => route !== session) && !receivers.includes(session.resourcepart),
   );
 
 /** The further sessions that are to get a message of which others have copies. */
-export function takersOf(host: ChoiceHost, entry: Entry): readonly Resource[] {
+export function takersOf(host: Host, entry: Entry): readonly Session[] {
   const { account, copies, position, neededBy } = entry;
   // Outside its socket, the copy of a session that is ending is about to be received or lost.
   const isEnding = copies.some(({ route, sequence }) => route.isDraining && sequence === undefined);
   if (copies.length === 0 || neededBy === 'nobody' || isEnding) return [];
-  if (!entry.traits.isStorable && entry.archived === undefined) return [];
+  if (!entry.traits.isStorable && !entry.isArchived) return [];
   // While a client that reads has a copy, the message is not worth coming behind later ones.
   const isStranded = copies.every(({ route }) => route.isAway || route.isHeldBack || route.isDraining);
-  const isInTime = ({ cursor }: Resource): boolean =>
+  const isInTime = ({ cursor }: Session): boolean =>
     isStranded || neededBy !== 'any-client' || (position > account.inbox.lastStored && !cursor.hasPassed(position));
   return candidatesFor(host, entry).filter((route) => !route.isDetached && isInTime(route) && lacks(route, entry));
 }
 
 /** The sessions that the address of a message leads to now. */
-function candidatesFor(host: ChoiceHost, entry: Entry): readonly Resource[] {
-  const { account, copies, position, to, traits, archived } = entry;
-  const message = account.privacy && parse(entry.xml);
-  const open = [...account.resources.values()].filter(
-    (route) => !route.isDraining && (message === undefined || admits(host, route, message)),
-  );
-  const named = open.find(({ jid }) => jid === to.full);
+function candidatesFor(host: Host, entry: Entry): readonly Session[] {
+  const { account, copies, position, resource, traits, isArchived } = entry;
+  const admits = host.ports.filterOf?.(entry);
+  const open = [...account.resources.values()].filter((route) => !route.isDraining && admits?.(route) !== false);
+  const named = open.find(({ resourcepart }) => resourcepart === resource);
   if (named?.isAway === false) return [named];
   // Other messages would go to no other session if theirs ended (RFC 6121 §8.5.3.2.1).
-  const isForAny = to.resource === undefined || traits.routingType === 'chat' || archived !== undefined;
+  const isForAny = resource === undefined || traits.routingType === 'chat' || isArchived;
   const chosen = isForAny ? chosenIn('chat', whetherToBare('chat', open)) : [];
   // A stalled session is still connected, so it gets what names it too (RFC 6121 §8.5.3.1).
   if (named?.isDetached === false) return [named, ...chosen.filter(({ isAway }) => !isAway)];

@@ -1,35 +1,34 @@
 /** How far one session has come in its account's inbox. Spec: XEP-0160 §2, DESIGN D8, D10. Not here: the reading
- *  (messages/delivery.ts). @module */
-import { Fetched } from '../archive/fetched.ts';
-import { Recent } from '../recent.ts';
-import { isWaiting } from '../stanzas/time.ts';
-import type { OfflineMessage } from '../store/store.ts';
-import { STORE_RETRY_MS } from '../store/task.ts';
+ *  (stored.ts). @module */
 
-type Names = readonly (readonly [name: string, true])[];
+/** How long a store that has failed is left alone, in milliseconds. */
+export const STORE_RETRY_MS = 10_000;
 
-/** A cursor on its way to another home. What it lacks costs at most another read, or a repetition. */
-export interface SavedCursor {
+/** What the rules read of a stored message. */
+export interface StoredMessage {
+  /** It grows with each message of the account, and no number comes twice. */
+  readonly sequence: number;
+  /** Only of one that is set aside: the resources that have had it. */
+  readonly aside?: { readonly had: readonly string[] } | undefined;
+}
+
+/** A cursor as JSON. */
+export interface CursorState {
   readonly seen: number;
-  readonly seenAvailable?: number;
-  /** The session has been sent all that is stored. Without this its next message would wait for another read. */
-  readonly isUpToDate?: boolean;
+  readonly seenAvailable: number;
+  readonly upTo: number;
+  readonly takeovers: number;
+  readonly retryAt: number;
   /** -1 stands for -Infinity. */
   readonly since?: number | undefined;
-  readonly lastSent?: number;
-  /** Of former releases only: more names like those of `copied`. */
-  readonly had?: Names;
-  readonly copied: Names | undefined;
-  readonly fetched: Fetched['range'];
+  readonly lastSent: number;
 }
 
 /** The stored part of an inbox. */
-interface Stored {
+export interface Stored {
   readonly storedVersion: number;
   readonly mayHaveStored: boolean;
 }
-
-const nameOf = (archived: number): string => `archived ${archived}`;
 
 export class StoreCursor {
   readonly #stored: Stored;
@@ -44,10 +43,7 @@ export class StoreCursor {
    *  -Infinity after one for its full JID only. */
   #since: number | undefined;
   /** The position of the last message of a person that it was sent beside other sessions. */
-  #lastSent = -Infinity;
-  /** Stored messages of which it has had a carbon while it took no messages. */
-  #copied: Recent<true> | undefined;
-  #fetched: Fetched | undefined;
+  #lastSent = 0;
 
   constructor(stored: Stored) {
     this.#stored = stored;
@@ -75,17 +71,13 @@ export class StoreCursor {
 
   /** The same, and the store may be asked for it at this time. */
   isDue(at: number): boolean {
-    return this.lacksStored && !isWaiting(at, this.#retryAt, STORE_RETRY_MS);
+    // The pause is over, too, when the clock was set back to before its start.
+    return this.lacksStored && !(at < this.#retryAt && this.#retryAt - at <= STORE_RETRY_MS);
   }
 
-  /** Whether the session has had a stored message: itself, as a carbon, or from the archive. */
-  hasHad({ sequence, archived }: OfflineMessage): boolean {
-    if (sequence <= this.#seen || this.hasFetched(archived)) return true;
-    return archived !== undefined && this.#copied?.has(nameOf(archived)) === true;
-  }
-
-  hasFetched(archived: number | undefined): boolean {
-    return this.#fetched?.has(archived) === true;
+  /** Whether the session has had a stored message. */
+  hasHad({ sequence }: StoredMessage): boolean {
+    return sequence <= this.#seen;
   }
 
   /** Whether the session has been offered what the inbox has for the user. */
@@ -144,40 +136,26 @@ export class StoreCursor {
     this.#lastSent = Math.max(this.#lastSent, position);
   }
 
-  /** @param offlineLimit the store has so many messages at most, and as many that are set aside */
-  noteCarbon(archived: number, offlineLimit: number): void {
-    this.#remember(nameOf(archived), offlineLimit);
-  }
-
-  /** The client has read the archive behind one number and up to another. */
-  noteFetched(after: number, upTo: number): void {
-    (this.#fetched ??= new Fetched()).add(after, upTo);
-  }
-
-  /** @param renumber gives what a position is in the next inbox */
-  save(isHeldBack: boolean, renumber: (position: number) => number): SavedCursor {
+  get state(): CursorState {
+    const since = this.#since;
     return {
       seen: this.#seen,
       seenAvailable: this.#seenAvailable,
-      isUpToDate: this.#upTo === this.#stored.storedVersion && !isHeldBack,
-      since: this.#since === undefined ? undefined : renumber(this.#since),
-      lastSent: renumber(this.#lastSent),
-      copied: this.#copied?.entries(),
-      fetched: this.#fetched?.range,
+      upTo: this.#upTo,
+      takeovers: this.#takeovers,
+      retryAt: this.#retryAt,
+      ...(since !== undefined && { since: Math.max(-1, since) }),
+      lastSent: this.#lastSent,
     };
   }
 
-  restore(saved: SavedCursor, offlineLimit: number): void {
-    this.#seen = saved.seen;
-    this.#seenAvailable = saved.seenAvailable ?? 0;
-    this.#upTo = saved.isUpToDate === true ? this.#stored.storedVersion : 0;
-    this.#since = saved.since === -1 ? -Infinity : saved.since;
-    this.#lastSent = saved.lastSent ?? 0;
-    for (const [name] of [...(saved.had ?? []), ...(saved.copied ?? [])]) this.#remember(name, offlineLimit);
-    if (saved.fetched !== undefined) this.noteFetched(...saved.fetched);
-  }
-
-  #remember(name: string, offlineLimit: number): void {
-    (this.#copied ??= new Recent(2 * offlineLimit)).set(name, true);
+  set state({ seen, seenAvailable, upTo, takeovers, retryAt, since, lastSent }: CursorState) {
+    this.#seen = seen;
+    this.#seenAvailable = seenAvailable;
+    this.#upTo = upTo;
+    this.#takeovers = takeovers;
+    this.#retryAt = retryAt;
+    this.#since = since === -1 ? -Infinity : since;
+    this.#lastSent = lastSent;
   }
 }

@@ -10,41 +10,51 @@
  *  5. A session gets the stored part before any copy of an entry, unless it has opted out, the store has failed, or the
  *     message is an error that is not archived.
  *
- *  All five are asserted, also in production: the last in messages/receipts.ts, the others here and in entry.ts. Spec:
- *  RFC 6120 §10.1, DESIGN D8, D10, D11; decisions 0036, 0045. `R` is the resource, which refers to its account's inbox
- *  in turn. @module */
-import type { AnyInboxEvent } from '../../../machines/inbox.ts';
-import { invariant } from '../invariant.ts';
+ *  All five are asserted, also in production: the last in copies.ts, the others here and in entry.ts. Spec:
+ *  RFC 6120 §10.1, DESIGN D8, D10, D11; decisions 0036, 0045. @module */
+import type { AnyInboxEvent } from '../inbox.ts';
 import { BacklogOf } from './backlog.ts';
-import type { BacklogView, HeldOf, HeldStanzaOf } from './backlog.ts';
-import type { Arrival, CopyOf, InboxStep, Recipient } from './entry.ts';
-import { EntryOf, isWithoutPresence } from './entry.ts';
-import type { Parcel } from './parcel.ts';
+import type { BacklogView, HeldMessageOf, HeldStanzaOf } from './backlog.ts';
+import { isWithoutPresence } from './entry.ts';
+import type { CopyOf, EntryOf, InboxStep, Recipient } from './entry.ts';
+import { invariant } from './invariant.ts';
 
 const NONE: readonly never[] = [];
 
-export class InboxOf<R extends Recipient> {
-  /** Characters on their way to the store of what is set aside. */
+/** The numbers of an inbox, for a host that keeps it as data. */
+export type InboxCounts = readonly [
+  last: number,
+  lastStored: number,
+  version: number,
+  emptyAt: number,
+  unreceivedAt: number,
+];
+
+export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldStanzaOf> {
+  /** The size of what is on its way to the store, to be set aside. */
   asideLength = 0;
   /** The request to the store is pending whose reply begins the next slice of repeated messages. */
   awaitsSlice = false;
   /** A binding has stalled a session. Its messages are offered with the next one, since the new client may opt out. */
   isOfferDue = false;
-  readonly #backlog = new BacklogOf<R>();
-  readonly #account: R['account'];
-  #newest: EntryOf<R> | undefined;
+  readonly #backlog = new BacklogOf<M, S>();
+  #newest: E | undefined;
   /** The entries of which an ended session has had a copy, and whether later ones wait for them to be stored. */
-  #leftBehind: Map<EntryOf<R>, boolean> | undefined;
+  #leftBehind: Map<E, boolean> | undefined;
   #size = 0;
   #last = 0;
-  #lastStored = -Infinity;
+  #lastStored = 0;
   #version = 0;
   #emptyAt = 0;
   /** The last version that has brought a message which no client had received; 0 once all such are set aside. */
   #unreceivedAt = 0;
 
-  constructor(account: R['account']) {
-    this.#account = account;
+  get counts(): InboxCounts {
+    return [this.#last, this.#lastStored, this.#version, this.#emptyAt, this.#unreceivedAt];
+  }
+
+  set counts(counts: InboxCounts) {
+    [this.#last, this.#lastStored, this.#version, this.#emptyAt, this.#unreceivedAt] = counts;
   }
 
   /** How many messages are in memory. */
@@ -81,21 +91,20 @@ export class InboxOf<R extends Recipient> {
     return (this.#last += 1);
   }
 
-  add(arrival: Arrival<R>, position = this.nextPosition()): EntryOf<R> {
+  add(entry: E): E {
+    const { position } = entry;
     invariant(Number.isInteger(position) && position > 0, 'a message has a position that an inbox has given out');
     this.#size += 1;
-    const entry = new EntryOf<R>(this.#account, position, arrival);
     entry.previous = this.#newest;
     if (this.#newest !== undefined) this.#newest.next = entry;
     this.#newest = entry;
-    arrival.shared?.entries.push(entry);
     return entry;
   }
 
   /** Applies a step of an entry's machine. This is the only way out of the inbox.
    *  @param copy the one that the event is about */
-  apply(entry: EntryOf<R>, event: AnyInboxEvent, step: InboxStep, copy?: CopyOf<R>): void {
-    invariant(!entry.hasLeft && entry.account === this.#account, 'a message leaves its inbox once');
+  apply(entry: E, event: AnyInboxEvent, step: InboxStep, copy?: CopyOf): void {
+    invariant(!entry.hasLeft, 'a message leaves its inbox once');
     if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
     entry.follow(event, step, copy);
     if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
@@ -109,7 +118,7 @@ export class InboxOf<R extends Recipient> {
     entry.previous = entry.next = undefined;
   }
 
-  #assertInTurn({ senders, position, copies, traits }: EntryOf<R>, type: 'store.asked' | 'copy.sent'): void {
+  #assertInTurn({ senders, position, copies, traits }: E, type: 'store.asked' | 'copy.sent'): void {
     if (copies.length > 0 || traits.routingType === 'error') return;
     if (type === 'store.asked') return invariant(this.mayStore(senders, position), 'messages are stored in order');
     for (const sender of senders) {
@@ -119,7 +128,7 @@ export class InboxOf<R extends Recipient> {
   }
 
   /** Whether something of these senders, or for these sessions, waits before a position. */
-  isBehind(keys: readonly (string | R)[], position = Infinity): boolean {
+  isBehind(keys: readonly (string | Recipient)[], position = Infinity): boolean {
     if (this.#backlog.isEmpty) return false;
     return keys.some((key) => (this.#backlog.first(key)?.position ?? position) < position);
   }
@@ -127,7 +136,7 @@ export class InboxOf<R extends Recipient> {
   /** Whether the store may get a message now, since no earlier one of its senders could follow it there. */
   mayStore(senders: readonly string[], position = Infinity): boolean {
     for (const sender of senders) {
-      const earlier = this.#backlog.lastBefore(sender, position);
+      const earlier: HeldMessageOf | undefined = this.#backlog.lastBefore(sender, position);
       if (earlier !== undefined && (earlier.type === 'probe' || earlier.entry.state.value !== 'storing')) return false;
     }
     return !this.awaitsEnded(senders, position);
@@ -149,7 +158,7 @@ export class InboxOf<R extends Recipient> {
 
   /** A session has ended.
    *  @returns the messages of which it has copies */
-  noteEnded(session: R): readonly EntryOf<R>[] {
+  noteEnded(session: Recipient): readonly E[] {
     const entries = this.entries().filter(({ copies }) => copies.some(({ route }) => route === session));
     for (const entry of entries) (this.#leftBehind ??= new Map()).set(entry, true);
     return entries;
@@ -166,26 +175,27 @@ export class InboxOf<R extends Recipient> {
   }
 
   /** What waits for its turn. */
-  get waiting(): BacklogView<R> {
+  get waiting(): BacklogView<M, S> {
     return this.#backlog;
   }
 
-  hold(held: HeldOf<R>): void {
-    invariant(!('entry' in held) || held.position === held.entry.position, 'a message keeps its position');
+  hold(held: M | S): void {
+    const { position, entry } = held as Partial<Extract<HeldMessageOf, { entry: unknown }>>;
+    invariant(entry === undefined || position === entry.position, 'a message keeps its position');
     this.#backlog.add(held);
   }
 
-  release(held: HeldOf<R>): void {
+  release(held: M | S): void {
     this.#backlog.remove(held);
   }
 
   /** Releases some of the stanzas for a session. */
-  releaseStanzas(session: R, isTaken: (parcel: Parcel) => boolean): readonly HeldStanzaOf<R>[] {
+  releaseStanzas(session: Recipient, isTaken: (parcel: S['parcel']) => boolean): readonly S[] {
     return this.#backlog.take(session, isTaken);
   }
 
   /** The messages in memory, by position. */
-  entries(): readonly EntryOf<R>[] {
+  entries(): readonly E[] {
     const entries = [];
     for (let entry = this.#newest; entry !== undefined; entry = entry.previous) entries.push(entry);
     return entries.reverse().sort((a, b) => a.position - b.position);

@@ -1,6 +1,6 @@
 /** A step function that allocates nothing, for a machine of which there is one for each message. @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
-import type { Step, Stepper } from '../../../machines/step.ts';
+import type { Step, Stepper } from '../step.ts';
 
 /** Remembers each step by its state and the type of its event; equal states are one object.
  *  @param step of a machine with few states and contexts, whose events carry no data */

@@ -1,0 +1,42 @@
+/** Advances the machine of a message. Nothing is decided here: an event that calls for a decision only gives the
+ *  message a turn. Spec: RFC 6120 §10.1, DESIGN D10, D11. Not here: the turns (turns.ts), the invariants (inbox.ts).
+ *  @module */
+import type { AnyInboxEvent } from '../inbox.ts';
+import { stepInbox } from '../inbox.ts';
+import type { InboxStep } from './entry.ts';
+import { hold, schedule, scheduleNext } from './held.ts';
+import type { Copy, Entry, Host } from './host.ts';
+import { memoized } from './memoized-step.ts';
+import { setAside } from './stored.ts';
+
+const stepEntry = memoized(stepInbox);
+
+/** Advances a message by one event.
+ *  @param copy the one that the event is about
+ *  @returns the effects; those of `turn.begun` are left to the caller */
+export function advanceEntry(host: Host, entry: Entry, event: AnyInboxEvent, copy?: Copy): InboxStep['effects'] {
+  const { account } = entry;
+  const { inbox } = account;
+  entry.name ??= `${account.jid} ${entry.position}`;
+  const step = host.transit('inbox', entry.name, stepEntry, entry.state, event);
+  const wasAwaited = inbox.hasLeftBehind && entry.neededBy === 'next-session';
+  inbox.apply(entry, event, step, copy);
+  for (const { type } of step.effects) {
+    if (type === 'requeue') requeue(host, entry);
+    else if (type === 'setAside') setAside(host, entry);
+  }
+  if (wasAwaited) scheduleNext(host, entry);
+  if (entry.hasLeft) host.ports.left?.(entry);
+  return step.effects;
+}
+
+function requeue(host: Host, entry: Entry): void {
+  const { account, position, senders, size } = entry;
+  if (!account.inbox.waiting.has(entry))
+    hold(host, account, { type: 'repeated', position, length: size, senders, entry });
+  schedule(host, account);
+}
+
+/** A message that is bounced or dropped leaves the inbox, if it is in one. */
+export const noteRefused = (host: Host, entry: Entry | undefined): undefined =>
+  void (entry && advanceEntry(host, entry, { type: 'message.refused' }));

@@ -1,0 +1,201 @@
+/** What the rules of delivery know of sessions and accounts, and what they ask of their host. The core and
+ *  `stepAccount` are hosts. To the rules a message is opaque, and whatever takes time is a request that the host
+ *  answers by a later call. Spec: DESIGN D8, D10, D11, D17, D18. @module */
+import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
+import type { stepDelivery } from '../delivery.ts';
+import type { Step, Stepper, TimerEvent } from '../step.ts';
+import type { Eligibility, Reach } from '../whether.ts';
+import type { PresenceView } from '../which.ts';
+import type { HeldMessageOf, HeldStanzaOf } from './backlog.ts';
+import type { StoreCursor, StoredMessage } from './cursor.ts';
+import type { CopyOf, EntryOf, Parcel, Recipient } from './entry.ts';
+import type { InboxOf } from './inbox.ts';
+
+/** A resource, from its binding on. */
+export interface Session extends Recipient, Eligibility, PresenceView {
+  /** What observers call it. */
+  readonly jid: string;
+  readonly account: Account;
+  readonly cursor: StoreCursor;
+  delivery: typeof stepDelivery.initial;
+  /** Its delivery machine holds stanzas back. */
+  readonly isHeldBack: boolean;
+  readonly isDetached: boolean;
+  /** Its client seems to read nothing: it is detached, or its socket is stalled. */
+  readonly isAway: boolean;
+  readonly isReachable: boolean;
+  /** Present while messages wait for presence that it has sent, and that is not processed yet. */
+  readonly awaited?: unknown;
+}
+
+export interface Account {
+  readonly jid: string;
+  readonly inbox: InboxOf<Entry, HeldMessage, HeldStanza>;
+  /** By resourcepart; draining ones included, closed ones not. */
+  readonly resources: ReadonlyMap<string, Session>;
+  /** Whether the store sets aside what only resources without available presence have had. */
+  readonly canSetAside: boolean;
+}
+
+export interface Entry extends EntryOf<Copy> {
+  readonly account: Account;
+}
+
+export interface Copy extends CopyOf<Session> {
+  readonly entry: Entry;
+}
+
+export type HeldMessage = HeldMessageOf<Entry, unknown, object>;
+export type HeldStanza = HeldStanzaOf<Session, Parcel>;
+
+/** `offlineWait` is the wait of DESIGN D17, and `storeRetry` the pause after a failure of the store. */
+export type SessionTimer = 'offlineWait' | 'storeRetry';
+
+/** A request for the stored messages that a session has not read. */
+export interface Read {
+  /** The version of the stored part when it was made. */
+  readonly version: number;
+  /** The session's availability then (`markAvailability`). */
+  readonly mark: number;
+}
+
+/** Stored messages that were written to a session, and that the store is to give up once they are received. */
+export interface Removal {
+  readonly upTo: number;
+  /** The version of the stored part when these were all there were; absent when another page follows. */
+  readonly all?: number | undefined;
+  readonly mark: number;
+  /** Set at the receipt: they are set aside, and not deleted. */
+  readonly isAside?: boolean;
+}
+
+/** Sizes are in the host's unit, such as characters. */
+export interface Limits {
+  /** In milliseconds; undefined where stored messages wait for presence or a live message. */
+  readonly offlineWait: number | undefined;
+  /** How much may be held back for an account of which a resource does not read what is stored for it; twice as much
+   *  while it is the store that is awaited. */
+  readonly held: number;
+  /** How much of what ended sessions have left behind does not count against that. */
+  readonly repeated: number;
+  /** How much may be held back for all accounts together before those are slowed down who cause it. */
+  readonly allHeld: number;
+  /** How many repeated messages are decided about before `awaitSlice`. */
+  readonly slice: number;
+}
+
+/** What a copy consists of, and whom it is for. */
+export interface Carbon {
+  readonly route: Session;
+}
+
+/** The optional ones serve what only the core has: carbons, privacy lists, push, the archive and slow sockets.
+ *  @typeParam Work what storing a message leaves to do */
+export interface Ports<Work = unknown> {
+  readonly limits: Limits;
+
+  /** Whether a message is delivered or stored as things stand. The host itself returns or drops any other. */
+  reachOf(entry: Entry, message: unknown): Exclude<Reach<Session>, { reach: 'bounce' | 'drop' }> | undefined;
+  /** Whether `store` would ask the store, and not drop the message. */
+  wouldStore(entry: Entry, message: unknown): boolean;
+  /** The message's machine is to hear of it by `store.asked`, and then of the outcome. */
+  store(entry: Entry, message: unknown): Work;
+  /** Goes on with what `store` has left to do, where no sender waits for it. */
+  run?(work: Work): void;
+  /** A message has to wait.
+   *  @returns the form in which it does, and what is to be called after its turn */
+  keep(entry: Entry, message: unknown): { readonly message: unknown; readonly onTurn?: (() => void) | undefined };
+  /** A message whose copies are all lost, stamped with its time; undefined if the host has ended it instead. */
+  repeat(entry: Entry): unknown;
+  /** A message is about to go to sessions for the first time.
+   *  @returns what their copies consist of */
+  contentOf(entry: Entry, message: unknown, holders: readonly Session[], isForAnybody: boolean): unknown;
+  /** The same for further sessions, which get it stamped with its time. */
+  lateContentOf(entry: Entry): { readonly message: unknown; readonly content: unknown };
+  /** Makes a copy, whose receipt is to call `settleCopy`. */
+  copyOf(entry: Entry, route: Session, content: unknown, mark: number | undefined): Copy;
+  write(session: Session, parcel: Parcel): void;
+  sizeOf(parcel: Parcel): number;
+  requestAck(session: Session): void;
+  /** Ends a session, because too much waits for it. */
+  dismiss(session: Session): void;
+
+  /** Answered by `takePage`. */
+  readStored(session: Session, read: Read): void;
+  writeStored(session: Session, message: StoredMessage): void;
+  /** Answered by `takeReceipt`, once all that was written to the session so far is received or lost. */
+  awaitReceipt(session: Session, removal: Removal): void;
+  /** Answered by `endRemoval`. */
+  removeStored(session: Session, removal: Removal): void;
+  /** Prepares to store a message for the first client that becomes available; undefined if it won't.
+   *  @returns the resources that are not to get it, and the function that stores it */
+  asideOf(entry: Entry): { readonly denied: readonly string[]; store(had: readonly string[]): void } | undefined;
+
+  /** Answered by `expire`. */
+  startTimer(session: Session, timer: SessionTimer): void;
+  cancelTimer(session: Session, timer: SessionTimer): void;
+
+  decided?(entry: Entry, message: unknown, reach: Reach<Session>): void;
+  /** A message has left its inbox. */
+  left?(entry: Entry): void;
+  /** Whether a session is about to become available. If so, the host schedules the account afterwards. */
+  isAnyComing?(account: Account): boolean;
+  /** The other sessions that get a carbon. Each result is the content of its copy too.
+   *  @param text as it was given to `decide` */
+  carbonsOf?(
+    entry: Entry,
+    message: unknown,
+    routes: readonly Session[],
+    isForAnybody: boolean,
+    text: string | undefined,
+  ): readonly Carbon[];
+  /** Whether the user's filter lets the store keep a message. */
+  mayKeep?(entry: Entry, message: unknown): boolean;
+  /** The sessions that a message may go to, where the user has a filter. */
+  filterOf?(entry: Entry): ((session: Session) => boolean) | undefined;
+  /** A copy is about to be put on its route.
+   *  @returns false if the host has seen to its receipt in another way */
+  sending?(copy: Copy, isLate: boolean): boolean;
+  /** Takes a held message out of the inbox, to be accepted anew.
+   *  @returns the function that does that, once the turns are over */
+  takeBack?(entry: Entry, message: unknown): (() => void) | undefined;
+  /** A session has become available. */
+  noteArrival?(session: Session): void;
+  /** Asks a transport of `toAsk` for its count. */
+  askSocket?(session: Session): void;
+  /** Lets other users be served, and then calls `nextSlice`. */
+  awaitSlice?(account: Account): void;
+  throttle?(isOn: boolean): void;
+  /** Whether all sessions are ending, one after the other. */
+  isStopping?(): boolean;
+}
+
+/** What the inboxes of a host share: the work that is due, and the totals for their limits. */
+export class Schedule<A = Account, S = Session> {
+  /** The accounts in whose backlogs something may be able to go on. */
+  readonly due = new Set<A>();
+  /** The sessions whose transports are to be asked for their counts. */
+  readonly toAsk = new Set<S>();
+  /** The sessions whose wait for earlier messages is over. */
+  readonly toCatchUp = new Set<S>();
+  /** `releasing`: a backlog is being gone through. `paused`: that has to wait until some work is done. */
+  phase: 'idle' | 'releasing' | 'paused' = 'idle';
+  /** How many messages and stanzas are held back for all accounts together, and their size. */
+  heldCount = 0;
+  heldLength = 0;
+}
+
+export interface Host<Work = unknown> {
+  /** In milliseconds. */
+  readonly at: number;
+  readonly inboxes: Schedule;
+  readonly ports: Ports<Work>;
+  /** Steps a machine, in sight of the host's observers. */
+  transit<M extends AnyStateMachine>(
+    machine: string,
+    of: string,
+    step: Stepper<M>,
+    state: SnapshotFrom<M>,
+    event: EventFrom<M> | TimerEvent,
+  ): Step<M>;
+}

@@ -1,0 +1,62 @@
+/** What the life of a session means for the messages of its account. Spec: XEP-0198 §5, DESIGN D10, D11, D17.
+ *  Not here: that life (machines/resource/). @module */
+import { advanceEntry } from './entries.ts';
+import { withoutReleasing } from './held.ts';
+import type { Account, Host, Session } from './host.ts';
+import { catchUp, noteTakers, offerUnreceived } from './offer.ts';
+import { advanceDelivery, beginWait, endWait } from './stored.ts';
+import { takeTurns } from './turns.ts';
+
+/** The sessions of an account have changed, and what nobody has received follows them. */
+export function followSessions(host: Host, account: Account): void {
+  offerUnreceived(host, account);
+  takeTurns(host);
+}
+
+/** A resource has become available: it gets what is stored, and then what nobody has received. What it has had before
+ *  is its own now (DESIGN D10). */
+export function takeOver(host: Host, session: Session): void {
+  const { account, cursor, resourcepart } = session;
+  host.ports.noteArrival?.(session);
+  cursor.noteAvailable();
+  if (account.canSetAside) cursor.invalidate();
+  for (const entry of account.inbox.entries()) {
+    const isSeen = entry.state.value === 'seen' && entry.receivers.includes(resourcepart);
+    if (isSeen) advanceEntry(host, entry, { type: 'client.available' });
+  }
+  catchUp(host, session, true);
+  takeTurns(host);
+}
+
+/** A client has changed its presence, and the effects of that have been carried out. */
+export function followRank(
+  host: Host,
+  session: Session,
+  before: Pick<Session, 'isAvailable' | 'hasOptedOut' | 'priority'>,
+): void {
+  const { isAvailable, hasOptedOut, priority } = session;
+  if (hasOptedOut) endWait(host, session);
+  else if (before.hasOptedOut) beginWait(host, session);
+  // What nobody has received follows the choice among the resources.
+  const hasOtherRank = before.isAvailable ? !isAvailable || priority !== before.priority : hasOptedOut;
+  if (hasOtherRank) followSessions(host, session.account);
+}
+
+/** A route takes no more messages. Those in its socket go to other sessions before any later one does. */
+export function noteDraining(host: Host, session: Session): void {
+  for (const entry of session.account.inbox.noteEnded(session)) noteTakers(host, entry);
+}
+
+/** A client will acknowledge nothing more, and what it has not is decided about again.
+ *  @param conclude tells each of its copies that it is lost */
+export function releaseCopies(host: Host, { account }: Session, conclude: () => void): void {
+  withoutReleasing(host, conclude);
+  followSessions(host, account);
+}
+
+/** A route has left the routing table, and what was held back for it goes elsewhere. */
+export function noteClosed(host: Host, session: Session): void {
+  advanceDelivery(host, session, { type: 'route.closed' });
+  takeTurns(host);
+  followSessions(host, session.account);
+}

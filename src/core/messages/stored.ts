@@ -1,0 +1,100 @@
+/** Carries out what the reading of stored messages asks of the store, the archive and a client. Spec: XEP-0160.
+ *  Not here: when each is due (machines/messages/stored.ts), storing (offline.ts). @module */
+import { parse } from 'ltx';
+import type { Read, Removal } from '../../../machines/messages/host.ts';
+import { advanceDelivery, endRemoval, takePage, takeReceipt } from '../../../machines/messages/stored.ts';
+import { release } from '../accounts/account.ts';
+import type { Fetched } from '../archive/fetched.ts';
+import { textOf } from '../archive/marked.ts';
+import { pageLengthOf } from '../config.ts';
+import type { InboxHost } from '../kernel/delivery-hosts.ts';
+import { whenReceived, write } from '../kernel/write.ts';
+import { itemAgainst } from '../privacy/filter.ts';
+import { kinds } from '../stanzas/kind.ts';
+import { parcelAs } from '../state/parcel.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import type { Aside, OfflineMessage, OfflinePage } from '../store/store.ts';
+import { followUp } from './report.ts';
+
+/** Keeps an account in memory until a callback has run. */
+export function retaining<Args extends unknown[]>(
+  host: InboxHost,
+  account: Account,
+  callback: (...args: Args) => void,
+) {
+  account.users += 1;
+  return (...args: Args): void => {
+    callback(...args);
+    release(host, account);
+  };
+}
+
+export function readStored(host: InboxHost, resource: Resource, read: Read): void {
+  const { account, cursor } = resource;
+  const replied = retaining(host, account, (page?: OfflinePage) => {
+    takePage(host, resource, read, page);
+    if (resource.delivery.value === 'confirming') reportAckDelay(host, resource);
+  });
+  const range = { maxBytes: pageLengthOf(host.config), ...(account.canSetAside && { after: cursor.seen }) };
+  host.ask({ op: 'offline.read', account: account.jid, ...range }, replied, () => replied());
+}
+
+/** Tells the delivery machine if the outbox waits before it requests an acknowledgement. */
+export function reportAckDelay(host: InboxHost, resource: Resource): void {
+  if (resource.isHeldBack && resource.outbox?.state.value === 'due')
+    advanceDelivery(host, resource, { type: 'ack.delayed' });
+}
+
+/** Sends a stored message, unless it is out of date or its sender has been blocked since (XEP-0191 §3.3). */
+export function writeStored(host: InboxHost, resource: Resource, message: OfflineMessage): void {
+  const { account, jid: session } = resource;
+  if (message.aside !== undefined && message.aside.at < oldest(host)) return;
+  const item = account.privacy && itemAgainst(host, resource, parse(message.xml));
+  if (item) return followUp(host, message.xml, account.jid, { code: 'blocked-in-store', session, item });
+  const xml = textOf(host, account.jid, message);
+  followUp(host, xml, account.jid, { code: 'sent-from-store', session });
+  write(host, resource, parcelAs(kinds.stored, xml));
+}
+
+/** A client that acknowledges has a page when it says so; of others no more is known than that it was written. */
+export function awaitReceipt(host: InboxHost, resource: Resource, removal: Removal): void {
+  const receipt = (isReceived: boolean): void => takeReceipt(host, resource, removal, isReceived);
+  whenReceived(resource, retaining(host, resource.account, receipt));
+}
+
+export function removeStored(host: InboxHost, resource: Resource, removal: Removal): void {
+  const { account, resourcepart, outbox, stream } = resource;
+  const replied = retaining(host, account, (isDone: boolean) => endRemoval(host, resource, removal, isDone));
+  const aside = removal.isAside === true ? asideOf(host, [resourcepart]) : undefined;
+  const request = { op: 'offline.remove', account: account.jid, upTo: removal.upTo, ...(aside && { aside }) } as const;
+  // Without acknowledgements, the request waits until the page has left the process.
+  host.ask(
+    request,
+    () => replied(true),
+    () => replied(false),
+    outbox === undefined ? stream.id : undefined,
+  );
+}
+
+/** Who has had what is to be set aside, and how long it is kept. */
+export const asideOf = (host: InboxHost, had: readonly string[]): Aside => ({
+  had,
+  at: host.at,
+  since: oldest(host),
+  limit: host.config.offlineLimit,
+});
+
+/** What was set aside before this time is out of date. */
+const oldest = ({ at, config: { asideTime = 0 } }: InboxHost): number => at - asideTime;
+
+/** Sends a client a page of its archive.
+ *  @param range what it has read without a gap then, and is spared from the inbox */
+export function sendResults(
+  host: InboxHost,
+  resource: Resource,
+  results: readonly string[],
+  range: Fetched['range'],
+): void {
+  for (const xml of results) write(host, resource, parcelAs(kinds.result, xml));
+  if (range !== undefined) resource.cursor.noteFetched(...range);
+}
