@@ -1,6 +1,10 @@
 /** `waystate/machines`: each lifecycle as a statechart of XState and as a step function, the two tables of delivery, and the
  *  catalogue of them all. Needs nothing but XState; runs in a browser. Not here: who carries out the effects
  *  (`waystate/core`). @module waystate/machines */
+export { initialAccount, stepAccount } from './account/step.ts';
+export type {
+  AccountEffect, AccountEvent, AccountSession, AccountSettings, AccountState, AccountStep, AccountStoredMessage,
+} from './account/api.ts';
 export { initialResource, stepResource } from './resource/step.ts';
 export { isAvailable, recipientsOf } from './resource/recipients.ts';
 export { fromResource, inspectResource } from './resource/actor.ts';

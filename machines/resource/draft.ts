@@ -1,6 +1,6 @@
 /** A resource's plain state while one step changes it, with the effects and transitions so far. Not here: which machine
  *  hears of an event first (rules.ts), and what follows in the others (composition.ts). @module */
-import type { AnyStateMachine, EventObject } from 'xstate';
+import type { AnyStateMachine, EventObject, SnapshotFrom } from 'xstate';
 import { stepDirectedPresence } from '../directed-presence.ts';
 import { stepFarewell } from '../farewell.ts';
 import type { Ordered, Snapshot } from '../interpreter.ts';
@@ -60,12 +60,15 @@ export const visitsOf = ({ visits, rooms }: ResourceState): readonly ResourceVis
 const resolved = new Map<string, Snapshot>();
 
 /** @throws Error if the machine has no such state */
-export function snapshotOf(machine: MachineName, { value, context }: AnyPlainState): Snapshot {
-  const key = `${machine} ${typeof value === 'string' ? value : JSON.stringify(value)}`;
-  const snapshot = resolved.get(key) ?? steppers[machine].machine.resolveState({ value, context } as never);
+export function resolve<M extends AnyStateMachine>({ machine }: Stepper<M>, state: AnyPlainState): SnapshotFrom<M> {
+  const { value, context } = state;
+  const key = `${machine.id} ${typeof value === 'string' ? value : JSON.stringify(value)}`;
+  const snapshot = resolved.get(key) ?? machine.resolveState({ value, context } as never);
   resolved.set(key, snapshot);
-  return { ...snapshot, context };
+  return { ...snapshot, context } as SnapshotFrom<M>;
 }
+
+export const snapshotOf = (machine: MachineName, state: AnyPlainState): Snapshot => resolve(steppers[machine], state);
 
 export class Draft implements Host<string> {
   readonly effects: ResourceEffect[] = [];

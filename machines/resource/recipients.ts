@@ -20,6 +20,10 @@ export type Recipients =
 
 const messageTypes: readonly MessageType[] = ['normal', 'chat', 'groupchat', 'headline', 'error'];
 
+/** A type that is missing or unknown counts as `normal` (RFC 6121 §5.2.2). */
+export const messageTypeOf = (type: string | undefined): MessageType =>
+  messageTypes.find((each) => each === type) ?? 'normal';
+
 /** Decides who gets a message to a user who exists. Presence chooses among the resources, but never decides whether the
  *  user gets it; only a negative priority opts out.
  *  @param message its `type`, which counts as `normal` if missing or unknown, and the `resource` if it names one
@@ -35,7 +39,7 @@ export function recipientsOf(
   message: { readonly type?: string | undefined; readonly resource?: string | undefined },
   resources: Readonly<Record<string, ResourceState>> | Iterable<readonly [string, ResourceState]>,
 ): Recipients {
-  const type = messageTypes.find((each) => each === message.type) ?? 'normal';
+  const type = messageTypeOf(message.type);
   const routes = Array.from(Symbol.iterator in resources ? resources : Object.entries(resources), ([name, state]) => {
     const { route, presence } = checked(state);
     const { priority } = presence.context;

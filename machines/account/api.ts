@@ -1,0 +1,139 @@
+/** What goes into `stepAccount` and what comes out: its state, events and effects, all plain data. @module */
+import type { ResourceEffect, ResourceEvent, ResourceState } from '../resource/api.ts';
+
+/** The times and limits of an account. */
+export interface AccountSettings {
+  /** How long a closing route waits for its rooms, in milliseconds: 5 seconds. */
+  readonly drainTimeout: number;
+  /** How long a session waits for a client that has lost its stream: 10 minutes. */
+  readonly resumptionTimeout: number;
+  /** How long stored messages wait after a login, unless presence or a live message comes first: 3 seconds. */
+  readonly offlineWait: number;
+  /** How many stored messages are loaded at a time: 100. */
+  readonly pageSize: number;
+  /** How many messages may wait for one session before it is ended: 1,000. A step takes time for each. */
+  readonly queueLimit: number;
+}
+
+/** One login of the user. */
+export interface AccountSession {
+  /** The id that `resource.bound` has given it. */
+  readonly session: string;
+  /** The resourcepart of its full JID. */
+  readonly resource: string;
+  /** Its machines. A session whose route has closed is kept while the store or a room may still answer. */
+  readonly state: ResourceState;
+}
+
+/** The state of one user: her sessions, and the messages that neither a client nor the store has yet. It survives JSON
+ *  if the messages do, and no step changes it in place. */
+export interface AccountState<Message = unknown> {
+  /** The format: 1. */
+  readonly version: number;
+  readonly settings: AccountSettings;
+  readonly sessions: readonly AccountSession[];
+  /** The timers that run. Start them anew if you restore a state in another process. */
+  readonly timers: readonly { readonly timer: string; readonly delayMs: number }[];
+  /** The requests that the store has not answered. Answer each with `store.failed` if you restore a state without
+   *  them. */
+  readonly requests: readonly { readonly request: number }[];
+  readonly messages: readonly { readonly message: Message }[];
+  /** Only `stepAccount` reads this, and whatever else the parts above have. */
+  readonly counts: unknown;
+}
+
+/** A message as your store keeps it. */
+export interface AccountStoredMessage<Message = unknown> {
+  /** From 1 on. It grows with each message of the user, and no number comes twice, also when all were deleted. */
+  readonly sequence: number;
+  readonly message: Message;
+  /** The resources that have had it without being available. */
+  readonly had?: readonly string[] | undefined;
+}
+
+type RoomAnswer = Extract<ResourceEvent, { type: `room.${string}` }>;
+
+/** What happens to a user. Later releases may add some. */
+export type AccountEvent<Message = unknown> =
+  /** A client has bound a resource. `session` is an id that no other login of the user has had, such as a UUID. A
+   *  session with the same `resource` is replaced. */
+  | { readonly type: 'resource.bound'; readonly session: string; readonly resource: string }
+  /** What a client does, or what happens to its stream. */
+  | (Exclude<ResourceEvent, RoomAnswer | { type: 'timer.expired' }> & { readonly session: string })
+  /** A room's answer. It names a full JID, and may be late for the session that has caused it. */
+  | (RoomAnswer & { readonly resource: string })
+  /** A message for the user has come. */
+  | {
+      readonly type: 'message.accepted';
+      /** Anything but `undefined`; it comes back in effects as it is. */
+      readonly message: Message;
+      /** Its sender's address. The messages of one sender stay in order. */
+      readonly from: string;
+      /** The `type` of the stanza; `normal` if it is missing or unknown. */
+      readonly messageType?: string | undefined;
+      /** The resourcepart that it is addressed to, if any. */
+      readonly resource?: string | undefined;
+      /** False for one that is of no use later, such as a chat state. Only `chat` and `normal` are ever stored. */
+      readonly isStorable?: boolean | undefined;
+    }
+  /** A client has acknowledged the messages that were written to it, up to the `number` of a `write`. */
+  | { readonly type: 'messages.received'; readonly session: string; readonly upTo: number }
+  /** The answer to `load`. `more`: the store has further messages. */
+  | {
+      readonly type: 'store.loaded';
+      readonly request: number;
+      readonly messages: readonly AccountStoredMessage<Message>[];
+      readonly more: boolean;
+    }
+  /** The answer to `store`, `delete` or `setAside`. */
+  | { readonly type: 'store.done'; readonly request: number }
+  /** The answer to any request that has failed, or to `store` if the user has too many messages. */
+  | { readonly type: 'store.failed'; readonly request: number }
+  | { readonly type: 'timer.expired'; readonly timer: string };
+
+/** What your server does for a user. The store must take a user's requests in their order. */
+export type AccountEffect<Message = unknown> =
+  /** As for a resource, where `stepAccount` does not carry it out itself. */
+  | (Exclude<ResourceEffect, { type: 'deliverOffline' | 'redistributeQueue' | 'startTimer' | 'cancelTimer' }> & {
+      readonly session: string;
+    })
+  /** Send a message to a client; while its session is detached, queue it for `deliverQueue`. Unless the client
+   *  acknowledges, the message counts as received now. `isDelayed`: say since when it has waited (XEP-0203). */
+  | {
+      readonly type: 'write';
+      readonly session: string;
+      readonly message: Message;
+      /** Counts the messages of the session, from 1. */
+      readonly number: number;
+      readonly isDelayed: boolean;
+    }
+  /** Ask the client to acknowledge what it has (XEP-0198). */
+  | { readonly type: 'requestAck'; readonly session: string }
+  /** Too much waits for a session, so it ends in this step. At `closeRoute`, send the error `resource-constraint`. */
+  | { readonly type: 'reportOverflow'; readonly session: string }
+  /** Append a message to the user's stored ones, with the next `sequence`. */
+  | { readonly type: 'store'; readonly request: number; readonly message: Message; readonly had?: readonly string[] }
+  /** Read the oldest `limit` stored messages whose `sequence` is above `after`. */
+  | { readonly type: 'load'; readonly request: number; readonly after: number; readonly limit: number }
+  /** Delete the stored messages up to and including a `sequence`. */
+  | { readonly type: 'delete'; readonly request: number; readonly upTo: number }
+  /** Add a resource to `had` of the stored messages up to and including a `sequence`. */
+  | { readonly type: 'setAside'; readonly request: number; readonly upTo: number; readonly resource: string }
+  /** Answer the sender with the error `service-unavailable`. */
+  | { readonly type: 'return'; readonly message: Message }
+  /** Nothing is to be done with the message, as the named rule says. */
+  | { readonly type: 'drop'; readonly message: Message; readonly rule: string }
+  /** Send `timer.expired` with this `timer` after so many milliseconds. */
+  | { readonly type: 'startTimer'; readonly timer: string; readonly delayMs: number }
+  | { readonly type: 'cancelTimer'; readonly timer: string };
+
+/** The result of one event. */
+export interface AccountStep<Message = unknown> {
+  readonly state: AccountState<Message>;
+  /** Carry these out in order, after you have kept `state` and before the user's next event. */
+  readonly effects: readonly AccountEffect<Message>[];
+  /** The event means nothing in this state: `state` is the same object, and there are no effects. */
+  readonly ignored: boolean;
+  /** The state holds nothing, so you may forget it, and begin with `initialAccount()` at the user's next event. */
+  readonly isIdle: boolean;
+}

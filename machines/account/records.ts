@@ -1,0 +1,135 @@
+/** An account's sessions and messages while one step changes them, in the form that the rules of delivery work on.
+ *  Not here: their JSON (saved.ts), the rules (machines/messages/). @module */
+import { stepDelivery } from '../delivery.ts';
+import { StoreCursor } from '../messages/cursor.ts';
+import { EntryOf } from '../messages/entry.ts';
+import type { Arrival } from '../messages/entry.ts';
+import type { Account, Copy, HeldMessage, HeldStanza, Read, Removal, Session } from '../messages/host.ts';
+import { InboxOf } from '../messages/inbox.ts';
+import { holdsBack } from '../messages/stored.ts';
+import type { ResourceState } from '../resource/api.ts';
+import { viewOf } from '../view.ts';
+import type { AccountSettings } from './api.ts';
+
+export class MessageEntry extends EntryOf<MessageCopy> {
+  readonly account: AccountRecord;
+  readonly message: unknown;
+  /** Limits count messages. */
+  readonly size = 1;
+  readonly isArchived = false;
+  /** All its copies were lost once. */
+  isDelayed = false;
+
+  constructor(account: AccountRecord, position: number, message: unknown, arrival: Arrival) {
+    super(position, arrival);
+    this.account = account;
+    this.message = message;
+  }
+}
+
+export interface MessageCopy extends Copy {
+  readonly entry: MessageEntry;
+  readonly route: SessionRecord;
+  readonly isDelayed: boolean;
+}
+
+/** What waits for the acknowledgement of the `write` with a number. */
+export type Unacknowledged = { readonly number: number } & (
+  | { readonly copy: MessageCopy; readonly removal?: undefined }
+  | { readonly removal: Removal; readonly copy?: undefined }
+);
+
+export class SessionRecord implements Session {
+  readonly id: string;
+  readonly resourcepart: string;
+  readonly account: AccountRecord;
+  readonly cursor: StoreCursor;
+  /** A receipt comes at the write or by an acknowledgement, and never from a socket. */
+  readonly presumesReceipt = false;
+  state: ResourceState;
+  delivery = stepDelivery.initial;
+  /** The numbers of the last `write`, and of the last that is received. */
+  written = 0;
+  received = 0;
+  queue: Unacknowledged[] = [];
+
+  constructor(account: AccountRecord, id: string, resourcepart: string, state: ResourceState) {
+    this.account = account;
+    this.id = id;
+    this.resourcepart = resourcepart;
+    this.state = state;
+    this.cursor = new StoreCursor(account.inbox);
+  }
+
+  get jid(): string {
+    return this.id;
+  }
+
+  get isDraining(): boolean {
+    return viewOf(this.state.route.value, this.state.presence.value).isDraining;
+  }
+
+  get isAvailable(): boolean {
+    return viewOf(this.state.route.value, this.state.presence.value).isAvailable;
+  }
+
+  get hasOptedOut(): boolean {
+    return viewOf(this.state.route.value, this.state.presence.value).hasOptedOut;
+  }
+
+  get priority(): number {
+    return this.state.presence.context.priority;
+  }
+
+  get isHeldBack(): boolean {
+    return holdsBack(this.delivery);
+  }
+
+  get isDetached(): boolean {
+    return this.state.route.value === 'detached';
+  }
+
+  get isAway(): boolean {
+    return this.isDetached;
+  }
+
+  get isReachable(): boolean {
+    return this.state.route.value !== 'closed';
+  }
+
+  get acknowledges(): boolean {
+    return this.state.session.context.isAcknowledged === true;
+  }
+}
+
+/** A request that the store has not answered. */
+export type Request =
+  | { readonly type: 'store'; readonly entry: MessageEntry }
+  | { readonly type: 'aside' }
+  | { readonly type: 'load'; readonly session: SessionRecord; readonly read: Read }
+  | { readonly type: 'remove'; readonly session: SessionRecord; readonly removal: Removal };
+
+export class AccountRecord implements Account {
+  readonly jid = 'account';
+  readonly canSetAside = true;
+  readonly settings: AccountSettings;
+  readonly inbox = new InboxOf<MessageEntry, HeldMessage, HeldStanza>();
+  /** By id, the oldest first; closed ones included. */
+  readonly sessions = new Map<string, SessionRecord>();
+  readonly resources = new Map<string, SessionRecord>();
+  /** Their delays, by name. */
+  readonly timers = new Map<string, number>();
+  readonly requests = new Map<number, Request>();
+  lastRequest = 0;
+  /** A step has no clock. This is a time in milliseconds that has surely passed, for the pauses after a failure. */
+  at = 0;
+
+  constructor(settings: AccountSettings) {
+    this.settings = settings;
+  }
+}
+
+/** `formerTimeout` is how long the rooms' late answers to a closed route are awaited. */
+export type TimerKind = 'drainTimeout' | 'resumptionTimeout' | 'offlineWait' | 'storeRetry' | 'formerTimeout';
+
+export const timerOf = ({ id }: SessionRecord, kind: TimerKind): string => `${kind} ${id}`;

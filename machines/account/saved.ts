@@ -1,0 +1,196 @@
+/** An account's records as JSON, and back. A release may add fields that can be missing; any other change takes a new
+ *  `version`, and goes on reading the last. @module */
+import { stepDelivery } from '../delivery.ts';
+import { stepInbox } from '../inbox.ts';
+import type { CursorState } from '../messages/cursor.ts';
+import type { MessageTraits } from '../messages/entry.ts';
+import type { HeldMessage, HeldStanza, Read, Removal } from '../messages/host.ts';
+import type { InboxCounts } from '../messages/inbox.ts';
+import { plain, resolve } from '../resource/draft.ts';
+import type { AnyPlainState } from '../resource/draft.ts';
+import type { AccountSession, AccountState } from './api.ts';
+import { AccountRecord, MessageEntry, SessionRecord, timerOf } from './records.ts';
+import type { MessageCopy, Request } from './records.ts';
+
+const VERSION = 1;
+
+/** A copy, by the position of its message. */
+interface SavedCopy {
+  readonly position: number;
+  readonly mark?: number;
+  readonly isDelayed?: true;
+}
+
+interface SavedSession extends AccountSession {
+  readonly delivery: AnyPlainState;
+  readonly cursor: CursorState;
+  readonly written: number;
+  readonly received: number;
+  readonly queue: readonly ({ readonly number: number } & (SavedCopy | { readonly removal: Removal }))[];
+  /** The copies that wait for their turn. */
+  readonly held: readonly (SavedCopy & { readonly precedesStored?: boolean | undefined })[];
+}
+
+interface SavedMessage {
+  readonly message: unknown;
+  readonly position: number;
+  readonly resource?: string;
+  readonly senders: readonly string[];
+  readonly traits: MessageTraits;
+  readonly state: AnyPlainState;
+  readonly receivers: readonly string[];
+  readonly isDelayed?: true;
+  /** How it waits for a turn, if it does. */
+  readonly waits?: 'queued' | 'repeated';
+}
+
+type SavedRequest = { readonly request: number } & (
+  | { readonly type: 'store'; readonly position: number }
+  | { readonly type: 'aside' }
+  | { readonly type: 'load'; readonly session: string; readonly read: Read }
+  | { readonly type: 'remove'; readonly session: string; readonly removal: Removal }
+);
+
+interface Saved extends AccountState {
+  readonly sessions: readonly SavedSession[];
+  readonly messages: readonly SavedMessage[];
+  readonly requests: readonly SavedRequest[];
+  readonly counts: { readonly inbox: InboxCounts; readonly lastRequest: number; readonly at: number };
+}
+
+const saveCopy = ({ entry: { position }, mark, isDelayed }: MessageCopy): SavedCopy => ({
+  position,
+  ...(mark !== undefined && { mark }),
+  ...(isDelayed && { isDelayed }),
+});
+
+export function save(account: AccountRecord): AccountState {
+  const { inbox, timers, settings, lastRequest, at } = account;
+  const requests = [...account.requests].map(([request, each]) => saveRequest(request, each));
+  const isKept = (session: SessionRecord): boolean =>
+    session.isReachable
+    || timers.has(timerOf(session, 'formerTimeout'))
+    || requests.some((each) => 'session' in each && each.session === session.id);
+  const sessions = [...account.sessions.values()].filter(isKept);
+  const waiting = inbox.waiting.all();
+  const waits = new Map(waiting.flatMap((held) => ('entry' in held ? [[held.entry, held.type] as const] : [])));
+  // A message that one client has received is still written to the others that were chosen for it.
+  const held = waiting.flatMap((each) => (each.type === 'stanza' ? (each.parcel as MessageCopy).entry : []));
+  return {
+    version: VERSION,
+    settings,
+    sessions: sessions.map(saveSession),
+    timers: [...timers].map(([timer, delayMs]) => ({ timer, delayMs })),
+    requests,
+    messages: [...new Set([...inbox.entries(), ...held])].map((entry) => saveMessage(entry, waits.get(entry))),
+    counts: { inbox: inbox.counts, lastRequest, at },
+  } satisfies Saved as AccountState;
+}
+
+function saveRequest(request: number, each: Request): SavedRequest {
+  if (each.type === 'store') return { request, type: each.type, position: each.entry.position };
+  return each.type === 'aside' ? { request, ...each } : { request, ...each, session: each.session.id };
+}
+
+function saveSession(session: SessionRecord): SavedSession {
+  const { id, resourcepart, state, delivery, cursor, written, received, queue, account } = session;
+  return {
+    session: id,
+    resource: resourcepart,
+    state,
+    delivery: plain(delivery),
+    cursor: cursor.state,
+    written,
+    received,
+    queue: queue.flatMap(({ number, copy, removal }): SavedSession['queue'] => {
+      if (copy === undefined) return [{ number, removal }];
+      return copy.entry.hasLeft ? [] : [{ number, ...saveCopy(copy) }];
+    }),
+    held: account.inbox.waiting
+      .stanzasFor(session)
+      .map(({ parcel, precedesStored }) => ({ ...saveCopy(parcel as MessageCopy), precedesStored })),
+  };
+}
+
+function saveMessage(entry: MessageEntry, waits: HeldMessage['type'] | undefined): SavedMessage {
+  const { message, position, resource, senders, traits, state, receivers, isDelayed } = entry;
+  return {
+    message,
+    position,
+    ...(resource !== undefined && { resource }),
+    senders,
+    traits,
+    state: plain(state),
+    receivers,
+    ...(isDelayed && { isDelayed }),
+    ...((waits === 'queued' || waits === 'repeated') && { waits }),
+  };
+}
+
+/** Makes a copy whose receipt reaches its message. */
+export type CopyMaker = (entry: MessageEntry, route: SessionRecord, isDelayed: boolean, mark?: number) => MessageCopy;
+
+/** @throws TypeError for what doesn't have the parts of a state, and for a state of a later format */
+export function load(state: AccountState, copyOf: CopyMaker): AccountRecord {
+  const { version, settings, sessions, messages, requests, timers, counts } = (state ?? {}) as Saved;
+  if (version > VERSION) throw new TypeError(`This state has format ${version}, which needs a later Waystate.`);
+  if (version !== VERSION || !settings || !counts || ![sessions, messages, requests, timers].every(Array.isArray))
+    throw new TypeError('This is not the state of an account. Pass initialAccount(), or the `state` of a step.');
+  const account = new AccountRecord(settings);
+  const { inbox } = account;
+  [inbox.counts, account.lastRequest, account.at] = [counts.inbox, counts.lastRequest, counts.at];
+  for (const { timer, delayMs } of timers) account.timers.set(timer, delayMs);
+  const entries = new Map(messages.map((saved) => [saved.position, loadMessage(account, saved)]));
+  for (const saved of sessions) loadSession(account, saved, entries, copyOf);
+  for (const { request, ...saved } of requests) {
+    const refers = 'session' in saved ? { session: account.sessions.get(saved.session) } : {};
+    const entry = 'position' in saved ? { entry: entries.get(saved.position) } : {};
+    account.requests.set(request, { ...saved, ...refers, ...entry } as Request);
+  }
+  return account;
+}
+
+function loadMessage(account: AccountRecord, saved: SavedMessage): MessageEntry {
+  const { message, position, resource, senders, traits, receivers, waits } = saved;
+  const entry = new MessageEntry(account, position, message, { resource, senders, traits, receivers });
+  entry.isDelayed = saved.isDelayed === true;
+  entry.restore(resolve(stepInbox, saved.state), []);
+  if (!entry.hasLeft) account.inbox.add(entry);
+  const place = { position, length: entry.size, senders, entry };
+  if (waits === 'queued') account.inbox.hold({ type: waits, ...place, message, onTurn: undefined });
+  else if (waits === 'repeated') account.inbox.hold({ type: waits, ...place });
+  return entry;
+}
+
+function loadSession(
+  account: AccountRecord,
+  saved: SavedSession,
+  entries: ReadonlyMap<number, MessageEntry>,
+  copyOf: CopyMaker,
+): void {
+  const session = new SessionRecord(account, saved.session, saved.resource, saved.state);
+  const loadCopy = ({ position, mark, isDelayed }: SavedCopy): MessageCopy => {
+    const entry = entries.get(position) as MessageEntry;
+    const copy = copyOf(entry, session, isDelayed === true, mark);
+    if (!entry.hasLeft) entry.restore(entry.state, [...entry.copies, copy]);
+    return copy;
+  };
+  session.delivery = resolve(stepDelivery, saved.delivery);
+  session.cursor.state = saved.cursor;
+  [session.written, session.received] = [saved.written, saved.received];
+  session.queue = saved.queue.map((each) => ('removal' in each ? each : { number: each.number, copy: loadCopy(each) }));
+  for (const held of saved.held) {
+    const { position, precedesStored = false } = held;
+    const stanza: HeldStanza = {
+      type: 'stanza',
+      position,
+      length: 1,
+      resource: session,
+      parcel: loadCopy(held),
+      precedesStored,
+    };
+    account.inbox.hold(stanza);
+  }
+  account.sessions.set(session.id, session);
+  if (session.isReachable) account.resources.set(session.resourcepart, session);
+}

@@ -1,0 +1,73 @@
+/** Refuses an event whose fields would corrupt an account's state, with the name of the field. Not here: the fields of
+ *  a resource's events (machines/resource/step.ts). @module */
+import type { AccountEvent, AccountStoredMessage } from './api.ts';
+
+const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+const isText = (value: unknown): boolean => typeof value === 'string';
+const isOptionalText = (value: unknown): boolean => value === undefined || isText(value);
+
+const isPage = (value: unknown): boolean =>
+  Array.isArray(value)
+  && (value as readonly (AccountStoredMessage | undefined)[]).every(
+    (each, index, all) =>
+      isCount(each?.sequence)
+      && (each?.sequence ?? 0) > (all[index - 1]?.sequence ?? 0)
+      && each?.message !== undefined
+      && (each.had === undefined || Array.isArray(each.had)),
+  );
+
+type Field = readonly [isRight: (value: unknown) => boolean, what: string];
+
+const text: Field = [isText, 'a string'];
+const count: Field = [isCount, 'a whole number'];
+
+const ofClient = { session: text };
+const ofRoom = { resource: text, room: text };
+
+const fields: Readonly<Record<AccountEvent['type'], Readonly<Record<string, Field>>>> = {
+  'resource.bound': {
+    session: text,
+    resource: [(value) => isText(value) && value !== '', 'a string that is not empty'],
+  },
+  'presence.available': ofClient,
+  'presence.unavailable': ofClient,
+  'presence.invisible': ofClient,
+  'presence.visible': ofClient,
+  'directed.available': { session: text, room: text },
+  'directed.unavailable': { session: text, room: text },
+  'stream.ended': ofClient,
+  'stream.lost': ofClient,
+  'resource.replaced': ofClient,
+  'acks.enabled': ofClient,
+  'resumption.enabled': ofClient,
+  'session.resumed': ofClient,
+  'room.entered': ofRoom,
+  'room.refused': ofRoom,
+  'room.left': ofRoom,
+  'message.accepted': {
+    message: [(value) => value !== undefined, 'a value'],
+    from: text,
+    resource: [isOptionalText, 'a string or nothing'],
+  },
+  'messages.received': { session: text, upTo: count },
+  'store.loaded': {
+    request: count,
+    messages: [isPage, 'an array of { sequence, message, had? }, whose sequences grow from 1 on,'],
+    more: [(value) => typeof value === 'boolean', 'true or false'],
+  },
+  'store.done': { request: count },
+  'store.failed': { request: count },
+  'timer.expired': { timer: text },
+};
+
+/** @throws TypeError for what is not an event of an account */
+export function checkEvent(event: AccountEvent): void {
+  const type = (event as AccountEvent | undefined)?.type;
+  if (type === undefined || !Object.hasOwn(fields, type))
+    throw new TypeError(`An account has no event of the type '${String(type)}'.`);
+  for (const [name, [isRight, what]] of Object.entries(fields[type]))
+    if (!isRight(event[name as keyof AccountEvent]))
+      throw new TypeError(`The event '${type}' needs ${what} as its \`${name}\`.`);
+  if (event.type === 'store.loaded' && event.more && event.messages.length === 0)
+    throw new TypeError("The event 'store.loaded' can't say `more` without any `messages`.");
+}

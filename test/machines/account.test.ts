@@ -1,0 +1,172 @@
+/** `stepAccount` in single situations. Random histories: properties/models/decisions/account.ts. @module */
+import { expect, test } from 'vitest';
+import { initialAccount, stepAccount } from '../../machines/index.ts';
+import type { AccountEvent, AccountSettings } from '../../machines/index.ts';
+import { EmbeddedAccount } from '../../properties/models/decisions/embedded-account.ts';
+
+function juliet(settings: Partial<AccountSettings> = {}) {
+  const account = new EmbeddedAccount({ initialAccount, stepAccount }, settings);
+  const send = (...events: readonly AccountEvent<string>[]): void => {
+    for (const event of events) account.take(event);
+    account.settle();
+  };
+  const client = (session: string, resource = session) => {
+    send({ type: 'resource.bound', session, resource });
+    const self = {
+      tell: (type: string, more = {}) => (send({ type, session, ...more } as AccountEvent<string>), self),
+      show: (priority = 0) => self.tell('presence.available', { priority }),
+      ack: () => self.tell('messages.received', { upTo: account.written(session).length }),
+      read: () => account.written(session).join(''),
+    };
+    return self;
+  };
+  const write = (texts: string, more = {}): void =>
+    send(
+      ...[...texts].map(
+        (message) => ({ type: 'message.accepted', message, from: 'romeo', messageType: 'chat', ...more }) as const,
+      ),
+    );
+  const wait = (kind: string): void =>
+    send(
+      ...account.state.timers.flatMap(({ timer }) =>
+        timer.startsWith(kind) ? ({ type: 'timer.expired', timer } as const) : [],
+      ),
+    );
+  return { account, send, client, write, wait };
+}
+
+test('stored messages come before a live one, page by page, and are deleted', () => {
+  const { account, client, write } = juliet({ pageSize: 2 });
+  write('12345');
+  const phone = client('phone');
+  write('6');
+  phone.show();
+  expect([phone.read(), account.store]).toEqual(['123456', []]);
+});
+
+test('without presence they come after the wait, and stay for the first client with presence', () => {
+  const { account, client, write, wait } = juliet();
+  write('1');
+  const script = client('script');
+  expect(script.read()).toBe('');
+  wait('offlineWait');
+  write('2');
+  expect(script.tell('stream.ended').read()).toBe('12');
+  const again = client('again', 'script');
+  wait('offlineWait');
+  expect([again.read(), client('phone').show().read(), account.store]).toEqual(['', '12', []]);
+});
+
+test('a negative priority opts out; afterwards the stored message is first', () => {
+  const { client, write } = juliet();
+  const phone = client('phone').show(-1);
+  write('1');
+  phone.tell('presence.unavailable');
+  write('2');
+  expect(phone.read()).toBe('12');
+});
+
+test('what a lost session has not acknowledged is stored in order, and repeated to nobody who has it', () => {
+  const { account, client, write, wait } = juliet();
+  const phone = client('phone').tell('resumption.enabled').show();
+  write('1');
+  phone.ack();
+  write('23');
+  phone.tell('stream.lost');
+  wait('resumptionTimeout');
+  expect(account.store.map(({ message }) => message)).toEqual(['2', '3']);
+  const [desk, tablet] = [client('desk').show(), client('tablet').tell('resumption.enabled').show()];
+  tablet.tell('stream.lost');
+  write('4');
+  client('tablet again', 'tablet');
+  expect(desk.read()).toBe('234');
+});
+
+test('a stored message stays stored until it is acknowledged', () => {
+  const { account, client, write } = juliet();
+  write('1');
+  const phone = client('phone').tell('acks.enabled').show();
+  expect([phone.read(), account.store.length]).toEqual(['1', 1]);
+  phone.ack();
+  expect(account.store).toEqual([]);
+});
+
+test('a store that fails returns the message, and is read again later', () => {
+  const { account, client, write, wait } = juliet();
+  write('1');
+  account.isFailing = true;
+  write('2');
+  const phone = client('phone').show();
+  account.isFailing = false;
+  wait('storeRetry');
+  expect([account.returned, phone.read()]).toEqual([['2'], '1']);
+});
+
+test('a session for which too much waits ends, and loses nothing', () => {
+  const { account, client, write } = juliet({ queueLimit: 3, pageSize: 3 });
+  client('phone').tell('acks.enabled').show();
+  write('12345');
+  expect(account.effects).toContainEqual({ type: 'reportOverflow', session: 'phone' });
+  expect(client('desk').show().read()).toBe('12345');
+});
+
+test('a late goodbye counts for the former session, and one that is lost is forgotten', () => {
+  const { account, send, client, wait } = juliet();
+  const answer = (type: 'room.entered' | 'room.left'): void => send({ type, resource: 'phone', room: 'garden' });
+  const enter = (session: string) => client(session, 'phone').tell('directed.available', { room: 'garden' });
+  const isOpen = (id: string) =>
+    account.state.sessions.some((each) => each.session === id && each.state.route.value !== 'closed');
+  const first = enter('first');
+  answer('room.entered');
+  first.tell('stream.lost');
+  enter('second').tell('stream.ended');
+  answer('room.left');
+  expect(isOpen('second')).toBe(true);
+  wait('drainTimeout');
+  const third = enter('third');
+  answer('room.entered');
+  wait('formerTimeout');
+  third.tell('stream.ended');
+  answer('room.left');
+  expect([isOpen('third'), account.isIdle]).toEqual([false, true]);
+});
+
+test('the end of a replaced socket does not concern the new session', () => {
+  const { client, write } = juliet();
+  const [old, phone] = [client('old', 'phone'), client('new', 'phone')];
+  old.tell('stream.lost');
+  write('1');
+  expect(phone.read()).toBe('1');
+});
+
+test('the state does not grow with the store', () => {
+  const { account, write } = juliet();
+  write('x'.repeat(100));
+  const { length } = JSON.stringify(account.state);
+  write('x'.repeat(800));
+  expect([account.store.length, account.isIdle]).toEqual([900, true]);
+  expect(JSON.stringify(account.state).length).toBeLessThan(length + 10);
+});
+
+test.each([
+  [{ type: 'message.accepted', message: 'x' }, '`from`'],
+  [{ type: 'message.accepted', from: 'romeo' }, '`message`'],
+  [{ type: 'resource.bound', session: 's', resource: 'other' }, "a session 's' already"],
+  [{ type: 'presence.available' }, '`session`'],
+  [{ type: 'room.left', session: 's', room: 'garden' }, '`resource`'],
+  [{ type: 'messages.received', session: 's', upTo: 1 }, 'Only 0 messages'],
+  [{ type: 'store.loaded', request: 1, messages: [{ sequence: 0, message: 'x' }], more: false }, '`messages`'],
+  [{ type: 'constructor' }, 'no event'],
+  [undefined, 'no event'],
+])('%j is refused', (event, words) => {
+  const { state } = stepAccount(initialAccount(), { type: 'resource.bound', session: 's', resource: 'phone' });
+  expect(() => stepAccount(state, event as never)).toThrow(words);
+});
+
+test('a state of a later format, and what is no state or setting, is refused', () => {
+  const event = { type: 'timer.expired', timer: 'x' } as const;
+  expect(() => stepAccount({ ...initialAccount(), version: 2 }, event)).toThrow('later Waystate');
+  expect(() => stepAccount(JSON.stringify(initialAccount()) as never, event)).toThrow('not the state of an account');
+  expect(() => initialAccount({ drainTimeout: -1 })).toThrow('drainTimeout');
+  expect(() => initialAccount({ pageSize: 0 })).toThrow('pageSize');
+});
