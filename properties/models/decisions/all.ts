@@ -1,5 +1,6 @@
 /** The models of the functions of `waystate/machines`. test/properties/models/decisions.test.ts fails for a function
  *  that has none, or whose model refutes no wrong variant of it. @module */
+import { accountKeepsMessages } from './account.ts';
 import { actorsLikeSteps, watchedActors } from './actors.ts';
 import { connectionLosesNothing, hubKeepsItsTheorems } from './chat.ts';
 import type { Decision } from './decision.ts';
@@ -11,6 +12,7 @@ export const decisions: readonly Decision[] = [
   tablesOfDelivery,
   recipientsOfResources,
   resourceSaysGoodbye,
+  accountKeepsMessages,
   actorsLikeSteps,
   watchedActors,
   stepsOfMachines,

@@ -1,7 +1,7 @@
 /** Each function of `waystate/machines` has a model that holds, and that refutes a wrong variant of it. @module */
 import { describe, expect, test } from 'vitest';
 import * as real from '../../../machines/index.ts';
-import type { CatalogueEntry, ResourceEffect } from '../../../machines/index.ts';
+import type { AccountEvent, CatalogueEntry, ResourceEffect } from '../../../machines/index.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { decisions } from '../../../properties/models/decisions/all.ts';
 import type { Decision, Machines } from '../../../properties/models/decisions/decision.ts';
@@ -18,6 +18,21 @@ const stepWithout =
     return { ...step, effects: step.effects.filter((effect) => effect.type !== type) };
   };
 
+/** An account that takes some events for others, or not at all. */
+const accountWith = (change: (event: AccountEvent) => AccountEvent | undefined) =>
+  ((state, event) => {
+    const changed = change(event);
+    return changed ? real.stepAccount(state, changed as never) : { state, effects: [], ignored: true, isIdle: true };
+  }) as Machines['stepAccount'];
+
+const wrongAccounts = [
+  accountWith(() => undefined),
+  accountWith((event) => (event.type === 'timer.expired' && event.timer.startsWith('offlineWait') ? undefined : event)),
+  accountWith((event) => (event.type === 'acks.enabled' ? undefined : event)),
+  accountWith((event) => (event.type === 'messages.received' ? undefined : event)),
+  accountWith((event) => (event.type === 'store.loaded' ? { ...event, more: false } : event)),
+];
+
 const nothing = () => {};
 const lostEffects = ['closeRoute', 'speakForRoom', 'sendUnavailable', 'echoUnavailable', 'redistributeQueue'] as const;
 
@@ -28,6 +43,10 @@ const wrong: { readonly [Name in keyof Machines]?: readonly Machines[Name][] } =
   which: [(_, [first]) => [first], (_, eligible) => eligible],
   recipientsOf: [() => ({ reach: 'store' }), ({ type }, resources) => real.recipientsOf({ type }, resources)],
   isAvailable: [() => false, ({ route }) => route.value === 'open'],
+  initialAccount: [
+    (settings) => ({ ...real.initialAccount(settings), timers: [{ timer: 'resumptionTimeout', delayMs: 0 }] }) as never,
+  ],
+  stepAccount: wrongAccounts,
   initialResource: [() => real.initialResource()],
   stepResource: [(state) => ({ state, effects: [], ignored: true }), ...lostEffects.map(stepWithout)],
   fromResource: [(_, delays) => real.fromResource(nothing, delays), (perform) => real.fromResource(perform)],
