@@ -42,6 +42,7 @@ export const ruleNames = {
   D15: 'archiving is not delivery',
   D16: 'in doubt, repeat',
   D17: 'stored messages need no presence',
+  D18: 'the machines are joined once',
 };
 
 /** A statement with the name of its theorem: `T3 queue` becomes `One fate for each message (T3 queue)`.
