@@ -76,7 +76,7 @@ export function stepAccount<Message>(
 
 type EventOf<Type> = Extract<AccountEvent, { type: Type }>;
 
-class AccountDraft extends AccountHost {
+export class AccountDraft extends AccountHost {
   readonly #observerOf: ((session: string) => ResourceObserver | undefined) | undefined;
 
   constructor(state: AccountState, observerOf?: (session: string) => ResourceObserver | undefined) {

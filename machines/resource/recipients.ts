@@ -1,7 +1,8 @@
 /** Who gets a message, from the states of a user's resources. Spec: RFC 6121 §8.5, DESIGN D2, D3.
  *  Not here: the rules (whether.ts, which.ts). @module */
 import { viewOf } from '../view.ts';
-import type { MessageType } from '../vocabulary.ts';
+import type { StateView } from '../view.ts';
+import type { MessageType, NonEmpty } from '../vocabulary.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
 import { chosenIn } from '../which.ts';
 import type { ResourceState } from './api.ts';
@@ -18,11 +19,18 @@ export type Recipients =
   /** Do nothing, as the named rule of the RFC says. */
   | { readonly reach: 'drop'; readonly rule: string };
 
-const messageTypes: readonly MessageType[] = ['normal', 'chat', 'groupchat', 'headline', 'error'];
+/** The first stands for a type that is missing or unknown. */
+export const messageTypes: NonEmpty<MessageType> = ['normal', 'chat', 'groupchat', 'headline', 'error'];
+
+/** What the decision sees of a resource, from the states of its route and its presence. */
+export const routeViewOf = (route: string, presence: string): StateView & { readonly isDetached: boolean } => ({
+  ...viewOf(route, presence),
+  isDetached: route === 'detached',
+});
 
 /** A type that is missing or unknown counts as `normal` (RFC 6121 §5.2.2). */
 export const messageTypeOf = (type: string | undefined): MessageType =>
-  messageTypes.find((each) => each === type) ?? 'normal';
+  messageTypes.find((each) => each === type) ?? messageTypes[0];
 
 /** Decides who gets a message to a user who exists. Presence chooses among the resources, but never decides whether the
  *  user gets it; only a negative priority opts out.
@@ -43,7 +51,7 @@ export function recipientsOf(
   const routes = Array.from(Symbol.iterator in resources ? resources : Object.entries(resources), ([name, state]) => {
     const { route, presence } = checked(state);
     const { priority } = presence.context;
-    return { name, priority, isDetached: route.value === 'detached', ...viewOf(route.value, presence.value) };
+    return { name, priority, ...routeViewOf(route.value, presence.value) };
   });
   const match = routes.find(({ name }) => name === message.resource);
   const decision = message.resource ? whetherToFull(type, match, routes) : whetherToBare(type, routes);

@@ -160,7 +160,7 @@ function randomWalks(entry: CatalogueEntry, seed: number): GoldenTrace[] {
 }
 
 /** Numbers from 0 to 1 that look random and are not (mulberry32). */
-function numbers(seed: number): () => number {
+export function numbers(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b_79f5) >>> 0;

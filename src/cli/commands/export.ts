@@ -6,14 +6,18 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { Renderer } from '../../machine-formats/diagram/renderer.ts';
 import { formats } from '../../machine-formats/formats.ts';
+import { joinedFiles } from '../../machine-formats/joined/files.ts';
 import { modelOf } from '../../machine-formats/model.ts';
 import { printable } from '../../printable.ts';
 import { ModuleFile } from '../modules/module-file.ts';
 import { writeDiagrams } from './inspect-module.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 
-/** Every format that there is; `promela` is one file for the composed system. */
-export const exportFormats: readonly string[] = [...Object.keys(formats), 'svg', 'promela'];
+/** The formats that are one file for several machines. */
+export const jointFormats: readonly string[] = ['promela', 'composition'];
+
+/** Every format that there is. */
+export const exportFormats: readonly string[] = [...Object.keys(formats), 'svg', ...jointFormats];
 
 /** What is to be written, and where. */
 export interface ExportOptions {
@@ -38,8 +42,14 @@ export async function exportMachines({ format, machine: wanted, out }: ExportOpt
   if (refusal !== undefined) return refusal;
   const strange = format.find((name) => !exportFormats.includes(name));
   if (strange !== undefined) return misused(`there is no format ${JSON.stringify(strange)}; choose from ${exportFormats.join(', ')}`);
-  if (wanted !== undefined && format.includes('promela')) return misused('promela is one model of all machines; remove --machine');
+  const joint = format.find((name) => jointFormats.includes(name));
+  if (wanted !== undefined && joint !== undefined) {
+    const which = joint === 'promela' ? 'all machines' : 'the machines of a resource';
+    return misused(`${joint} is one model of ${which}; remove --machine`);
+  }
   const files = (await Promise.all([...new Set(format)].map((name) => filesOf(name, wanted ?? names)))).flat();
+  const joined = [...new Set(format)].flatMap((name) => Object.entries(joinedFiles[name] ?? {}));
+  if (wanted === undefined) files.push(...joined);
   try {
     mkdirSync(out, { recursive: true });
     for (const [name, text] of files) writeFileSync(join(out, name), text());
@@ -80,6 +90,7 @@ async function filesOf(format: string, wanted: readonly string[]): Promise<reado
     const { composedInPromela } = await import('../../../properties/checker/promela/composed-model.ts');
     return [['composed.pml', composedInPromela]];
   }
+  if (format === 'composition') return [];
   if (format === 'svg') {
     const renderer = new Renderer();
     const drawn = async (entry: CatalogueEntry): Promise<ExportFile> => {

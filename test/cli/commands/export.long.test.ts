@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { catalogue } from '../../../machines/catalogue.ts';
-import { exportFormats, exportMachines } from '../../../src/cli/commands/export.ts';
+import { exportFormats, exportMachines, jointFormats } from '../../../src/cli/commands/export.ts';
 import { waystate } from '../command-line.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'waystate-export-'));
@@ -13,7 +13,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 describe('command line: export', () => {
   test('a machine in every format: a file each, and their paths are printed', async () => {
     const out = join(directory, 'a/b');
-    const formats = exportFormats.filter((name) => name !== 'promela');
+    const formats = exportFormats.filter((name) => !jointFormats.includes(name));
     const { code, stdout, stderr } = await waystate(['export', ...formats.flatMap((name) => ['--format', name]), '--machine', 'route', '--out', out]);
     const names = ['route.json', 'route.table.json', 'route.scxml', 'route.mmd', 'route.dot', 'route.golden.jsonl'];
     names.push('route.svg');
@@ -49,9 +49,11 @@ describe('command line: export', () => {
     ['no format', ['--out', directory], 2, /^waystate: required option '--format <name>' not specified\n$/],
     ['no directory', ['--format', 'dot'], 2, /^waystate: required option '--out <directory>' not specified\n$/],
     ['a format that is none', ['--format', 'yaml', '--out', directory], 2,
-      /^waystate: there is no format "yaml"; choose from json, table, scxml, mermaid, dot, golden, svg, promela\n$/],
+      /^waystate: there is no format "yaml"; choose from json, table, scxml, mermaid, dot, golden, svg, promela, composition\n$/],
     ['a machine that is none', ['--format', 'dot', '--machine', 'rout', '--out', directory], 2, /^waystate: there is no machine "rout"; choose from stream, session, .*\n$/],
     ['Promela of one machine', ['--format', 'promela', '--machine', 'route', '--out', directory], 2, /^waystate: promela is one model of all machines; remove --machine\n$/],
+    ['the composition of one machine', ['--format', 'composition', '--machine', 'route', '--out', directory], 2,
+      /^waystate: composition is one model of the machines of a resource; remove --machine\n$/],
     ['a directory that can\'t be made', ['--format', 'dot', '--out', join(missing, 'x')], 1, /^waystate: can't write to .*file\/x \(ENOTDIR\)\n$/],
   ])('%s is refused in one line', async (_title, args, exitCode, stderr) => {
     const ended = await waystate(['export', ...args]);
