@@ -1,0 +1,89 @@
+/** The histories with which the vectors of `stepAccount` begin. A test checks that they take every transition of the
+ *  inbox and delivery machines that it can. Not here: what an action is (account-actions.ts). @module */
+import type { Action } from './account-actions.ts';
+
+const answer = 'store answers';
+const stored = (count: number): Action[] => Array.from({ length: count }, (): Action[] => ['chat', answer]).flat();
+
+/** An available device that acknowledges. */
+const online = (device: 'phone' | 'desk'): Action[] => [
+  `${device} binds`,
+  `${device} enables resumption`,
+  `${device} is available`,
+];
+const phoneOnline: Action[] = [...online('phone'), answer];
+
+/** Devices without presence, of which only the tablet doesn't acknowledge. So a message is seen, and not received. */
+const seen: Action[] = [
+  'phone binds',
+  'phone enables acks',
+  'offlineWait ends',
+  answer,
+  'desk binds',
+  'desk enables acks',
+  'tablet binds',
+  'chat',
+];
+
+export const scenarios: Readonly<Record<string, readonly Action[]>> = {
+  'nobody is there': ['chat', answer, 'chat', 'store fails', 'chat state', 'headline', 'groupchat', 'normal to desk'],
+  'stored messages come page by page': [
+    ...stored(3),
+    ...online('phone'),
+    answer,
+    'chat',
+    'phone acks',
+    answer,
+    answer,
+    'phone acks',
+    answer,
+  ],
+  'stored messages need no presence': [...stored(1), 'phone binds', 'offlineWait ends', answer, answer],
+  'a live message waits for the stored ones': [...stored(1), 'phone binds', 'chat', answer, answer, answer],
+  'a device opts out during the wait': [...stored(1), 'phone binds', 'phone opts out'],
+  'a device leaves during the wait': [...stored(1), 'phone binds', 'phone closes'],
+  'a device leaves between two pages': [...stored(3), ...online('phone'), answer, 'phone closes'],
+  'a device is replaced between two pages': [...stored(3), ...online('phone'), answer, 'phone binds'],
+  'a message is stored while a page is read': ['phone binds', 'chat', 'phone opts out', 'phone is unavailable', answer],
+  'held messages outlive their session': ['phone binds', 'chat', 'groupchat', 'phone is replaced', answer, answer],
+  'the store fails, and is asked again': [
+    ...stored(1),
+    ...online('phone'),
+    'store fails',
+    'storeRetry ends',
+    answer,
+    'phone acks',
+    'store fails',
+  ],
+  'one of two copies is lost': [...phoneOnline, ...online('desk'), 'chat', 'phone closes', 'desk acks'],
+  'all copies are lost': [...phoneOnline, 'chat', 'chat by nurse', 'chat state', 'phone closes', answer, answer],
+  'a device resumes': [...phoneOnline, 'chat', 'chat', 'phone is lost', 'phone resumes', 'phone acks all but one'],
+  'a device does not resume': [...phoneOnline, 'chat', 'phone is lost', 'resumptionTimeout ends', answer],
+  'a new device gets what is not received': [...phoneOnline, 'chat', 'desk binds', 'desk is preferred'],
+  'too much waits for a device': [...phoneOnline, 'chat', 'chat', 'chat', 'chat', 'chat'],
+  'a seen message is set aside': [...seen, 'phone acks', 'desk acks', answer],
+  'a seen message loses its other copies': [...seen, 'phone closes', 'desk closes', answer],
+  'a seen message is received by an available device': [...seen, 'phone is available', 'phone acks'],
+  'a device that has seen a message becomes available': [...seen, 'tablet is available'],
+  'a seen message is offered to a new device': [...seen, 'desk binds', 'desk is available'],
+  'a device hides': ['phone binds', 'phone hides', 'phone is available', 'phone stops hiding'],
+  'a room refuses, and lets go': [
+    'phone binds',
+    'phone joins',
+    'phone is refused',
+    'phone joins',
+    'phone is welcomed',
+    'phone leaves',
+    'phone is let go',
+  ],
+  'a silent room answers the former session late': [
+    'phone binds',
+    'phone joins',
+    'phone is welcomed',
+    'phone closes',
+    'drainTimeout ends',
+    'phone binds',
+    'phone is let go',
+    'formerTimeout ends',
+  ],
+};
