@@ -84,6 +84,7 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
       if (words[0] !== 'run') return `vitest ${words[0] ?? ''} is not known here`;
       return faultOfFile(words[words[1] === '--mode' ? 3 : 1]);
     case 'python3': return words.join(' ') === '-m venv venv' ? undefined : faultOfFile(words[0]);
+    case 'java': return faultOfFile(words[0]);
     case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));
     case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => word !== '--test'));
     case 'waystate': return faultOfWaystate(words);
