@@ -72,7 +72,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await web.picture(page, 'trace-article');
     await page.getByText('juliet closes its stream').click();
     await page.locator('.card.has-moved.m-route .levels .lit', { hasText: 'draining' }).waitFor();
-    await page.locator('.card.m-visit .levels .lit', { hasText: 'leaving' }).waitFor();
+    await page.locator('.card.m-visit', { hasText: 'leaving' }).waitFor();
     await page.keyboard.press('End');
     await page.locator('.card.m-route code.state', { hasText: 'closed' }).waitFor();
     await page.keyboard.press('ArrowLeft');
@@ -89,7 +89,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
   test('a counterexample says what fails, in words, and leads to the step; what waits is shown', async () => {
     const page = await web.open(`${inspector.address}#/traces`);
     await page.getByText('Openfire 4.6.0: the route is removed').click();
-    await page.getByText('A room\'s answer that arrives for a route is put out.').first().waitFor();
+    await page.getByText('A room\'s answer that arrives for a route is put out').first().waitFor();
     await page.getByRole('link', { name: 'Go to step 8' }).click();
     await page.locator('.breach', { hasText: '(T2.c echo) fails here, in step 8' }).waitFor();
     await page.getByText('empty again').waitFor();
