@@ -135,6 +135,8 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
   awaitReceipt(session: SessionRecord, removal: Removal): void {
     if (session.received === session.written) takeReceipt(this, session, removal, true);
     else session.queue.push({ number: session.written, removal });
+    // Each write brings at most a copy or a page, but a client can have empty pages read without end.
+    if (session.queue.length > 2 * this.account.settings.queueLimit) this.dismiss(session);
   }
 
   /** Tells what has waited for the writes up to a number whether they were received. */

@@ -6,7 +6,8 @@ import type { Step, Stepper } from '../step.ts';
  *  @param step of a machine with few states and contexts, whose events carry no data */
 export function memoized<M extends AnyStateMachine>(step: Stepper<M>): Stepper<M> {
   const states = new Map<string, SnapshotFrom<M>>();
-  const steps = new Map<SnapshotFrom<M>, Map<string, Step<M>>>();
+  // A host that keeps its states as data brings a new object for each step.
+  const steps = new WeakMap<object, Map<string, Step<M>>>();
   const learn = (...[from, event]: Parameters<Stepper<M>>): Step<M> => {
     const taken = step(from, event);
     const { value, context } = taken.state as { readonly value: unknown; readonly context: unknown };

@@ -1,4 +1,7 @@
 /** `stepAccount` in single situations. Random histories: properties/models/decisions/account.ts. @module */
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { initialAccount, stepAccount } from '../../machines/index.ts';
 import type { AccountEvent, AccountSettings } from '../../machines/index.ts';
@@ -146,6 +149,33 @@ test('the state does not grow with the store', () => {
   write('x'.repeat(800));
   expect([account.store.length, account.isIdle]).toEqual([900, true]);
   expect(JSON.stringify(account.state).length).toBeLessThan(length + 10);
+});
+
+test('a client that changes its presence without end, and acknowledges nothing, is ended', () => {
+  const { account, client, write } = juliet({ queueLimit: 3, pageSize: 3 });
+  write('1');
+  const phone = client('phone').tell('acks.enabled');
+  for (let round = 0; round < 10; round += 1) phone.show().tell('presence.unavailable');
+  expect(account.effects).toContainEqual({ type: 'reportOverflow', session: 'phone' });
+  expect(client('desk').show().read()).toBe('1');
+});
+
+test('the process keeps nothing of a state that has been stepped', async () => {
+  const { account, client, write } = juliet();
+  client('phone').tell('acks.enabled').show();
+  write('1');
+  const contextOfMessage = (): WeakRef<object> => {
+    const state = structuredClone(account.state);
+    stepAccount(state, { type: 'messages.received', session: 'phone', upTo: 1 });
+    return new WeakRef((state.messages[0] as unknown as { state: { context: object } }).state.context);
+  };
+  // The first step of its kind may be remembered.
+  contextOfMessage();
+  const context = contextOfMessage();
+  await setImmediate();
+  setFlagsFromString('--expose-gc');
+  (runInNewContext('gc') as () => void)();
+  expect(context.deref()).toBeUndefined();
 });
 
 test.each([
