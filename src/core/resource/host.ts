@@ -154,8 +154,10 @@ export class ResourceHost implements Machines {
       if (known === undefined || !isWithheld(known.state.context)) deliver();
     } else if (resource === undefined) {
       if (known !== undefined) this.#step(full, from.bare, known, answer);
+      // No route is left whose end would forget the room.
+      if (known !== undefined && !isOwing(known.state)) this.#step(full, from.bare, known, roomEvents.closed);
     } else if (answer.type === 'room.entered') {
-      this.#welcome(resource, from, wasOwing ? known : this.#admit(resource, from.bare), deliver);
+      this.#welcome(resource, from, deliver);
     } else {
       const isOtherNick = known !== undefined && phaseOf(known.state) === 'present' && from.resource !== known.nick;
       this.visit(resource, from.bare, answer, deliver);
@@ -164,12 +166,15 @@ export class ResourceHost implements Machines {
     return wasOwing;
   }
 
-  #welcome(resource: Resource, occupant: Jid, visit: Visit, deliver: () => void): void {
+  #welcome(resource: Resource, occupant: Jid, deliver: () => void): void {
     const { rooms } = this.ports;
+    const event = welcomeOf(resource.session.value, rooms.isTold(resource, occupant));
+    const visit = this.#welcomed(resource, occupant.bare, event === roomEvents.entered);
+    if (visit === undefined) return resource.hasEnded ? undefined : deliver();
     const formerNick = visit.nick;
     visit.nick = detached(occupant.resource ?? '');
     delete visit.unreachableSince;
-    this.visit(resource, occupant.bare, welcomeOf(resource.session.value, rooms.isTold(resource, occupant)), deliver);
+    this.visit(resource, occupant.bare, event, deliver);
     // What a room says late, of a nick under which the client has left it since, makes nobody believe anew.
     if (isOwing(visit.state))
       rooms.visited(resource, occupant, phaseOf(visit.state) === 'present' ? formerNick : undefined);
@@ -195,16 +200,30 @@ export class ResourceHost implements Machines {
     return effects;
   }
 
-  /** The visit to a room that may be about to owe a goodbye. A resource keeps at most `directedLimit` of those that owe
-   *  one, and as many others. */
-  #admit(resource: Resource, room: BareJid): Visit {
+  /** The visit that a welcome concerns. Anybody can send one unasked, so that displaces no other visit.
+   *  @returns undefined if too many have done so */
+  #welcomed(resource: Resource, room: BareJid, isTold: boolean): Visit | undefined {
+    const [{ visits }, { jid }] = [this, resource];
+    this.#expireIfLeft(jid, room);
+    const known = visits.get(jid, room);
+    if (known !== undefined && (isOwing(known.state) || (!isTold && phaseOf(known.state) === 'unrequested')))
+      return known;
+    if (known !== undefined || isTold) return this.#admit(resource, room);
+    return visits.countUnrequested(jid) < this.environment.config.directedLimit ? visits.add(jid, room) : undefined;
+  }
+
+  #expireIfLeft(full: FullJid, room: BareJid, visit = this.visits.get(full, room)): void {
     const { at, config } = this.environment;
+    if (visit === undefined || phaseOf(visit.state) !== 'left') return;
+    if (at - (visit.leftAt ?? 0) >= config.delays.drainTimeout) this.#step(full, room, visit, roomEvents.expired);
+  }
+
+  /** The visit to a room that may be about to owe a goodbye. A resource keeps at most `directedLimit` of those that owe
+   *  one, and as many that have ended. */
+  #admit(resource: Resource, room: BareJid): Visit {
     const { jid } = resource;
-    for (const [each, visit] of this.visits.of(jid)) {
-      const isExpired = phaseOf(visit.state) === 'left' && at - (visit.leftAt ?? 0) >= config.delays.drainTimeout;
-      if (isExpired) this.#step(jid, each, visit, roomEvents.expired);
-    }
-    if (this.visits.of(jid).size >= config.directedLimit) this.#makeRoom(resource, room);
+    for (const [each, visit] of this.visits.of(jid)) this.#expireIfLeft(jid, each, visit);
+    if (this.visits.of(jid).size >= this.environment.config.directedLimit) this.#makeRoom(resource, room);
     return this.visits.get(jid, room) ?? this.visits.add(jid, room);
   }
 
@@ -222,8 +241,8 @@ export class ResourceHost implements Machines {
         silent,
         visits.current(resource.jid, silent) ? { type: 'room.unreachable' } : roomEvents.expired,
       );
-    const others = [...visits.of(resource.jid)].filter(([each, { state }]) => each !== room && !isOwing(state));
-    if (others[0] !== undefined && others.length >= directedLimit) visits.delete(resource.jid, others[0][0]);
+    const ended = visits.ended(resource.jid).filter((each) => each !== room);
+    if (ended[0] !== undefined && ended.length >= directedLimit) visits.delete(resource.jid, ended[0]);
   }
 
   /** A full JID is about to be bound; what rooms owe to it, is owed to a route that is gone. */

@@ -48,6 +48,19 @@ export class Visits {
     return visit !== undefined && phaseOf(visit.state) !== 'leaving';
   }
 
+  /** The rooms whose visit has ended, and which may still answer. */
+  ended(full: FullJid): BareJid[] {
+    const hasEnded = ({ state }: Visit): boolean => !isOwing(state) && phaseOf(state) !== 'unrequested';
+    return [...this.of(full)].flatMap(([room, visit]) => (hasEnded(visit) ? room : []));
+  }
+
+  /** How many rooms have shown a full JID in unasked. */
+  countUnrequested(full: FullJid): number {
+    let count = 0;
+    for (const { state } of this.of(full).values()) if (phaseOf(state) === 'unrequested') count += 1;
+    return count;
+  }
+
   /** The full JIDs to which rooms owe a goodbye. */
   get awaiting(): FullJid[] {
     return [...this.#all.keys()].filter((full) => this.owing(full).length > 0);

@@ -224,3 +224,42 @@ describe('people who went away make room for others (RFC 6121 §4.6.1)', () => {
     expect(remembered()).toBe(limit);
   });
 });
+
+describe('the visits of a full JID', () => {
+  const room = `r@${elsewhere}`;
+  const lost = '<error type="wait"><remote-server-timeout xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>';
+  const goodbyesIn = (stanzas: readonly Element[]): readonly unknown[] =>
+    stanzas.filter(({ attrs }) => attrs.type === 'unavailable').map(({ attrs }) => attrs.from);
+
+  test('leave nothing behind when a room answers after the route has closed', async () => {
+    bot.send(join(room));
+    service.say(said(room, '', self(110)));
+    bot.drop();
+    await world.settle();
+    service.say(said(room, 'error', lost));
+    for (const timer of [...world.timers.keys()].filter((name) => name.startsWith('farewell'))) world.fire(timer);
+    bot = await world.connect('bot', 'here');
+    // A visit that had stayed would take this for a second answer to the leave, and withhold it.
+    service.say(said(room, 'unavailable', self(110)));
+    expect(goodbyesIn(await heard(bot))).toEqual([`${room}/bot`]);
+  });
+
+  test('are not displaced by welcomes that nobody has asked for', async () => {
+    service.say(said(room, '', self(110)));
+    for (const number of many) service.say(said(`r${number}@${elsewhere}`, '', self(110)));
+    expect(await heard(bot)).toHaveLength(many.length + 1);
+    bot.close();
+    const first = many.slice(0, limit - 1).map((number) => `r${number}@${elsewhere}/bot`);
+    expect(goodbyesIn(await heard(bot))).toEqual([`${room}/bot`, ...first]);
+  });
+
+  test('are not given up because of such a welcome', async () => {
+    for (const number of many.slice(0, limit)) {
+      bot.send(join(`r${number}@${elsewhere}`));
+      service.say(said(`r${number}@${elsewhere}`, '', self(110)));
+      bot.send(`<presence to="r${number}@${elsewhere}/bot" type="unavailable"/>`);
+    }
+    service.say(said(room, '', self(110)));
+    expect(goodbyesIn(await heard(bot))).toEqual([]);
+  });
+});
