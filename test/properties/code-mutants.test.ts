@@ -239,7 +239,8 @@ test('a second run tries only the survivors of a report, and updates it', { time
   const json = join(folder, 'report.json');
   const all = population().map(({ name }) => name);
   const fatal = all.find(
-    (name) => name.startsWith('messages/deliver.ts deliverTo: account.inbox.isBehind(') && name.endsWith('→ true'),
+    (name) =>
+      name.startsWith('machines/messages/decide.ts deliverTo: account.inbox.isBehind(') && name.endsWith('→ true'),
   );
   const row = (name: string, result: Outcome['result']): Row => ({
     name,

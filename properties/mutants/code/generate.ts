@@ -8,13 +8,14 @@ import ts from 'typescript';
 import { root } from './fault.ts';
 import type { CodeMutant } from './schemata.ts';
 
-/** The folders and files of `src` that are measured. */
+/** The folders and files that are measured. */
 const measured = [
-  /^core\/(messages|sessions|presence|homes|federation|backend|features\/push)\//,
-  /^core\/state\/(inbox|backlog|store-cursor)\./,
-  /^runtime\/bosh\//,
-  /^server\/operations\//,
-  /^server\/control\/(accounts|invitations|rooms)\./,
+  /^machines\/messages\//,
+  /^src\/core\/(messages|resource|sessions|presence|homes|federation|backend|features\/push)\//,
+  /^src\/core\/state\/session-cursor\./,
+  /^src\/runtime\/bosh\//,
+  /^src\/server\/operations\//,
+  /^src\/server\/control\/(accounts|invitations|rooms)\./,
 ];
 
 /** The most characters of code that a name quotes. */
@@ -147,10 +148,12 @@ export function mutantsIn(file: string, source: string): CodeMutant[] {
 
 /** Every mutant of the files that are measured. */
 export function population(): CodeMutant[] {
-  return readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+  const filesIn = (folder: string): string[] =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((file) => `${folder}${sep}${file}`);
+  return ['machines', 'src']
+    .flatMap(filesIn)
     .map((file) => file.replaceAll(sep, '/'))
     .filter((file) => file.endsWith('.ts') && measured.some((pattern) => pattern.test(file)))
-    .map((file) => `src/${file}`)
     .sort()
     .flatMap((file) => mutantsIn(file, readFileSync(join(root, file), 'utf8')));
 }

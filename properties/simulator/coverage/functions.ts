@@ -4,12 +4,15 @@ import { readFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { fileURLToPath } from 'node:url';
 
+const root = new URL('../../../', import.meta.url).href;
+
 const connectionFiles =
   'connection|throttle|intake|output|pressure|liveness|framing|tcp|websocket|turn|shares|driver|performer';
 
 /** The code in which a message can wait or a route can end. */
 const areas: Readonly<Record<string, RegExp>> = {
-  'core: messages, presence, sessions, streams, routing': /\/src\/core\/(messages|presence|sessions|streams|routing)\//,
+  'core: messages, presence, sessions, streams, routing':
+    /\/(machines\/messages|src\/core\/(messages|presence|resource|sessions|streams|routing))\//,
   'runtime: connections and driver': new RegExp(`/src/runtime/((connection|driver)/)?(${connectionFiles})\\.ts$`),
 };
 
@@ -83,5 +86,5 @@ const sourceBefore = (url: string, offset: number): string => readFileSync(fileU
 
 function placeOf(url: string, offset: number): string {
   const line = sourceBefore(url, offset).split('\n').length;
-  return `${url.slice(url.lastIndexOf('/src/') + 1)}:${line}`;
+  return `${url.slice(root.length)}:${line}`;
 }
