@@ -2,7 +2,7 @@
  *  the client acknowledges what it gets, a stanza is kept until it has, and whoever has sent it is told what came of
  *  it. Spec: XEP-0198 §4, §5. Not here: what is kept (outbox.ts), how it is counted (machines/acknowledged.ts), what a
  *  client says about it (streams/acknowledgements.ts), who comes back (sessions/resumption.ts), what waits for stored
- *  messages (messages/held.ts). @module */
+ *  messages (machines/messages/held.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/step.ts';

@@ -1,6 +1,6 @@
 /** The ways of an accepted message to its recipient: through the inbox; past it, where it is for the moment; or to the
  *  store, while the account is not in memory. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0016 §2.2. Not here: the
- *  archive (accept.ts), the decision (deliver.ts). @module */
+ *  archive (accept.ts), the decision (machines/messages/decide.ts). @module */
 import type { Element } from 'ltx';
 import { addCopy } from '../../../machines/messages/copies.ts';
 import { decide } from '../../../machines/messages/decide.ts';

@@ -1,7 +1,7 @@
 /** A resource that is about to become available: its first available presence has come, and is not processed yet, since
  *  it waits for the store or behind what does. What depends on it waits until then, so that it neither gets lost nor
  *  goes elsewhere. Spec: RFC 6121 §8.5.2.1.1, §8.5.2.1.2. Not here: the order of a stream (streams/queue.ts), what
- *  waits for stored messages (held.ts). @module */
+ *  waits for stored messages (machines/messages/held.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { put, schedule } from '../../../machines/messages/held.ts';
@@ -30,7 +30,7 @@ export function isComing(resource: Resource): boolean {
   return stream.isShowing || stream.queue.some((input) => input.type === 'stream.element' && isShowing(input.element));
 }
 
-/** Whether a resource of an account is. What is held back for the account then (held.ts) goes on when that is
+/** Whether a resource of an account is. What is held back for the account then goes on when that is
  *  decided. */
 export function isAnyComing({ resources }: Account): boolean {
   let isAny = false;

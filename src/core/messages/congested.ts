@@ -1,6 +1,6 @@
 /** The socket of a client that doesn't acknowledge is full, or dead. Stanzas for a full one wait in the core, where
  *  they outlive the connection; messages that a dead one has not confirmed take another turn. Spec: RFC 6121 §8.5, RFC
- *  6120 §10.1, DESIGN D7. Not here: what waits (held.ts), who else has a message (receipts.ts), clients that
+ *  6120 §10.1, DESIGN D7. Not here: what waits, and who else has a message (machines/messages/), clients that
  *  acknowledge (write.ts), when a socket is full (the runtime). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';

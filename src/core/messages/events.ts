@@ -51,7 +51,7 @@ function accountEvent(kernel: Kernel, message: Element, to: Jid): MessageEvent |
 }
 
 /** Whether a client can get a message now. A session that waits to be resumed can't, and of a message that names it
- *  the other clients get only carbons (choose.ts). */
+ *  the other clients get only carbons (machines/which.ts). */
 function isConnected({ accounts }: Kernel, to: Jid): boolean {
   const sessions = accounts.get(to.bare)?.resources;
   const isForDetached = to.resource !== undefined && sessions?.get(to.resource)?.isDetached === true;
