@@ -3,8 +3,7 @@
 import type { AllOperations } from './operations.ts';
 import type { Credentials, StoreReply, StoreRequest } from './store.ts';
 
-/** Milliseconds before the store is asked again for something that it has failed to do. */
-export const STORE_RETRY_MS = 10_000;
+export { STORE_RETRY_MS } from '../../../machines/messages/cursor.ts';
 
 /** To have the salted keys of a password derived, which takes a while. */
 export interface Derivation {
