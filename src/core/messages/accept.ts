@@ -1,7 +1,7 @@
 /** A message enters: it is archived for who has sent it and for whom it is, in one go; then the sender's other clients
  *  have their copies, and it goes on its way. Nobody hears of an identifier before the archive has the message. Spec:
- *  XEP-0313 §3.5, §6.1, XEP-0359 §3, XEP-0280 §6. Not here: where it goes (machines/messages/), what is worth keeping
- *  (content.ts). @module */
+ *  XEP-0313 §3.5, §6.1, XEP-0359 §3, XEP-0280 §6. Not here: where it goes (machines/messages/), what is worth
+ *  keeping (content.ts). @module */
 import type { Element } from 'ltx';
 import { advanceEntry, noteRefused } from '../../../machines/messages/entries.ts';
 import { sendersOf } from '../../../machines/messages/entry.ts';

@@ -1,6 +1,6 @@
 /** Copies of what an account sends and gets, for those of its clients that have asked for them and neither have sent it
- *  nor get it. Spec: XEP-0280 §6. Not here: who asks (features/carbons.ts), who gets the message itself (deliver.ts).
- *  @module */
+ *  nor get it. Spec: XEP-0280 §6. Not here: who asks (features/carbons.ts), who gets the message itself
+ *  (machines/messages/decide.ts). @module */
 import { Element } from 'ltx';
 import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';

@@ -1,5 +1,5 @@
 /** The end of a message that is not delivered: its bounce; and the report of every fate, with its reason, to observers.
- *  Spec: RFC 6121 §8.5, DESIGN D7. Not here: which fate a message has (deliver.ts). @module */
+ *  Spec: RFC 6121 §8.5, DESIGN D7. Not here: which fate a message has (reach.ts, deliver.ts). @module */
 import type { Element } from 'ltx';
 import { toNobody } from '../../../machines/whether.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
