@@ -70,7 +70,8 @@ export function brokenByStep(before: Observed, after: Observed, outputs: readonl
   if (isAvailable(before) && !isAvailable(after) && after.isLive && !isIn('self unavailable')) broken.push('T2.b');
   if (closed && after.isLive && cause !== 'replaced' && after.told.some((visits, room) => visits > 0 && !(cause === 'deadline' && isIn('goodbye', room)))) broken.push('T2.c');
   const isAnswered = outputs.some(({ what }) => what === 'goodbye' || what === 'welcome' || what === 'refusal');
-  if ((cause === 'room' || cause === 'error') && lasts(before) && before.isLive && !isAnswered) broken.push('T2.c echo');
+  const isAwaited = cause === 'room' || cause === 'error';
+  if (isAwaited && lasts(before) && before.isLive && !isAnswered) broken.push('T2.c echo');
   if (closed && after.isLive && after.believes.includes(true)) broken.push('T17 closing');
   if (saysAfterClosing(before, outputs)) broken.push('T2.d');
   if (cause === 'late goodbye' && (closed || after.route !== before.route)) broken.push('T2.f');

@@ -80,7 +80,8 @@ export function nameOf({ resourcesPerUser }: Scope, resource: number): string {
 /** A scope in words. */
 export function boundsOf(scope: Scope): string {
   const { users, resourcesPerUser, rooms, budget, messages, rebinds, claims, queue, link, drops, remoteMayDie } = scope;
-  const mishaps = Object.entries(scope.mishaps ?? {}).flatMap(([what, times]) => (times > 0 ? `${what} ×${times}` : []));
+  const mishaps = Object.entries(scope.mishaps ?? {})
+    .flatMap(([what, times]) => (times > 0 ? `${what} ×${times}` : []));
   const acts = Object.entries(budget).filter(([, times]) => times > 0).map(([what, times]) => `${what} ×${times}`).join(', ');
   const hasRooms = rooms.remote + rooms.local > 0 && budget.join > 0;
   return [

@@ -42,7 +42,7 @@ export const composedScopes: readonly ComposedScope[] = [
   of('resumption and a room', 'pull request', { ...resuming, symmetry: true, budget: { ...silent.budget, leave: 0 } }, [177_188, 709_882, 25]),
   of('a room and messages, with client queues', 'pull request', { ...joins, messages: 1, queue: 3 }, [404_577, 1_635_216, 32]),
   of('a room that is left, with client queues', 'pull request', { ...quietScope, queue: 3 }, [1_562_025, 6_445_756, 34]),
-  of('a resource that is bound again, all failures', 'pull request', { ...silent, rebinds: 1, drops: 1, remoteMayDie: true, symmetry: true, budget: { ...silent.budget, join: 2, leave: 1 } }, [768_179, 3_550_318, 32]),
+  of('a resource that is bound again, all failures', 'pull request', { ...silent, rebinds: 1, drops: 1, remoteMayDie: true, symmetry: true, budget: { ...silent.budget, join: 2, leave: 1 } }, [1_078_218, 5_002_649, 32]),
   of('a remote and a local room, all failures', 'pull request', { ...joins, rooms: { remote: 1, local: 1 }, drops: 1, remoteMayDie: true, symmetry: true }, [140_286, 622_182, 24]),
   of('a room, streams that the server ends', 'pull request', { ...quietScope, budget: { ...budget, expel: 1 } }, [643_687, 2_806_984, 24]),
   of('a room and messages, all failures', 'pull request', { ...quietScope, messages: 1, drops: 1, remoteMayDie: true, symmetry: true }, [517_648, 2_817_647, 25]),

@@ -54,6 +54,10 @@ export function mutantNamed(entry: CatalogueEntry, name: string): Stepper<AnySta
   return step;
 }
 
+/** The names that {@link mutantNamed} takes, and those of mutations that make no machine. It builds none of them. */
+export const mutantNamesOf = (entry: CatalogueEntry): readonly string[] =>
+  mutationsOf(configOf(entry)).map((each) => nameOf(entry, each));
+
 const configOf = ({ step }: CatalogueEntry): StateConfig => step.machine.config as unknown as StateConfig;
 const nameOf = ({ name }: CatalogueEntry, { where, operator }: Mutation): string => `${name}: ${where}: ${operator}`;
 

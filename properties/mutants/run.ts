@@ -31,7 +31,7 @@ export type Verdict =
   | { readonly fate: 'survivor'; readonly scope: string; readonly steps: readonly string[] };
 
 /** Small scopes have no more states than this. */
-const SMALL = 33_000;
+const SMALL = 50_000;
 
 /** More states than any scope of a pull request has: beyond this a mutant has no bounds. */
 const LIMIT = 8_000_000;

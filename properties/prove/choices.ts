@@ -30,7 +30,10 @@ export class Choices {
 
   /** Which of the conditions holds: exactly one does. */
   which(conditions: readonly Value[]): number {
-    const known = conditions.indexOf(true);
+    // What this way has taken for granted is not asked again.
+    const known = conditions.findIndex(
+      (each) => each === true || (each instanceof Formula && this.#conditions.includes(each.text)),
+    );
     if (known >= 0) return known;
     const answer = this.#answer(conditions.length);
     this.assume(conditions[answer] ?? false);

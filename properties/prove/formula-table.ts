@@ -48,9 +48,11 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     return this.#byVariable(`${this.name}.states`, sorts);
   }
 
-  /** Any state at all. */
-  any(): number {
-    const context = mapValues(this.#place(0).context, (_, key) => new Formula(`${this.name}.${key}`));
+  /** Any state at all.
+   *  @param constants the variables whose values are known */
+  any(constants?: ReadonlyMap<string, Value>): number {
+    const valueOf = (variable: string): Value => constants?.get(variable) ?? new Formula(variable);
+    const context = mapValues(this.#place(0).context, (_, key) => valueOf(`${this.name}.${key}`));
     return this.#add({ possible: this.stateNames, context });
   }
 

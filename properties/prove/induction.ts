@@ -89,6 +89,7 @@ const waysOf = (inductions: readonly Induction[]): number => inductions.reduce((
 /** What a theorem can ask of the output, by the name that it has in a formula. */
 const said: Readonly<Record<string, Output['what']>> = {
   'said.goodbye': 'goodbye',
+  'said.refusal': 'refusal',
   'said.unavailable': 'self unavailable',
   'said.processed': 'processed',
 };

@@ -13,7 +13,7 @@ import { Choices } from './choices.ts';
 import { Formula, all, choice, mapValues, not, plus, textOf } from './formula.ts';
 import type { Value } from './formula.ts';
 import { FormulaTable } from './formula-table.ts';
-import { partly } from './partly.ts';
+import { constantsOf, partly } from './partly.ts';
 
 /** Why something happens, as far as a theorem asks. */
 export type Cause = 'stanza' | 'lost' | 'replaced' | 'deadline' | 'goodbye' | 'other';
@@ -60,6 +60,8 @@ export class AnyResource extends Generations {
   readonly #choices: Choices;
   readonly #tables: readonly FormulaTable<never>[];
   readonly #known: readonly number[];
+  /** What the invariant fixes; guards about that have only one way. */
+  readonly #constants: ReadonlyMap<string, Value>;
   readonly #room: Room;
   readonly #isPresenceRead: boolean;
   #memory: Record<Remembered, Value>;
@@ -89,6 +91,7 @@ export class AnyResource extends Generations {
     );
     this.#choices = choices;
     this.#isPresenceRead = variant.processes !== undefined || variant.directed !== undefined;
+    this.#constants = constantsOf(invariant);
     this.#room = room;
     this.#tables = Object.values(tables);
     this.#known = this.#tables.map(({ known }) => known);
@@ -178,9 +181,8 @@ export class AnyResource extends Generations {
   #ofRoom(): readonly Happening[] {
     const ask = (): void => {
       // A second request before the answer to the first is what `assumed.joins` leaves out.
-      const { there, inside, visits, formerly } = this.#memory;
-      const isOnly = new Formula(`(= (+ ${textOf(visits)} ${textOf(formerly)}) 1)`);
-      this.#choices.assume(not(all([there, not(inside), isOnly])));
+      const { there, inside } = this.#memory;
+      this.#choices.assume(not(all([there, not(inside)])));
       this.directed(0, events.told);
     };
     const forget = (): void => {
@@ -310,7 +312,7 @@ export class AnyResource extends Generations {
     this.#counted = 0;
     this.#isFollowed = true;
     const [stream = 0, session = 0, presence = 0, directed = 0, visit = 0, route = 0] = this.#tables.map((table) =>
-      table.any(),
+      table.any(this.#constants),
     );
     this.outputs = [];
     this.at = Object.defineProperties(

@@ -253,14 +253,17 @@ export const provedTheorems: readonly ProvedTheorem[] = [
   {
     name: 'T2.c',
     statement:
-      'A route waits for the goodbye of every room that owes one, '
+      'A route waits for the goodbye of every room that owes one, which its client is sent, '
       + 'or for its deadline, when the server says goodbye for the rooms. '
       + 'Only a lost connection or a new session with the same full JID ends the wait earlier.',
     invariants: [...sessions, ending, ...visits],
     isAboutRooms: true,
-    step: implies(
-      both(closes, not('by.lost'), not('by.replaced')),
-      either('(= next.visits 0)', both('by.deadline', 'said.goodbye')),
+    step: both(
+      implies(
+        both(closes, not('by.lost'), not('by.replaced')),
+        either('(= next.visits 0)', both('by.deadline', 'said.goodbye')),
+      ),
+      implies(both('by.goodbye', 'routed'), either('said.goodbye', 'said.refusal')),
     ),
     assumes: [assumed.answers, assumed.joins],
   },

@@ -61,7 +61,8 @@ function hearingMoves(model: Model, r: number): string[] {
     ...usual,
     hears('refusal', 'true', call('visit', answerEvents.refusal)),
     hears('error', 'true', byError, call('visit', answerEvents.error)),
-    hears('timeout', `(!${some(withdraws)} || ${fits(model.scope, '1')})`, byError, call('visit', answerEvents.timeout)),
+    hears('timeout', `(!${some(withdraws)} || ${fits(model.scope, '1')})`,
+      byError, call('visit', answerEvents.timeout)),
     hears('pong', 'true', 'cause = by_check', checked(answerEvents.pong)),
     hears('denial', `(!${some(pingsAgain(model, r))} || ${fits(model.scope, '1')})`,
       'cause = by_check', checked(answerEvents.denial)),
@@ -191,7 +192,8 @@ function remoteMoves({ scope }: Model): string[] {
     const goodbye = [`fromRemote!${room},${r},occupant[${at}] - 1,a_goodbye`, `occupant[${at}] = 0`];
     const usual = [
       answers('room takes a join', `${next('join')} && ${isThere}`, 'welcome', `occupant[${at}] = x + 1`),
-      move('room takes an unavailable', `${next('unavailable')} && ${isIn} && ${hasPlace}`, 'toRemote?_,_,_,_', goodbye),
+      move('room takes an unavailable', `${next('unavailable')} && ${isIn} && ${hasPlace}`,
+        'toRemote?_,_,_,_', goodbye),
       move("room takes a stranger's unavailable", `${next('unavailable')} && !(${isIn}) && ${isThere}`,
         'toRemote?_,_,_,_'),
     ];
@@ -202,7 +204,8 @@ function remoteMoves({ scope }: Model): string[] {
       ...usual,
       answers('room refuses a join', `${next('join')} && ${isThere} && refusals < ${refusals}`, 'refusal',
         'refusals = refusals + 1'),
-      move('room removes an occupant', `alive && ${isIn} && kicks < ${kicks} && ${hasPlace}`, goodbye, 'kicks = kicks + 1'),
+      move('room removes an occupant', `alive && ${isIn} && kicks < ${kicks} && ${hasPlace}`,
+        goodbye, 'kicks = kicks + 1'),
       answers('presence comes back', isLost, 'error'),
       answers('presence times out', isLost, 'timeout'),
       answers("room takes an occupant's ping", `${next('ping')} && ${isIn}`, 'pong'),

@@ -102,6 +102,7 @@ function predicates(system: Composed): string[] {
     some([...tables.visit.taken()].flatMap(({ number, event: taken, cell }) =>
       (taken === event && cell.effects.some(({ type }) => type === effect) ? `(s) == ${number}` : [])));
   return [
+    // What sends a stanza must find a place on the link.
     `#define leavesInDoubt(s) ${orders(answerEvents.timeout, 'leaveRoom')}`,
     `#define pingsAgain(s) ${orders(answerEvents.denial, 'sendPing')}`,
     ...named, `#define priorityOf(p) ${priority}`,
@@ -110,7 +111,9 @@ function predicates(system: Composed): string[] {
 }
 
 /** One machine and one event: a line for each cell, and then what the cells order, each effect once. */
-function inlineOf(model: Model, machine: MachineName, event: object, steps: readonly Step[], isLeft: (visit: number) => boolean): { readonly text: string; readonly register?: string } {
+function inlineOf(
+  model: Model, machine: MachineName, event: object, steps: readonly Step[], isLeft: (visit: number) => boolean,
+): { readonly text: string; readonly register?: string } {
   const name = `${machine}_${identifierOf(event)}`;
   const at = machine === 'directed' || machine === 'visit' ? `g_${machine}[room]` : `g_${machine}`;
   const isDoubled = machine === 'directed' && event === events.gone && model.variant.directed === 'doubled';

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { initialResource, stepResource } from '../../../machines/index.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../../../machines/index.ts';
 import { openfireWires } from '../../../machines/openfire-wires.ts';
+import { stepVisit } from '../../../machines/visit.ts';
 import { Generations, events } from '../../../properties/checker/generation.ts';
 import type { Generation, Variant } from '../../../properties/checker/generation.ts';
 import { alphabet } from './events.ts';
@@ -42,7 +43,8 @@ function take(explorer: Generations, { session }: ResourceState, event: Resource
       explorer.session(events.claimed);
       return explorer.taken.length > 0 && explorer.resume();
     case 'timer.expired':
-      return event.timer === 'drainTimeout' ? explorer.expire() : explorer.session(events.timeout);
+      if (event.timer !== 'drainTimeout') return explorer.session(events.timeout);
+      return session.value === 'ended' ? explorer.expire() : explorer.visit(0, events.expired);
     default:
       return explorer.processes(true) && explorer.presence(event);
   }
@@ -77,8 +79,12 @@ function compare(variant: Variant): number {
         const { value, context } = explorer.tables[name].state(explorer.at[name]);
         return { value, context };
       });
-      const ours = JSON.stringify([effects, state.session, state.presence, state.route]);
-      const theirs = JSON.stringify([explorer.effects, ...machines]);
+      const [visit, theirVisit] = [
+        state.visits?.[0]?.visit ?? stepVisit.initial,
+        explorer.tables.visit.state(explorer.at.visit[0]!),
+      ];
+      const ours = JSON.stringify([effects, state.session, state.presence, state.route, visit.value, visit.context]);
+      const theirs = JSON.stringify([explorer.effects, ...machines, theirVisit.value, theirVisit.context]);
       if (ours !== theirs) throw new Error(`They differ on ${JSON.stringify([before, event])}:\n${ours}\n${theirs}`);
       reach(state, explorer.at);
     }
@@ -90,7 +96,8 @@ test('stepResource and the explorer have the same effects and states after every
   expect(compare({})).toBe(1_440);
 });
 
-test.each<Variant>([{ wiring: openfireWires }, { former: 'forgotten' }, { closeRoute: 'forgotten' }])(
-  'the wrong composition %j is told apart',
-  (variant) => expect(() => compare(variant)).toThrow('They differ'),
-);
+test.each<[string, Variant]>([
+  ["has Openfire's wires", { wiring: openfireWires }],
+  ['forgets a former session', { former: 'forgotten' }],
+  ['closes no route', { closeRoute: 'forgotten' }],
+])('a composition that %s is told apart', (_fault, variant) => expect(() => compare(variant)).toThrow('They differ'));
