@@ -1,0 +1,60 @@
+/** The example as a server for `checkServer`, with a simulated clock and sockets. @module */
+import { EventEmitter } from 'node:events';
+import { SimulatedClock } from 'xstate';
+import type { TestedServer } from '../../../properties/index.ts';
+import { compile } from './source.ts';
+
+/** A server whose sockets take and give the frames of RFC 7395. It has done all that is due when a call returns. */
+export function simulated(text: string) {
+  const start = compile(text);
+  return () => {
+    const clock = new SimulatedClock();
+    const microtasks: (() => void)[] = [];
+    const finish = (run: () => unknown): void => {
+      run();
+      while (microtasks.length > 0) microtasks.shift()?.();
+    };
+    const accept = start({
+      setTimeout: (run, delayMs) => clock.setTimeout(() => finish(run), delayMs),
+      clearTimeout: (id) => clock.clearTimeout(id),
+      queueMicrotask: (run) => microtasks.push(run),
+      now: () => clock.now(),
+    });
+    return {
+      advance: (ms: number) => clock.increment(ms),
+      open(hear: (xml: string) => void) {
+        let isOpen = true;
+        const socket = Object.assign(new EventEmitter(), {
+          send: (xml: string) => isOpen && hear(xml),
+          close: () => (isOpen = false),
+        });
+        accept(socket);
+        return {
+          send: (xml: string) => finish(() => socket.emit('message', xml)),
+          cut: () => finish(() => (socket.close(), socket.emit('close'))),
+        };
+      },
+    };
+  };
+}
+
+export const authOf = (name: string): string => `<auth>${btoa(`\0${name}\0secret`)}</auth>`;
+export const bindOf = (resource: string): string =>
+  `<iq type="set" id="bind"><bind><resource>${resource}</resource></bind></iq>`;
+
+export function serverOf(text: string): () => TestedServer {
+  const start = simulated(text);
+  return () => {
+    const { advance, open } = start();
+    return {
+      advance,
+      connect(jid, hear) {
+        const [name = '', resource = ''] = jid.split('@localhost/');
+        const line = open((xml) => xml.startsWith('<success') || hear(xml.startsWith('<close') ? '</stream:stream>' : xml));
+        line.send(authOf(name));
+        line.send(bindOf(resource));
+        return { ...line, send: (xml) => line.send(xml.startsWith('</') ? '<close/>' : xml) };
+      },
+    };
+  };
+}
