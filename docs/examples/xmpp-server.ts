@@ -10,7 +10,7 @@ import { WebSocketServer, type WebSocket } from 'ws';
 
 const NS = 'urn:ietf:params:xml:ns:xmpp';
 const SM = 'urn:xmpp:sm:3';
-const INVISIBLE = 'urn:xmpp:invisible:0';
+const INVISIBLE = 'urn:xmpp:invisible:1';
 const STREAMS = 'http://etherx.jabber.org/streams';
 const MUC = 'http://jabber.org/protocol/muc#user';
 const ROOM_DELAY_MS = 200;
@@ -62,10 +62,10 @@ const copy = ({ name, attrs, children }: Element, changes: Record<string, string
 
 /** The sessions that get presence for an address: those of a full JID, or a user's available ones. */
 function sessionsAt(jid: string): Session[] {
-  const user = users.get(bare(jid));
-  return (user?.state.sessions ?? [])
-    .filter(({ resource, state }) => (jid === bare(jid) ? isAvailable(state) : resource === resourceOf(jid)))
-    .flatMap(({ session }) => user?.sessions.get(session) ?? []);
+  return [...(users.get(bare(jid))?.sessions.values() ?? [])].filter((session) => {
+    const state = stateOf(session);
+    return jid === bare(jid) ? state !== undefined && isAvailable(state) : session.jid === jid;
+  });
 }
 
 // The machines decide, and the server carries out their effects.

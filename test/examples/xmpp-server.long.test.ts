@@ -12,10 +12,21 @@ test('the example imports nothing of ours but the machines', () => {
   expect(new Set(source.match(/(?<=^import .* from ')[^']+/gm))).toEqual(new Set(['ltx', 'waystate/machines', 'ws']));
 });
 
-test.each(theorems)('the example: $name', async (theorem) => {
-  const { failure, premises } = await checkServer(theorem, example, { runs: 100, seed: 1 });
-  expect(failure).toBeUndefined();
-  expect(premises).toBeGreaterThan(0);
+test('the example passes all of checkServer, and leaves nothing unchecked', async () => {
+  const { text, failures, unchecked } = await checkServer(example, { runs: 100, seed: 1 });
+  expect(failures.length + unchecked.length, text).toBe(0);
+});
+
+test('the report names the parts that an adapter without offers leaves unchecked', async () => {
+  const { text, failures, unchecked } = await checkServer(() => ({ ...example(), offers: {} }), { runs: 10, seed: 1 });
+  expect(failures.length, text).toBe(0);
+  expect(unchecked.map(({ part }) => part)).toEqual([
+    'a room',
+    'stored messages',
+    'a replaced resource',
+    'stream management',
+    'a silent room',
+  ]);
 });
 
 test.each([

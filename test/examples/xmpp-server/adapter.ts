@@ -42,19 +42,27 @@ export const authOf = (name: string): string => `<auth>${btoa(`\0${name}\0secret
 export const bindOf = (resource: string): string =>
   `<iq type="set" id="bind"><bind><resource>${resource}</resource></bind></iq>`;
 
+const offers = {
+  offlineWaitMs: 3_000,
+  replacement: true,
+  resumptionMs: 600_000,
+  room: 'garden@rooms.localhost',
+  silentRoom: 'tomb@rooms.localhost',
+};
+
 export function serverOf(text: string): () => TestedServer {
   const start = simulated(text);
   return () => {
     const { advance, open } = start();
-    return {
-      advance,
-      connect(jid, hear) {
-        const [name = '', resource = ''] = jid.split('@localhost/');
-        const line = open((xml) => xml.startsWith('<success') || hear(xml.startsWith('<close') ? '</stream:stream>' : xml));
-        line.send(authOf(name));
-        line.send(bindOf(resource));
-        return { ...line, send: (xml) => line.send(xml.startsWith('</') ? '<close/>' : xml) };
-      },
+    const connect: TestedServer['connect'] = (jid, hear) => {
+      const [name = '', resource] = jid.split(/@localhost\/?/);
+      const line = open((xml) => {
+        if (!xml.startsWith('<success')) hear(xml.startsWith('<close') ? '</stream:stream>' : xml);
+      });
+      line.send(authOf(name));
+      if (resource) line.send(bindOf(resource));
+      return { ...line, send: (xml) => line.send(xml.startsWith('</') ? '<close/>' : xml) };
     };
+    return { advance, connect, connectUnbound: connect, offers };
   };
 }
