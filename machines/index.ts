@@ -6,7 +6,7 @@ export type {
   AccountEffect, AccountEvent, AccountSession, AccountSettings, AccountState, AccountStep, AccountStoredMessage,
 } from './account/api.ts';
 export { initialResource, stepResource } from './resource/step.ts';
-export { isAvailable, recipientsOf } from './resource/recipients.ts';
+export { hearsPresence, isAvailable, recipientsOf } from './resource/recipients.ts';
 export { fromResource, inspectResource } from './resource/actor.ts';
 export type { ResourceSnapshot } from './resource/actor.ts';
 export type { Recipients } from './resource/recipients.ts';

@@ -24,3 +24,7 @@ export function viewOf(route: string, presence: string): StateView {
   const hasOptedOut = isNegative;
   return views[(isDraining ? 4 : 0) | (hasOptedOut ? 2 : 0) | (isAvailable ? 1 : 0)] as StateView;
 }
+
+/** Whether a resource in a state of its presence machine gets presence for the bare JID. One in invisible mode does so
+ *  also before it has sent any (RFC 6121 §8.5.2.1.2, XEP-0186 §3.1.1). */
+export const isHearing = (presence: string): boolean => presence === 'hidden' || viewOf('open', presence).isAvailable;

@@ -1,6 +1,6 @@
 /** Who gets a message, from the states of a user's resources. Spec: RFC 6121 §8.5, DESIGN D2, D3.
  *  Not here: the rules (whether.ts, which.ts). @module */
-import { viewOf } from '../view.ts';
+import { isHearing, viewOf } from '../view.ts';
 import type { StateView } from '../view.ts';
 import type { MessageType, NonEmpty } from '../vocabulary.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
@@ -59,10 +59,19 @@ export function recipientsOf(
   return { reach: 'deliver', resources: chosenIn(type, decision).map(({ name }) => name) };
 }
 
-/** Whether a resource has sent available presence, and so gets the presence of others. It may be invisible to them.
- *  For messages, use {@link recipientsOf}.
+/** Whether a resource has sent available presence, though it may be invisible to others. For who gets presence,
+ *  use {@link hearsPresence}, and for messages {@link recipientsOf}.
  *  @example
  *  isAvailable(initialResource()); // false */
 export function isAvailable({ route, presence }: ResourceState): boolean {
   return viewOf(route.value, presence.value).isAvailable;
+}
+
+/** Whether a resource gets the presence that is sent to its user's bare JID: it is available, or in invisible mode
+ *  (XEP-0186), in which it may have probed its contacts without sending any presence.
+ *  @example
+ *  hearsPresence(initialResource()); // false
+ *  hearsPresence(stepResource(initialResource(), { type: 'presence.invisible', probe: true }).state); // true */
+export function hearsPresence({ presence }: ResourceState): boolean {
+  return isHearing(presence.value);
 }

@@ -12,7 +12,7 @@ import { holdsBack } from '../../../machines/messages/stored.ts';
 import { initialStates } from '../../../machines/resource/composition.ts';
 import { stepRoster } from '../../../machines/roster.ts';
 import { stepStream } from '../../../machines/stream.ts';
-import { viewOf } from '../../../machines/view.ts';
+import { isHearing, viewOf } from '../../../machines/view.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import type { Eligibility } from '../../../machines/whether.ts';
 import type { PresenceView } from '../../../machines/which.ts';
@@ -324,7 +324,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   /** It hears presence that is sent to the bare JID: one in invisible mode also before it has sent any
    *  (RFC 6121 §8.5.2.1.2, XEP-0186 §3.1.1). */
   get hearsPresence(): boolean {
-    return this.isAvailable || this.presence.value === 'hidden';
+    return isHearing(this.presence.value);
   }
 
   /** Whether it is available to others than itself. */
