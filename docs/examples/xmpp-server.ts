@@ -3,7 +3,7 @@
  *  as those of another server do. It has no TLS, rosters or rate limits, and keeps everything in memory.
  *  Run `node xmpp-server.ts 5280`, and log in as juliet, romeo or nurse with "secret". @module */
 import { Element, parse } from 'ltx';
-import { initialAccount, inspectResource, isAvailable, stepAccount } from 'waystate/machines';
+import { hearsPresence, initialAccount, inspectResource, stepAccount } from 'waystate/machines';
 import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from 'waystate/machines';
 import type { ResourceObserver } from 'waystate/machines';
 import { WebSocketServer, type WebSocket } from 'ws';
@@ -60,11 +60,11 @@ const stateOf = ({ id, user }: Session) => user.state.sessions.find(({ session }
 const copy = ({ name, attrs, children }: Element, changes: Record<string, string>): Element =>
   Object.assign(new Element(name, { ...attrs, xmlns: 'jabber:client', ...changes }), { children });
 
-/** The sessions that get presence for an address: those of a full JID, or a user's available ones. */
+/** The sessions that get presence for an address: those of a full JID, or those of a user that hear presence. */
 function sessionsAt(jid: string): Session[] {
   return [...(users.get(bare(jid))?.sessions.values() ?? [])].filter((session) => {
     const state = stateOf(session);
-    return jid === bare(jid) ? state !== undefined && isAvailable(state) : session.jid === jid;
+    return jid === bare(jid) ? state !== undefined && hearsPresence(state) : session.jid === jid;
   });
 }
 

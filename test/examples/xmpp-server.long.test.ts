@@ -50,7 +50,7 @@ test.each([
 });
 
 test('a server that delivers only to available resources is refuted', async () => {
-  const wrong = skipping("effect.type === 'write' && !isAvailable(stateOf({ id: effect.session, user }))");
+  const wrong = skipping("effect.type === 'write' && !sessionsAt(bare(user.sessions.get(effect.session).jid)).length");
   const { failure } = await checkServer(theorems[0]!, serverOf(wrong), { runs: 100, seed: 1 });
   expect(failure?.fault).toContain('without the presence of');
 });
