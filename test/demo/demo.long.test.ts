@@ -88,7 +88,7 @@ describe('demo: a room on another server', () => {
 
   test.each([4, 5])('step %i: the route drains until the goodbye has come, and the closing tag is the last (DESIGN D5, THEOREMS T2)', (step) => {
     const said = part(step);
-    const places = ['Juliet: open → draining', 'Juliet: present → none', 'Juliet: draining → closed', goodbye, /Juliet +receives +<close\/>/].map((what) => said.search(what));
+    const places = ['Juliet: open → draining', 'Juliet: leaving → left', 'Juliet: draining → closed', goodbye, /Juliet +receives +<close\/>/].map((what) => said.search(what));
     expect(places).not.toContain(-1);
     expect(places).toEqual(places.toSorted((one, other) => one - other));
   });
