@@ -28,6 +28,9 @@ beforeAll(async () => {
 const theoremNamed = (name: string): ProvedTheorem =>
   provedTheorems.find((each) => each.name === name) ?? expect.fail(`no ${name}`);
 
+/** Both broadcast unavailable presence, so the wire of Openfire's bug closes the route on either. */
+const withdrawing = expect.stringMatching(/sends (unavailable presence|a request to be invisible)$/) as string;
+
 describe('proved for any number of steps', () => {
   test.each(provedTheorems)('$name: $statement', async (theorem) => {
     expect((await prove(ask, theorem)).failing).toBeUndefined();
@@ -37,7 +40,7 @@ describe('proved for any number of steps', () => {
     {
       name: 'openfire-4.6.0-route-removed-on-unavailable',
       theorem: 'T2.a',
-      label: 'the client sends unavailable presence',
+      label: withdrawing,
     },
     { name: 'stored-although-connected', theorem: 'T1.a', label: undefined },
     { name: 'drain-ends-at-first-goodbye', theorem: 'T2.c', label: 'the room says goodbye' },
@@ -74,7 +77,7 @@ describe('proved for any number of steps', () => {
     expect(header).toMatchObject({ kind: 'watched', theorem: { name: 'T2.a' } });
     expect(steps[0]?.begun).toContainEqual({ machine: 'route', of: 'a resource', state: 'open' });
     expect(steps[1]).toMatchObject({
-      label: 'the client sends unavailable presence',
+      label: withdrawing,
       broken: ['T2.a'],
       transitions: [{ machine: 'route', from: 'open', to: 'closed' }],
     });
