@@ -22,7 +22,7 @@ test('Presence may choose which of your resources gets a message; it never decid
 test("Nobody's route closes before they have been told that they left", () =>
   check(second(), farewell, second({}, hasLeftAllRooms)));
 
-const delivery = new Obligations('arrivals', 'unchanged', 'once', 'in order', 'independent');
+export const delivery = new Obligations('arrivals', 'unchanged', 'once', 'in order', 'independent');
 
 /** A history is played with its presence and without. Both times all arrives, and the same users have the same. */
 export const first = (options?: ServersOptions) =>
@@ -85,7 +85,7 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
   }
 }
 
-const farewell = new Obligations('welcomes', 'goodbyes of rooms', 'echoes', 'own goodbyes', 'closing tags');
+export const farewell = new Obligations('welcomes', 'goodbyes of rooms', 'echoes', 'own goodbyes', 'closing tags');
 
 /** Each session reads exactly what it is owed of itself and of its place in each room. At the end, all log out. */
 export const second = (options?: ServersOptions, judge = isToldAll) =>

@@ -87,9 +87,14 @@ async function search(whole: Property, plainer: Property | undefined, numRuns: n
  *  @param plainer a part of the property. If both fail, its counterexample is shown: the whole may shrink to a fault
  *    that says less, such as a lost welcome in place of a lost goodbye.
  *  @throws (rejects) Error with the shrunk history if the property fails, or if it has judged too little */
-export async function check(whole: Property, obligations: Obligations<string>, plainer?: Property): Promise<void> {
+export async function check(
+  whole: Property,
+  obligations: Obligations<string>,
+  plainer?: Property,
+  runs = Number(WAYSTATE_RUNS),
+): Promise<void> {
   const { counts } = obligations;
-  const runs = Number(WAYSTATE_RUNS);
+  for (const kind of counts.keys()) counts.set(kind, 0);
   print(`${expect.getState().currentTestName}\n  `);
   for (const each of [whole, plainer]) each?.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
   const { property, details } = await search(whole, plainer, runs);

@@ -166,7 +166,7 @@ export interface PlayOptions extends ServersOptions {
  *  @throws (rejects) what `atRest` or `Servers.settle` throws */
 export async function play({ traits, rounds }: History, { lastStep, atRest, ...options }: PlayOptions): Promise<Rest> {
   const rooms = [...new Set(rounds.flat().flatMap((step) => ('room' in step ? step.room : [])))];
-  await using servers = await startServers(CLIENTS, { ...options, traits, rooms });
+  await using servers = await (options.start ?? startServers)(CLIENTS, { ...options, traits, rooms });
   const done: Step[] = [];
   const messages: Message[] = [];
   const restOf = (): Rest => ({ messages, sessions: servers.clients.flatMap((client) => sessionsOf(client, done)) });

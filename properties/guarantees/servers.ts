@@ -26,6 +26,8 @@ export interface ServersOptions {
   readonly traits?: Readonly<Record<string, readonly Trait[]>>;
   /** The bare JIDs of rooms that exist from the start, open and persistent. `SILENT_ROOM` may be among them. */
   readonly rooms?: readonly string[];
+  /** Starts another server for a history, in place of {@link startServers}. */
+  readonly start?: (jids: readonly string[], options: ServersOptions) => Promise<Servers>;
 }
 
 export interface Servers extends AsyncDisposable {
@@ -79,10 +81,21 @@ export async function startServers(
     await world.siteOf(room)?.disk.direct.perform(writeRoom(room, 'prince@verona.test' as BareJid));
   await world.loop.rest(bounds.restMs.value);
   if (rooms.includes(SILENT_ROOM)) connectSilentRoom(world);
+  // A drain is the longest wait without I/O; that for stored messages is shorter.
+  return logInClients(world, jids, { traits, ...(scheduler && { scheduler }) }, world.config.drainTimeoutMs);
+}
+
+/** Logs a client in for each full JID, and gives the world to the scheduler.
+ *  @param longestWaitMs how long the servers may be busy without I/O */
+export async function logInClients(
+  world: World,
+  jids: readonly string[],
+  { scheduler, traits = {} }: ServersOptions,
+  longestWaitMs: number,
+): Promise<Servers> {
   const clients = jids.map((jid) => new Client(world, jid, traits[jid]));
   const settle = async (): Promise<void> => {
-    // A drain is the longest wait without I/O; that for stored messages is shorter.
-    await world.loop.rest(world.config.drainTimeoutMs + bounds.restMs.value);
+    await world.loop.rest(longestWaitMs + bounds.restMs.value);
     for (const each of clients) each.noteRest();
     const stuck = clients.find(({ isBusy }) => isBusy);
     if (stuck !== undefined)

@@ -8,10 +8,6 @@ import { repeating, skipping, source, variant } from './xmpp-server/source.ts';
 const theorems = serverTheoremsWith({ selfPresence: true, room: 'garden@rooms.localhost' });
 const example = serverOf(source);
 
-test('the example imports nothing of ours but the machines', () => {
-  expect(new Set(source.match(/(?<=^import .* from ')[^']+/gm))).toEqual(new Set(['ltx', 'waystate/machines', 'ws']));
-});
-
 test('the example passes all of checkServer, and leaves nothing unchecked', async () => {
   const { text, failures, unchecked } = await checkServer(example, { runs: 100, seed: 1 });
   expect(failures.length + unchecked.length, text).toBe(0);
@@ -59,20 +55,4 @@ test('a room that is not there fails, and one that is no bare JID is refused', a
   const theorem = serverTheoremsWith({ room: 'garden@nowhere.localhost' }).at(-1)!;
   expect((await checkServer(theorem, example, { runs: 1, seed: 1 })).failure?.fault).toContain('hears no answer');
   expect(() => serverTheoremsWith({ room: 'garden' })).toThrow('not a bare JID');
-});
-
-test.each([
-  ['conflict', undefined],
-  ['bad-format', '<message><body>'],
-  ['bad-format', `<message>${'<a>'.repeat(9_000)}${'</a>'.repeat(9_000)}</message>`],
-])('a client that the server ends with %s hears first that it has left its room', async (condition, xml) => {
-  const [server, heard] = [example(), [] as string[]];
-  const juliet = await server.connect('juliet@localhost/a', (each) => heard.push(each));
-  await juliet.send('<presence to="garden@rooms.localhost/Juliet"/>');
-  await server.advance(200);
-  await (xml === undefined ? server.connect('juliet@localhost/a', () => {}) : juliet.send(xml));
-  await server.advance(200);
-  expect(heard.slice(-3).join('\n')).toMatch(
-    new RegExp(`"unavailable".*"110".*\n.*<${condition} .*\n</stream:stream>`),
-  );
 });

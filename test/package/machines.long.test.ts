@@ -48,7 +48,7 @@ test('its README, its hub and its client compile without the types of Node, and 
   writeFileSync(join(project, 'use.ts'), shown + others);
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
   run(process.execPath, tsc, '--strict', '--noEmit', '--module', 'nodenext', 'use.ts');
-  expect(run(process.execPath, 'use.ts')).toMatch(/'phone'.*'closeRoute'.*function function/s);
+  expect(run(process.execPath, 'use.ts')).toMatch(/'Good night', 'Are you there\?'.*'closeRoute'.*function function/s);
 });
 
 async function logIn(service: string, username: string) {

@@ -3,12 +3,14 @@
 import fc from 'fast-check';
 import { parse } from 'ltx';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { first, second } from '../../properties/guarantees.property.ts';
+import { delivery, farewell, first, second } from '../../properties/guarantees.property.ts';
 import { Obligations, check } from '../../properties/guarantees/check.ts';
 import type { Property } from '../../properties/guarantees/check.ts';
 import { histories, withoutPresence } from '../../properties/guarantees/history.ts';
 import type { History, Step } from '../../properties/guarantees/history.ts';
 import type { ServersOptions } from '../../properties/guarantees/servers.ts';
+import { skipping, source, variant } from '../examples/xmpp-server/source.ts';
+import { asServers } from '../examples/xmpp-server/world.ts';
 
 type Tamper = NonNullable<ServersOptions['tamper']>;
 type Stanza = Readonly<Record<'name' | 'type' | 'from' | 'to' | 'id', string>>;
@@ -92,6 +94,38 @@ test.for(['unavailable', 'invisible', 'close'] as const)('Openfire loses a goodb
     { by, does: 'join', room: 'hall@rooms.mantua.test' },
   ];
   expect(await faultOf(second(), [arrival, [{ by, does }]])).toMatch(/^goodbyes of rooms/);
+});
+
+test.for([
+  ['first', first, delivery],
+  ['second', second, farewell],
+] as const)('the %s guarantee holds on docs/examples/xmpp-server.ts', async ([, property, obligations]) => {
+  await check(property({ start: asServers(source) }), obligations, undefined, 15);
+  expect([...obligations.counts.values()]).not.toContain(0);
+});
+
+const toAbsent = "effect.type === 'write' && !hearsPresence(stateOf({ id: effect.session, user }))";
+const lastGoodbye = "effect.type === 'deliverAnswer' && effects.at(-1).type === 'closeRoute'";
+
+test.for<[string, typeof first, string, RegExp]>([
+  ['writes only to who has sent presence', first, skipping(toAbsent), /^arrivals/],
+  ['resends what is acknowledged', first, variant('queue.splice(0, count)', 'queue.slice(0, count)'), /^once/],
+  ['keeps a room’s goodbye from who logs out', second, skipping(lastGoodbye), /^goodbyes of rooms/],
+  ['does not speak for a silent room', second, skipping("effect.type === 'speakForRoom'"), /^goodbyes of rooms/],
+])('random histories refute an example that %s', async ([, property, wrong, fault]) => {
+  const options = { seed: 1, numRuns: 15, unbiased: true, endOnFailure: true };
+  const { errorInstance } = await fc.check(property({ start: asServers(wrong) }), options);
+  expect((errorInstance as Error | null)?.message).toMatch(fault);
+});
+
+test('an example that stores nothing is refuted where the right one passes', async () => {
+  const away: Step[][] = [
+    [{ by: 'romeo@verona.test/phone', does: 'close' }],
+    [{ by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' }],
+  ];
+  const wrong = variant('user.stored = [...stored, ', 'void [');
+  expect(await faultOf(first({ start: asServers(source) }), away)).toBeUndefined();
+  expect(await faultOf(first({ start: asServers(wrong) }), away)).toMatch(/^arrivals/);
 });
 
 test.for([

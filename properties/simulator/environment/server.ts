@@ -52,7 +52,7 @@ export const EPOCH = 1_767_225_600_000;
 /** What TLS 1.3 offers to bind SASL to (RFC 9266). */
 const bindings = new Map([['tls-exporter', new Uint8Array(32)]]);
 
-const upgrade = {
+export const upgrade = {
   method: 'GET',
   headers: { upgrade: 'websocket', 'sec-websocket-version': '13', 'sec-websocket-key': 'AAAAAAAAAAAAAAAAAAAAAA==' },
 } as unknown as IncomingMessage;

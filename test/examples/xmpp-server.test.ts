@@ -1,0 +1,169 @@
+/** Stories of docs/examples/xmpp-server.ts, and its answers to bad input. Not here: random histories
+ *  (xmpp-server.long.test.ts, test/properties/guarantees.test.ts). @module */
+import { parse } from 'ltx';
+import { expect, test } from 'vitest';
+import { authOf, bindOf, simulated } from './xmpp-server/adapter.ts';
+import { source } from './xmpp-server/source.ts';
+
+const SM = 'xmlns="urn:xmpp:sm:3"';
+const DAY_MS = 86_400_000;
+const JOIN = '<presence to="garden@rooms.localhost/Juliet"/>';
+const startServer = simulated(source);
+
+/** A server at which Romeo is logged in. */
+function start() {
+  const { advance, open } = startServer();
+  function logIn(name: string, ...frames: string[]) {
+    const heard: string[] = [];
+    const line = open((xml) => heard.push(xml));
+    const send = (...all: string[]): void => all.forEach(line.send);
+    send(authOf(name), ...frames);
+    const bodies = (): string => heard.map((xml) => parse(xml).getChildText('body') ?? '').join('');
+    const resumeXml = (h: number | string): string =>
+      `<resume ${SM} previd="${/<enabled .* id="(.*?)"/.exec(heard.join())?.[1]}" h="${h}"/>`;
+    return { heard, send, bodies, resumeXml, cut: line.cut };
+  }
+  const romeo = logIn('romeo', bindOf('orchard'));
+  return {
+    advance,
+    logIn,
+    romeo,
+    juliet: (resource: string, ...frames: string[]) => logIn('juliet', bindOf(resource), ...frames),
+    write: (...texts: (string | number)[]) =>
+      romeo.send(...texts.map((text) => `<message type="chat" to="juliet@localhost"><body>${text}</body></message>`)),
+  };
+}
+
+const resumable = `<enable ${SM} resume="true"/>`;
+
+test('the example imports nothing of ours but the machines', () => {
+  expect(new Set(source.match(/(?<=^import .* from ')[^']+/gm))).toEqual(new Set(['ltx', 'waystate/machines', 'ws']));
+});
+
+test('a stored message comes before a live one, and only it says since when it has waited', () => {
+  const { advance, juliet, write } = start();
+  advance(1_000);
+  write(1);
+  advance(60_000);
+  const phone = juliet('phone');
+  write(2);
+  expect(phone.bodies()).toBe('12');
+  const stamps = phone.heard.slice(-2).map((xml) => parse(xml).getChild('delay', 'urn:xmpp:delay')?.attrs['stamp']);
+  expect(stamps).toEqual(['1970-01-01T00:00:01.000Z', undefined]);
+});
+
+test.for([
+  [29, '1'],
+  [31, ''],
+] as const)('what a script without presence has read is kept for 30 days: after %i', ([days, bodies]) => {
+  const { advance, juliet, write } = start();
+  write(1);
+  const script = juliet('script');
+  advance(3_000);
+  script.send('<close/>');
+  advance(days * DAY_MS);
+  expect([script.bodies(), juliet('phone', '<presence/>').bodies()]).toEqual(['1', bodies]);
+});
+
+test('what a negative priority has held back comes before the next message, without more presence', () => {
+  const { juliet, write } = start();
+  const phone = juliet('phone', '<presence><priority>-1</priority></presence>');
+  write(1);
+  phone.send('<presence type="unavailable"/>');
+  write(2);
+  expect(phone.bodies()).toBe('12');
+});
+
+test('a phone is cut and logs in anew, and the desk has each message once', () => {
+  const { juliet, write } = start();
+  const desk = juliet('desk', '<presence/>');
+  juliet('phone', resumable, '<presence/>').cut();
+  write(1, 2);
+  juliet('phone');
+  expect(desk.bodies()).toBe('12');
+});
+
+test('h counts presence too: only the messages behind it go to the next session', () => {
+  const { juliet, write } = start();
+  const phone = juliet('phone', `<enable ${SM}/>`, '<presence/>');
+  write(1, 2, 3);
+  phone.send(`<a ${SM} h="3"/>`);
+  phone.cut();
+  expect(juliet('desk', '<presence/>').bodies()).toBe('3');
+});
+
+test('a session resumes over an open socket, whose end then means nothing', () => {
+  const { juliet, logIn, write } = start();
+  const phone = juliet('phone', resumable, '<presence/>');
+  write(1, 2);
+  const again = logIn('juliet', phone.resumeXml(2));
+  phone.cut();
+  write(3);
+  expect(phone.heard.at(-2)).toContain('<conflict ');
+  expect(again.heard[1]).toMatch(/^<resumed .* h="1"/);
+  expect(again.bodies()).toBe('23');
+});
+
+test.for([
+  ['by another user', 'nurse', 0],
+  ['too late', 'juliet', 600_000],
+] as const)('a session is not resumed %s, and its message is not lost', ([, name, afterMs]) => {
+  const { advance, juliet, logIn, write } = start();
+  const phone = juliet('phone', resumable);
+  phone.cut();
+  write(1);
+  advance(afterMs);
+  expect(logIn(name, phone.resumeXml(0)).heard.slice(1)).toEqual([expect.stringMatching(/^<failed .*item-not-found/)]);
+  expect(juliet('desk', '<presence/>').bodies()).toBe('1');
+});
+
+test('an invisible client that has probed hears that another has gone', () => {
+  const { juliet } = start();
+  const desk = juliet('desk', '<presence/>');
+  const phone = juliet('phone', '<iq type="set" id="i"><invisible xmlns="urn:xmpp:invisible:1" probe="true"/></iq>');
+  desk.send('<close/>');
+  const presence = phone.heard.filter((xml) => xml.startsWith('<presence')).map((xml) => parse(xml).attrs.type);
+  expect(presence).toEqual([undefined, 'unavailable']);
+  expect(desk.heard.join()).not.toContain('/phone');
+});
+
+test('a message that finds the store full is returned', () => {
+  const { romeo, write } = start();
+  write(...Array.from({ length: 1_001 }, (_, index) => index));
+  expect(romeo.heard.slice(2)).toEqual([expect.stringMatching(/type="error".*service-unavailable/)]);
+});
+
+test('a client that never acknowledges its presence is asked to, and then ended', () => {
+  const phone = start().juliet('phone', `<enable ${SM}/>`);
+  for (let count = 0; count < 2_000; count += 1) phone.send('<presence to="juliet@localhost/phone"/>');
+  expect(phone.heard).toContain(`<r ${SM}/>`);
+  expect(phone.heard.at(-2)).toContain('<resource-constraint ');
+});
+
+test.for([
+  ['conflict', 'Another login', undefined],
+  ['bad-format', 'Incomplete', '<message><body>'],
+  ['bad-format', 'may have 1000 tags', `<message>${'<a>'.repeat(9_000)}${'</a>'.repeat(9_000)}</message>`],
+  ['bad-format', 'h must be from 0 to 1', `<a ${SM} h="2"/>`],
+  ['bad-format', 'h must be from 0 to 1', `<a ${SM} h="many"/>`],
+  ['unsupported-stanza-type', 'is not a stanza', '<letter/>'],
+] as const)(
+  'a client that the server ends with %s (%s) hears first that it has left its room',
+  ([error, text, xml]) => {
+    const { advance, juliet } = start();
+    const phone = juliet('phone', resumable, JOIN);
+    advance(200);
+    if (xml === undefined) juliet('phone');
+    else phone.send(xml);
+    advance(200);
+    expect(phone.heard.slice(-3).join('\n')).toMatch(
+      new RegExp(`"unavailable".*"110".*\n.*<${error} .*${text}.*\n<close `),
+    );
+  },
+);
+
+test('a second <enable/> fails, and a stanza before the binding ends the stream', () => {
+  const { juliet, logIn } = start();
+  expect(juliet('phone', resumable, resumable).heard.at(-1)).toMatch(/^<failed .*unexpected-request/);
+  expect(logIn('juliet', '<presence/>').heard.at(-2)).toMatch(/<not-authorized .*bind a resource first/);
+});
