@@ -99,7 +99,7 @@ const answered = {
 
 /** An error that ends no visit: it answers a repeated request, or a change of nick or status. */
 const harmless = [
-  { guard: 'isWithheld', meta: speaking },
+  { guard: 'isWithheld', meta: speaking, actions: 'noteRefusal' },
   { guard: 'isAnswered', meta: entering, actions: ['noteRefusal', 'deliverAnswer'] },
 ] as const;
 
@@ -243,7 +243,7 @@ export const visitMachine = setup({
       initial: 'asked',
       on: {
         'room.entered': [
-          { guard: 'isWithheld', meta: speaking },
+          { guard: 'isWithheld', meta: speaking, actions: 'noteWelcome' },
           { meta: entering, actions: ['noteWelcome', 'deliverAnswer'] },
         ],
         'room.refused': [

@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
+import { nodesOf } from '../../machines/interpreter.ts';
 import { eventText, keyOf, outcomeOf, reachedBy } from '../../src/inspector/data/matrix.ts';
 
 function cell(entry: CatalogueEntry, state: ReturnType<typeof reachedBy>[number], event: CatalogueEntry['alphabet'][number]): string {
@@ -28,4 +29,14 @@ describe('golden state × event matrix', () => {
       await expect(matrix(entry)).toMatchFileSnapshot(`golden/${entry.name}.txt`);
     });
   }
+});
+
+test('the matrix of visit, whose counters are bounded together, has every transition', () => {
+  const entry = catalogue.find(({ name }) => name === 'visit')!;
+  const { machine } = entry.step;
+  const taken = new Set<unknown>(
+    reachedBy(entry).flatMap((state) => entry.alphabet.flatMap((event) => machine.getTransitionData(state, event))),
+  );
+  const all = nodesOf(machine.root).flatMap(({ transitions }) => [...transitions.values()].flat());
+  expect([all.length > 0, all.filter((each) => !taken.has(each)).length]).toEqual([true, 0]);
 });

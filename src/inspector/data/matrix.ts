@@ -42,7 +42,11 @@ export function eventText(event: { readonly type: string }): string {
   return type.replace('xstate.after.', 'after ') + (Object.keys(params).length === 0 ? '' : ` ${JSON.stringify(params)}`);
 }
 
-const isBounded = (state: Snapshot): boolean => Object.values(state.context as object).every((v) => typeof v !== 'number' || v <= MOST);
+function isBounded({ machine, context }: Snapshot): boolean {
+  const counters = Object.values(context as object).filter((value) => typeof value === 'number');
+  // The three counters of a visit all count presence that is unanswered, so they are followed together.
+  return (machine.id === 'visit' ? counters.reduce((sum, each) => sum + each) : Math.max(...counters)) <= MOST;
+}
 
 /** All states that the alphabet leads to, in the order in which they are found. */
 export function reachedBy({ step, alphabet }: CatalogueEntry): readonly Snapshot[] {
