@@ -21,11 +21,12 @@ import { sessionCheck } from './session.ts';
 import { shutdownCheck } from './shutdown.ts';
 import { streamCheck } from './stream.ts';
 import { transportCheck } from './transport.ts';
+import { visitCheck } from './visit.ts';
 import { wellFormedChecks } from './well-formed.ts';
 
 /** The machines that are checked alone; the order is that of the catalogue. */
 export const aloneChecks: readonly Check[] = [
-  streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck,
+  streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, visitCheck, farewellCheck, routeCheck,
   deliveryCheck, inboxCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck,
   transportCheck, boshCheck, roomCheck, occupantCheck, homeCheck, shutdownCheck,
 ];

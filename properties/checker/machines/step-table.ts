@@ -12,6 +12,9 @@ export type Alphabet = readonly { readonly type: string }[];
 /** Counters are followed up to here; a state beyond is known by its context alone. */
 export const FARTHEST = 6;
 
+/** That limit for one machine. A visit has three counters, and its guards only tell none, one and more apart. */
+export const farthestOf = ({ id }: AnyStateMachine): number => (id === 'visit' ? 2 : FARTHEST);
+
 /** A state of a table. */
 export interface Row {
   readonly state: SnapshotFrom<AnyStateMachine>;
@@ -27,7 +30,8 @@ export interface StepTable {
 
 /** Whether no counter of a state has gone too far to be followed. */
 export function isFollowed(state: SnapshotFrom<AnyStateMachine>): boolean {
-  return Object.values(state.context as object).every((value) => typeof value !== 'number' || Math.abs(value) <= FARTHEST);
+  const farthest = farthestOf(state.machine);
+  return Object.values(state.context as object).every((each) => typeof each !== 'number' || Math.abs(each) <= farthest);
 }
 
 /** Steps a machine through its alphabet, from every state that this leads to. */

@@ -9,7 +9,7 @@ import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { pathOf } from '../../../src/machine-formats/plain.ts';
 import type { Check, CheckScope } from '../check.ts';
 import type { Move, System } from '../explore.ts';
-import { classesOf, isFollowed, stepTableOf } from './step-table.ts';
+import { classesOf, farthestOf, isFollowed, stepTableOf } from './step-table.ts';
 import type { StepTable } from './step-table.ts';
 
 const statements = {
@@ -48,6 +48,7 @@ export const boundedByTheWorld: Readonly<Record<string, string>> = {
   route: 'one answer is owed by each room, and the core limits whom a resource may tell (directedLimit)',
   roster: 'each push is a request, and the core limits those (requestLimit)',
   inbox: 'a session has one copy of a message, and the core limits the sessions of an account (resourceLimit)',
+  visit: 'each visit and each request is a presence that the client has sent, and the room answers in order',
   farewell: 'a visit begins only when the client has left before, and the room answers in order',
 };
 
@@ -145,7 +146,8 @@ function twinRows(name: string, table: StepTable): ReadonlyMap<number, string> {
 function scopeOf(entry: CatalogueEntry, pinned: CheckScope['pinned']): CheckScope {
   const { name, step, alphabet } = entry;
   return {
-    name: `the table of ${name}`, bounds: `every state, ${alphabet.length} events, counters up to 6`, run: 'test', ...(pinned === undefined ? {} : { pinned }),
+    name: `the table of ${name}`, bounds: `every state, ${alphabet.length} events, counters up to ${farthestOf(step.machine)}`,
+    run: 'test', ...(pinned === undefined ? {} : { pinned }),
     system: (substitutes) => new Table(entry, substitutes?.[name] ?? step),
   };
 }
@@ -153,7 +155,7 @@ function scopeOf(entry: CatalogueEntry, pinned: CheckScope['pinned']): CheckScop
 /** States, transitions and depth of each table. */
 const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
   stream: [185, 5735, 14], session: [18, 180, 4], presence: [13, 91, 3], 'directed-presence': [3, 15, 1], subscription: [15, 120, 4], roster: [9, 24, 8], iq: [3, 9, 1], farewell: [1533, 8827, 32], route: [72, 680, 9], acknowledged: [343, 4459, 10],
-  notification: [10, 110, 4],
+  notification: [10, 110, 4], visit: [292, 4780, 12],
   link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3], bosh: [8, 144, 2],
   delivery: [9, 117, 3], inbox: [34, 434, 8], room: [4, 28, 1], occupant: [4, 108, 1],
   home: [11, 44, 5], shutdown: [6, 30, 2],
