@@ -33,6 +33,8 @@ export interface CatalogueEntry<M extends AnyStateMachine = AnyStateMachine> {
   /** What the machine is about, in a sentence. */
   readonly about: string;
   readonly spec: string;
+  /** The server does not run this machine: it is for programs that embed it. */
+  readonly isForEmbedding?: true;
   readonly step: Stepper<M>;
   readonly alphabet: readonly (EventFrom<M> | TimerEvent)[];
 }
@@ -116,6 +118,7 @@ export const catalogue: readonly CatalogueEntry[] = [
   }),
   entry({
     name: 'farewell', about: 'Only the goodbye that a room owes, for programs that join machines themselves.', spec: 'XEP-0045 §7, DESIGN D5', step: stepFarewell,
+    isForEmbedding: true,
     alphabet: [{ type: 'directed.available' }, { type: 'directed.repeated' }, { type: 'directed.unavailable' }, { type: 'room.entered' }, { type: 'room.refused' }, { type: 'room.left' }, { type: 'session.replaced' }],
   }),
   entry({

@@ -35,14 +35,14 @@ const ordersOf = (effects: readonly unknown[]): string =>
 
 /** Every transition of the catalogue, the innermost source first. Guarded alternatives with one target count as one,
  *  unless one is for embedding programs. */
-const defined = catalogue.flatMap(({ name: machine, step }) =>
+const defined = catalogue.flatMap(({ name: machine, step, isForEmbedding: isUnused = false }) =>
   nodesOf(step.machine.root as AnyStateNode)
     .reverse()
     .flatMap((node) =>
       [...node.transitions.values()].flat().map(({ eventType: event, target, actions, meta }) => {
         const [source, to] = [node.path.join('.'), target?.[0]?.path.join('.')];
         const label = event.replace(/^xstate\.after\.(\w+)\..*/, 'after $1');
-        const { isForEmbedding = false } = embeddingOf(meta);
+        const { isForEmbedding = isUnused } = embeddingOf(meta);
         const mark = isForEmbedding ? ` (${EMBEDDING_ONLY})` : '';
         const name = `${machine}: ${source || '*'} / ${label}${to ? ` → ${to}` : ''}${mark}`;
         return { machine, event, source, to, orders: ordersOf(actions), isForEmbedding, name };
@@ -50,7 +50,7 @@ const defined = catalogue.flatMap(({ name: machine, step }) =>
     ),
 );
 
-/** The names of the transitions that their machines mark as being for embedding programs. */
+/** The names of the transitions that are for embedding programs, singly or with their whole machine. */
 export const embeddingOnly: readonly string[] = defined.flatMap((each) => (each.isForEmbedding ? each.name : []));
 
 /** All counts, as data that a thread can send. */

@@ -32,6 +32,7 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
       'home: settling / work.done → packing',
       'home: packing / work.done → closed',
       'home: closing / work.done → closed',
+      'visit: visiting / session.replacing → owedToFormer',
       'shutdown: serving / move.requested → moving.draining',
       'shutdown: stopping / stop.requested',
       'shutdown: stopped / stop.requested',
