@@ -3,12 +3,15 @@
 import fc from 'fast-check';
 import { parse } from 'ltx';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { wires } from '../../machines/wires.ts';
 import { delivery, farewell, first, second } from '../../properties/guarantees.property.ts';
 import { Obligations, check } from '../../properties/guarantees/check.ts';
 import type { Property } from '../../properties/guarantees/check.ts';
 import { histories, withoutPresence } from '../../properties/guarantees/history.ts';
 import type { History, Step } from '../../properties/guarantees/history.ts';
 import type { ServersOptions } from '../../properties/guarantees/servers.ts';
+import { createServer } from '../../src/embedded/create-server.ts';
+import { Connection } from '../world/connection.ts';
 import { skipping, source, variant } from '../examples/xmpp-server/source.ts';
 import { asServers } from '../examples/xmpp-server/world.ts';
 
@@ -150,4 +153,44 @@ test('a history without presence keeps only its opt-outs and their ends', () => 
   const steps = [optIn, { by, does: 'invisible' }, optOut, { by, does: 'join', room: 'hall' }, optIn, optIn] as Step[];
   const [erased = []] = withoutPresence({ traits: {}, rounds: [steps] }).rounds;
   expect(erased.map(({ does }) => does)).toEqual(['logIn', 'logIn', 'available', 'logIn', 'unavailable', 'logIn']);
+});
+
+/** Puts the bug into the table that every server runs: unavailable presence closes the route. */
+function addWrongWire(): void {
+  Object.assign(wires, { presence: { broadcastUnavailable: { to: 'route', event: { type: 'route.abandoned' } } } });
+  onTestFinished(() => void Reflect.deleteProperty(wires, 'presence'));
+}
+
+test('with a wire from presence to the route, both guarantees fail', async () => {
+  const rounds: Step[][] = [
+    [
+      { by, does: 'available', priority: 0 },
+      { by, does: 'join', room: 'hall@rooms.mantua.test' },
+    ],
+    [{ by, does: 'unavailable' }],
+    [{ by: 'romeo@verona.test/phone', does: 'message', to: by, type: 'chat', content: 'text' }],
+  ];
+  const faults = async () => [await faultOf(first(), rounds), await faultOf(second(), rounds)];
+  expect(await faults()).toEqual([undefined, undefined]);
+  addWrongWire();
+  expect(await faults()).toEqual([expect.stringMatching(/^arrivals/), expect.stringMatching(/^goodbyes of rooms/)]);
+});
+
+test.for([
+  { wiring: 'the wires', isWrong: false, fate: 'delivered' },
+  { wiring: 'a wire from presence to the route', isWrong: true, fate: 'stored' },
+])('a server on sockets with $wiring: a message for an unavailable client is $fate', async (expected) => {
+  if (expected.isWrong) addWrongWire();
+  const ports = { c2s: false, c2sTls: 0, http: false, https: false } as const;
+  const server = await createServer({ memory: true, ports, logLevel: 'error' });
+  onTestFinished(() => server.stop());
+  await server.accounts.create('juliet', 'a long secret');
+  const juliet = await Connection.open(server.addresses.c2sTls, 'tls');
+  onTestFinished(() => juliet.drop());
+  await juliet.logIn('juliet', 'a long secret', 'phone');
+  await juliet.ask('<presence/>');
+  expect((await juliet.ask('<presence type="unavailable"/>')).attrs.type).toBe('unavailable');
+  const { fate } = await server.sendMessage({ to: 'juliet', body: 'Hello' });
+  expect(fate).toBe(expected.fate);
+  if (!expected.isWrong) expect((await juliet.element()).getChildText('body')).toBe('Hello');
 });
