@@ -13,14 +13,22 @@ interface Room {
   /** What the client has read says that it is inside. */
   isBelieved: boolean;
   /** A join has crossed a refusal, or a change of status a removal. An answer doesn't say which request it is for,
-   *  so the route may then close at that error or goodbye (THEOREMS T2.c), or only at its deadline. */
+   *  so the route may then close at that error or goodbye (THEOREMS T2.c). */
   isCrossed: boolean;
   /** On their way, each with the number of the session that has caused it. */
-  readonly answers: {
-    readonly type: 'room.entered' | 'room.refused' | 'room.left' | 'removal';
-    readonly session: number;
-  }[];
+  readonly answers: { readonly type: keyof typeof answerEvents; readonly session: number }[];
 }
+
+const answerEvents = {
+  'room.entered': { type: 'room.entered' },
+  'room.refused': { type: 'room.refused' },
+  'room.left': { type: 'room.left' },
+  removal: { type: 'room.left' },
+  lostLeave: { type: 'room.refused' },
+  lostJoin: { type: 'room.refused', isInDoubt: true },
+} as const;
+
+const hasLoss = ({ answers }: Room): boolean => answers.some(({ type }) => type.startsWith('lost'));
 
 /** What a client may send at any time. */
 const said: readonly ResourceEvent[] = [
@@ -50,6 +58,8 @@ export class Login {
   /** Subscribers take the resource for available. */
   #isSeen = false;
   #timers: ResourceTimer[] = [];
+  /** What is sent now to a room that has answered everything comes back as an error. */
+  #isLinkDown = false;
 
   constructor(run: ModelRun, machines: Machines, name: string) {
     [this.#run, this.#machines, this.name] = [run, machines, name];
@@ -63,7 +73,10 @@ export class Login {
     const room = random.pick(this.rooms);
     const [timer] = this.#timers;
     const isRefused = random.chance(0.2);
-    if (room.answers.length > 0 && random.chance(0.4)) this.answer(room);
+    const lossy = (this.phase === 'closed' ? this.rooms : [room]).find(hasLoss);
+    this.#isLinkDown = random.chance(0.12);
+    if (lossy !== undefined) this.answer(lossy);
+    else if (room.answers.length > 0 && random.chance(0.4)) this.answer(room);
     else if (room.isInside && random.chance(0.12)) this.#remove(room, random.chance(0.5));
     else if (this.phase === 'closed') this.#bindAgain();
     else if (timer !== undefined && random.chance(0.2)) this.take({ type: 'timer.expired', timer });
@@ -77,12 +90,16 @@ export class Login {
   /** The oldest answer of a room arrives. */
   answer({ name, answers }: Room): void {
     const answer = answers.shift();
-    if (answer !== undefined) this.take({ type: answer.type === 'removal' ? 'room.left' : answer.type, room: name });
+    if (answer === undefined) return;
+    const isOwed = answer.type === 'lostLeave' && this.phase !== 'closed';
+    const types = this.take({ ...answerEvents[answer.type], room: name });
+    this.#run.expect('the server speaks for a room', types.includes('speakForRoom'), isOwed);
   }
 
   /** Steps the resource, and judges the step.
-   *  @param isRefused a room that is asked for entry says no */
-  take(event: ResourceEvent, isRefused = false): void {
+   *  @param isRefused a room that is asked for entry says no
+   *  @returns the types of its effects */
+  take(event: ResourceEvent, isRefused = false): readonly string[] {
     const run = this.#run;
     const { state, effects } = this.#machines.stepResource(JSON.parse(JSON.stringify(this.state)) as never, event);
     const types = effects.map(({ type }) => type);
@@ -107,9 +124,11 @@ export class Login {
       run.check(!types.includes('echoUnavailable') && 'the client does not read its own unavailable presence');
     if (isClosing && isReading)
       run.check(this.rooms.some(({ isBelieved }) => isBelieved) && 'the route closes before the goodbye of a room');
-    if (event.type !== 'timer.expired' && event.type !== 'resource.replaced')
+    // `answer` judges an error, since only it knows whether a leave was lost.
+    if (!['timer.expired', 'resource.replaced', 'room.refused'].includes(event.type))
       run.check(types.includes('speakForRoom') && 'the server speaks for a room that still has time');
     this.onStep?.(event, effects);
+    return types;
   }
 
   /** What an event means by the specification. */
@@ -138,24 +157,33 @@ export class Login {
     const room = this.rooms.find(({ name }) => 'room' in effect && name === effect.room);
     if (room === undefined) return;
     const session = this.#session;
+    const isLost = this.#isLinkDown && room.answers.length === 0 && !event.type.startsWith('room.');
     if (type === 'deliverAnswer' && event.type !== 'room.refused') room.isBelieved = event.type === 'room.entered';
     else if (type === 'speakForRoom') room.isBelieved = false;
     else if (type === 'routePresence' && event.type === 'directed.available') {
       const last = room.answers.at(-1)?.type;
       room.isCrossed ||= last === 'room.refused' || last === 'removal';
+      const isInDoubt = isLost && !room.isInside;
+      if (isInDoubt) room.answers.push({ type: 'lostJoin', session });
       room.isInside ||= !isRefused;
-      room.answers.push({ type: room.isInside ? 'room.entered' : 'room.refused', session });
+      // A join that has timed out may have arrived, and its welcome then crosses the error.
+      room.isCrossed ||= isInDoubt && room.isInside;
+      if (room.isInside || !isInDoubt)
+        room.answers.push({ type: room.isInside ? 'room.entered' : 'room.refused', session });
     } else if (type !== 'deliverAnswer' && room.isInside) {
       room.isInside = false;
-      room.answers.push({ type: 'room.left', session });
+      room.answers.push({ type: isLost ? 'lostLeave' : 'room.left', session });
     }
   }
 
   /** A route drains for as long as an answer to this session is on its way, and no longer. */
   #judgeDrain(isClosed: boolean): void {
     const isOwed = ({ answers, isCrossed }: Room): boolean =>
-      !isCrossed && answers.some(({ type, session }) => type === 'room.left' && session === this.#session);
-    const isSettled = ({ answers, isCrossed }: Room): boolean => answers.length === 0 && !isCrossed;
+      !isCrossed
+      && answers.some(
+        ({ type, session }) => (type === 'room.left' || type === 'lostLeave') && session === this.#session,
+      );
+    const isSettled = ({ answers }: Room): boolean => answers.length === 0;
     if (isClosed) this.phase = 'closed';
     if (isClosed)
       this.#run.check(this.rooms.some(isOwed) && 'the route does not wait for a goodbye that is on its way');
@@ -189,9 +217,12 @@ export const resourceSaysGoodbye = decision({
   name: 'an embedded resource closes its route after its goodbyes, and no later',
   statement:
     'A route closes when its session has ended and each room has said goodbye to this session, or at its deadline, '
-    + 'when the server speaks for the rooms. A client that reads has its own goodbye first. Subscribers see what it '
-    + 'has last said, what it has not acknowledged is routed again, and no room keeps it as an occupant.',
-  unless: 'a request to a room crosses its refusal or a removal; then the route may close earlier, or at its deadline',
+    + 'when the server speaks for the rooms. The server also speaks for a room if a leave is lost. A client that reads '
+    + 'has its own goodbye first. Subscribers see what it has last said, what it has not acknowledged is routed '
+    + 'again, and no room that can be reached keeps it as an occupant.',
+  unless:
+    'a request to a room crosses its refusal, its time-out or a removal; then the route may close earlier. No presence '
+    + 'to a room and no new session come between a lost stanza and its error',
   spec: ['RFC 6121 §4.5.2', 'XEP-0045 §7.14', 'XEP-0198 §5', 'DESIGN D5'],
   histories: 100,
   exports: ['initialResource', 'stepResource'],

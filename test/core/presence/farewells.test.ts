@@ -469,3 +469,55 @@ describe('a room that shows a session in unasked (decision 0011)', () => {
     expect(await readsAtClose(welcome('garden'))).toEqual(['closed']);
   });
 });
+
+describe('visits: what the client reads, and what it is spared (XEP-0045 §7.14, decision 0011)', () => {
+  const [entered, left] = [`${occupant('garden')} available 110`, `${occupant('garden')} unavailable 110`];
+  const leave = `<presence to="${occupant('garden')}" type="unavailable"/>`;
+  const lost = `<presence from="${occupant('garden')}" to="${full}" type="error"><error type="cancel">`
+    + '<remote-server-not-found xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error></presence>';
+
+  /** Juliet and the room take turns; an empty word is none. */
+  async function talk(...words: string[]): Promise<void> {
+    for (const [index, word] of words.entries()) {
+      if (index % 2 === 0) juliet.send(word);
+      else service.say(word);
+      await net.settle();
+    }
+  }
+
+  async function loseSession(): Promise<void> {
+    juliet.drop();
+    juliet = await here.connect('juliet', 'balcony');
+  }
+
+  test('a welcome that is meant only for a former session is not passed on', async () => {
+    await talk(join('garden'));
+    await loseSession();
+    await talk('', welcome('garden'), '</stream:stream>');
+    expect(await rest(juliet)).toEqual(['closed']);
+  });
+
+  test("after the server has spoken for a room, the room's own goodbye is not passed on", async () => {
+    await enter('garden');
+    await talk(leave, lost, '', goodbye('garden'), '</stream:stream>');
+    expect(await rest(juliet)).toEqual([`${left} 333`, 'closed']);
+  });
+
+  test('what a room owed to a former session expires, also when the new one is in that room', async () => {
+    await enter('garden');
+    await loseSession();
+    // The room has not got the former session's leave, so it says only one goodbye.
+    await enter('garden');
+    here.fire(`farewell ${full}`);
+    await talk('</stream:stream>', goodbye('garden'));
+    expect(await rest(juliet)).toEqual([left, 'closed']);
+  });
+
+  test('a change of status crosses a kick, and another follows: one goodbye ends that visit', async () => {
+    await enter('garden');
+    const status = `<presence to="${occupant('garden')}"><show>away</show></presence>`;
+    await talk(status, goodbye('garden') + welcome('garden'), status, welcome('garden'));
+    await talk('</stream:stream>', goodbye('garden'));
+    expect(await rest(juliet)).toEqual([left, entered, entered, left, 'closed']);
+  });
+});

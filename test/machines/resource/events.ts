@@ -17,7 +17,7 @@ const byType: { readonly [Type in ResourceEvent['type']]: readonly Rest<Type>[] 
   'directed.available': inRooms,
   'directed.unavailable': inRooms,
   'room.entered': inRooms,
-  'room.refused': inRooms,
+  'room.refused': inRooms.flatMap((each) => [each, { ...each, isByRoom: true }, { ...each, isInDoubt: true }]),
   'room.left': inRooms,
   'stream.ended': [{}],
   'stream.lost': [{}],

@@ -9,6 +9,8 @@ const room = 'garden';
 const join = { type: 'directed.available', room } as const;
 const entered = { type: 'room.entered', room } as const;
 const refused = { type: 'room.refused', room } as const;
+const timedOut = { ...refused, isInDoubt: true } as const;
+const leave = { type: 'directed.unavailable', room } as const;
 const left = { type: 'room.left', room } as const;
 const available = { type: 'presence.available' } as const;
 const unavailable = { type: 'presence.unavailable' } as const;
@@ -31,6 +33,19 @@ describe('stepResource', () => {
     ['the route waits for a room', [join, entered, end], waits],
     ['the answer precedes the close', [join, entered, end, left], 'deliverAnswer cancelTimer closeRoute'],
     ['a refusal is an answer', [join, end, refused], 'deliverAnswer cancelTimer closeRoute'],
+    ['a lost leave is answered by the server', [join, entered, leave, refused], 'speakForRoom'],
+    ['and that ends a drain', [join, entered, end, refused], 'speakForRoom cancelTimer closeRoute'],
+    ['the goodbye is not read twice', [join, entered, leave, refused, left], ''],
+    ["the room's own error is no lost leave", [join, entered, end, { ...refused, isByRoom: true }], 'deliverAnswer'],
+    ['a join that has timed out is withdrawn', [join, timedOut], 'deliverAnswer sendUnavailable'],
+    ['and is not waited for', [join, timedOut, end], 'endDirected closeRoute'],
+    ['unless it has arrived', [join, timedOut, entered, end], 'endDirected startTimer'],
+    ['the error for the withdrawal is not passed on', [join, timedOut, refused], ''],
+    [
+      'two joins behind a refused one are one visit',
+      [join, leave, join, join, refused, entered, entered, end, left],
+      'deliverAnswer cancelTimer closeRoute',
+    ],
     ['a silent room is spoken for', [join, end, deadline], 'cancelTimer speakForRoom closeRoute'],
     ['a dead socket ends the drain', [join, end, lost], 'cancelTimer closeRoute'],
     ['a replaced client is told', [join, replaced], 'endDirected sendUnavailable speakForRoom closeRoute'],
@@ -55,6 +70,15 @@ describe('stepResource', () => {
 
   test('a welcome to the former session is not passed on', () => {
     expect(effectsOf(initialResource(after([join, replaced])), entered)).toEqual([]);
+  });
+
+  test('a state has a version, one without is of the first, and a later one is refused', () => {
+    const { version, visits, ...first } = throughJson(after([join, entered]));
+    expect([version, visits?.length]).toEqual([2, 1]);
+    expect(stepResource(first, end)).toEqual(stepResource(after([join, entered]), end));
+    const later = { ...after([end]), version: 3 };
+    expect(() => stepResource(later, end)).toThrow('This state has format 3, which needs a later Waystate.');
+    expect(() => initialResource(later)).toThrow(TypeError);
   });
 
   test('in any history, states survive JSON, one timer runs at most, and a client that reads leaves its rooms', () => {
