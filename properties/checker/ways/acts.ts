@@ -25,6 +25,8 @@ export interface Act {
   /** Only a client that acknowledges what it gets can be the cause; a wire carries the same event for anybody
    *  (XEP-0198). */
   readonly needsCounts?: true;
+  /** Only once the route has closed. */
+  readonly needsNoRoute?: true;
 }
 
 const explored = (what: string): Act => ({ what, isExplored: true });
@@ -76,6 +78,7 @@ export const acts: Readonly<Record<string, Act>> = {
   'visit check.ambiguous': added("a check finds nobody of the client's nick in a room"),
   'visit check.failed': added('a check of a room fails'),
   'visit session.replacing': added("the server says a room's goodbye to a session that is about to be replaced"),
+  'visit route.closed': { ...added('the server forgets a visit that has ended without a route'), needsNoRoute: true },
   'visit visit.expired': added('the server waits no longer for what a room may still say'),
   'visit room.refused': explored('a room refuses the client, or presence to it comes back as an error'),
 };

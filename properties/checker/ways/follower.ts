@@ -166,7 +166,8 @@ export class Follower {
   #explain(first: Seen): Refusal | undefined {
     const at = this.#at;
     const act = acts[`${first.machine} ${first.event.type}`];
-    if (act === undefined || at === undefined || (act.needsCounts === true && !this.#acknowledges(at)))
+    const isEarly = act?.needsNoRoute === true && at?.isRouted === true;
+    if (act === undefined || at === undefined || isEarly || (act.needsCounts === true && !this.#acknowledges(at)))
       return {
         did: this.#textOf(first),
         could: at === undefined ? ['nothing: the full JID is not bound'] : this.#possible(at),
