@@ -8,8 +8,14 @@ import { repeating, skipping, source, variant } from './xmpp-server/source.ts';
 const theorems = serverTheoremsWith({ selfPresence: true, room: 'garden@rooms.localhost' });
 const example = serverOf(source);
 
+test.each(theorems)('the example: $name', async (theorem) => {
+  const { failure, premises } = await checkServer(theorem, example, { runs: 100, seed: 1 });
+  expect(failure).toBeUndefined();
+  expect(premises).toBeGreaterThan(0);
+});
+
 test('the example passes all of checkServer, and leaves nothing unchecked', async () => {
-  const { text, failures, unchecked } = await checkServer(example, { runs: 100, seed: 1 });
+  const { text, failures, unchecked } = await checkServer(example, { runs: 10, seed: 1 });
   expect(failures.length + unchecked.length, text).toBe(0);
 });
 

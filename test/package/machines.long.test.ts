@@ -51,6 +51,11 @@ test('its README, its hub and its client compile without the types of Node, and 
   expect(run(process.execPath, 'use.ts')).toMatch(/'Good night', 'Are you there\?'.*'closeRoute'.*function function/s);
 });
 
+test('the example says what is wrong with its port', () => {
+  const start = () => execFileSync(process.execPath, ['xmpp-server.ts', 'http'], { cwd: project, stdio: 'pipe' });
+  expect(start).toThrow('The port must be a whole number');
+});
+
 async function logIn(service: string, username: string) {
   const xmpp = client({ service, domain: 'localhost', resource: 'a', username, password: 'secret', timeout: 60_000 });
   const heard: string[] = [];
