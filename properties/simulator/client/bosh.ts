@@ -137,11 +137,26 @@ export class BoshClient {
     const soonMs = random.below(6 * (options.latencyMs + 2));
     if (mishap === 'late') return again(soonMs);
     if (mishap === 'lost') return again(this.manner.retryMs);
+    if (mishap === 'doubled') return this.#postTwice(body, soonMs, onAnswer);
     const lose: typeof onAnswer = (answer) => (isRunning() ? again(this.manner.retryMs) : onAnswer(answer));
     const line = this.#post(body, mishap === 'answer lost' ? lose : onAnswer, rid === 1 ? this.#events : undefined);
     if (mishap === 'reset') loop.io(soonMs, () => isRunning() && line?.reset());
-    const onCopy: typeof onAnswer = (answer) => void (answer !== undefined && !isRunning() && onAnswer(answer));
-    if (mishap === 'doubled') loop.io(soonMs, () => this.#post(body, onCopy));
+  }
+
+  /** The answer to the copy counts only if the server stops. It then forgets the session once it has answered one of
+   *  the two, and its refusal of the other must not overtake that answer, which would be lost. */
+  #postTwice(body: Buffer, delayMs: number, onAnswer: (answer: string | undefined) => void): void {
+    let open = 2;
+    let refusal: string | undefined;
+    const take = (answer: string | undefined, isCopy: boolean): void => {
+      const isStopping = this.#server.state !== 'running';
+      open -= 1;
+      if (isStopping && answer?.includes("condition='item-not-found'") === true) refusal = answer;
+      else if (!isCopy || (answer !== undefined && isStopping)) onAnswer(answer);
+      if (open === 0 && refusal !== undefined) onAnswer(refusal);
+    };
+    this.#post(body, (answer) => take(answer, false));
+    this.#end.line.loop.io(delayMs, () => this.#post(body, (answer) => take(answer, true)));
   }
 
   /** @param onAnswer told once; of undefined if the connection breaks */

@@ -1,5 +1,6 @@
 /** Histories of the models that have failed, for a fault of the server or of the model. @module */
 import { expect, test } from 'vitest';
+import { boshRequests } from '../../../properties/models/bosh/requests.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from '../../../properties/models/homes/moved.ts';
@@ -22,6 +23,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['unavailable presence to a bare JID leaves that to a full JID', homesLookLikeOneCore, 1812472842],
   ['the answer to a probe may wait for the store', contactsElsewhere, 510433821],
   ['that to a probe for a full JID has no time to wait for', contactsElsewhere, 510435626],
+  ['the refusal of a doubled request does not overtake its answer', boshRequests, 5005, { store: 'batched' }],
 ])('%s', async (_what, model, seed, variations = {}) => {
   expect(await checkModel(model, seed, { variations })).toBeUndefined();
 });
