@@ -5,7 +5,6 @@ import { citationsOf } from '../../shared/citation.js';
 import { foldedSection } from '../../shared/sections.js';
 import { leadsNowhere } from '../../diagram/overview/graph.js';
 import { addressOf, eventName } from '../../shared/sheets.js';
-import { whatIf } from './what-if.js';
 
 /** @import { MachineSheet, StateSheet, TransitionSheet } from '../../../data/sheets.ts' */
 
@@ -109,4 +108,13 @@ function effectItem(effect, wires) {
  *  @param {boolean} isFirstOpen */
 function sectionsOf(spec, isFirstOpen) {
   return spec.flatMap(citationsOf).filter((part) => typeof part !== 'string').map((citation, index) => foldedSection(citation, isFirstOpen && index === 0));
+}
+
+/** The section on a transition's mutants. Its code is loaded with their data, to keep the first load small.
+ *  @param {MachineSheet} sheet
+ *  @param {TransitionSheet} transition */
+function whatIf(sheet, transition) {
+  const element = h('section.what-if', { 'aria-label': 'What if this transition were wrong?' });
+  import('./what-if.js').then(({ fillWhatIf }) => fillWhatIf(element, sheet, transition));
+  return element;
 }

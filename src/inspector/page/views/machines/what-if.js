@@ -10,11 +10,11 @@ import { eventName } from '../../shared/sheets.js';
 /** @import { TheoremsSheet } from '../../../data/theorems.ts' */
 /** @import { Mutant } from '../../shared/proofs.js' */
 
-/** Makes the section; it stays empty where the page has no mutants.
+/** Fills the section; it stays empty where the page has no mutants.
+ *  @param {HTMLElement} element
  *  @param {MachineSheet} sheet
  *  @param {TransitionSheet} transition */
-export function whatIf({ name, transitions }, transition) {
-  const element = h('section.what-if', { 'aria-label': 'What if this transition were wrong?' });
+export function fillWhatIf(element, { name, transitions }, transition) {
   Promise.all([mutants(), proofs()]).then(
     ([all, theorems]) => {
       const places = placesOf(transition, transitions);
@@ -23,7 +23,6 @@ export function whatIf({ name, transitions }, transition) {
     },
     () => {},
   ); // A page that is one file has none.
-  return element;
 }
 
 /** The places under which the mutants of a transition are listed: a timer that is missing stands beside those that do
