@@ -1,7 +1,6 @@
 /** The step from one room to many. The proofs run the composition with one room, and take all others for a count in the
  *  route. That is right if each room is treated as if it were the only one, whatever its name and its place among the
  *  others. This file compares the code with that statement. Not here: the proof for one room (resource.ts). @module */
-import { isDeepStrictEqual } from 'node:util';
 import type { ResourceEvent, ResourceState, ResourceStep, ResourceVisit } from '../../machines/resource/api.ts';
 import { dispatch } from '../../machines/resource/composition.ts';
 import type { Host } from '../../machines/resource/composition.ts';
@@ -24,6 +23,8 @@ export const dependenceOfRooms = (code: Composition = composition): string | und
   dependenceInDispatch(code) ?? dependenceInSteps(code);
 
 const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+/** A state's parts in one order, since an ignored event returns the state as it was given. */
+const sorted = (parts: object): unknown => Object.entries(parts).sort(([a], [b]) => (a < b ? -1 : 1));
 const upTo = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
 /** Each list of effects that a transition of a resource's machines has, with its cause. */
@@ -145,7 +146,7 @@ function dependentEvent(code: Composition, state: ResourceState, steps: Resource
   const isAlike = (step: ResourceStep, event: ResourceEvent): boolean => {
     const expected = code.stepResource(alone, event);
     const actual = [only(room, step.state), seenBy(room, ONLY, step.effects)];
-    return isDeepStrictEqual(actual, [expected.state, expected.effects]);
+    return isSame(actual.map(sorted), [expected.state, expected.effects].map(sorted));
   };
   const othersIn = (items: readonly object[]) => items.filter((item) => 'room' in item && item.room !== room);
   const isBoundAlike = (): boolean => isSame(only(room, code.initialResource(state)), code.initialResource(alone));

@@ -85,10 +85,10 @@ export const recipientsOfResources = decision({
   statement:
     'After any events, `recipientsOf` names those whom the tables choose by the last presence and the connection of '
     + 'each client. A missing or unknown type is `normal`. A resource is available from its available presence until '
-    + 'it says otherwise or its session ends.',
+    + 'it says otherwise or its session ends. It hears presence while it is available or invisible.',
   spec: ['RFC 6121 §8.5', 'RFC 6121 §5.2.2', 'XEP-0186 §3'],
   histories: 10,
-  exports: ['recipientsOf', 'isAvailable'],
+  exports: ['recipientsOf', 'isAvailable', 'hearsPresence'],
   judge(run, machines) {
     const logins = names.slice(1).map((name) => new Login(run, machines, name));
     for (const random of run.steps(150)) {
@@ -104,8 +104,11 @@ export const recipientsOfResources = decision({
         found.reach === 'deliver' ? found.resources.toSorted() : found.reach,
         fateOf(types.find((each) => each === type) ?? 'normal', resource, logins),
       );
-      for (const { name, state, priority } of logins)
+      for (const { name, state, priority, phase, isInvisible } of logins) {
+        const isHidden = isInvisible && (phase === 'open' || phase === 'detached');
         run.expect(`${name} is available`, machines.isAvailable(state), priority !== undefined);
+        run.expect(`${name} hears presence`, machines.hearsPresence(state), priority !== undefined || isHidden);
+      }
     }
   },
 });

@@ -47,6 +47,7 @@ export class Login {
   state: ResourceState;
   phase: 'open' | 'detached' | 'draining' | 'closed' = 'open';
   priority: number | undefined;
+  isInvisible = false;
   /** Told of each step that was judged. */
   onStep: ((event: ResourceEvent, effects: readonly ResourceEffect[]) => void) | undefined;
   readonly rooms: readonly Room[];
@@ -54,7 +55,6 @@ export class Login {
   readonly #machines: Machines;
   #session = 1;
   #management: 'none' | 'acks' | 'resumption' = 'none';
-  #isInvisible = false;
   /** Subscribers take the resource for available. */
   #isSeen = false;
   #timers: ResourceTimer[] = [];
@@ -115,7 +115,7 @@ export class Login {
     if (this.phase === 'draining') this.#judgeDrain(types.includes('closeRoute'));
     const isClosing = before !== 'closed' && this.phase === 'closed';
     run.expect('closeRoute', types.filter((type) => type === 'closeRoute').length, Number(isClosing));
-    run.expect('subscribers see it', this.#isSeen, this.priority !== undefined && !this.#isInvisible);
+    run.expect('subscribers see it', this.#isSeen, this.priority !== undefined && !this.isInvisible);
     const timers = { open: [], closed: [], detached: ['resumptionTimeout'], draining: ['drainTimeout'] };
     run.expect<string[]>('the timers', this.#timers, timers[this.phase]);
     run.expect('deliverQueue', types.includes('deliverQueue'), before === 'detached' && this.phase === 'open');
@@ -135,9 +135,9 @@ export class Login {
   #note(event: ResourceEvent): void {
     const { type } = event;
     if (type === 'presence.available') this.priority = event.priority;
-    else if (type === 'presence.invisible') this.#isInvisible = true;
+    else if (type === 'presence.invisible') this.isInvisible = true;
     // Who becomes visible again begins anew (XEP-0186 §3.2).
-    else if (type === 'presence.visible' && this.#isInvisible) [this.#isInvisible, this.priority] = [false, undefined];
+    else if (type === 'presence.visible' && this.isInvisible) [this.isInvisible, this.priority] = [false, undefined];
     else if (type === 'acks.enabled' && this.#management === 'none') this.#management = 'acks';
     else if (type === 'resumption.enabled') this.#management = 'resumption';
     else if (type === 'session.resumed') this.phase = 'open';
@@ -203,7 +203,7 @@ export class Login {
     // A program forgets the former state when no more answers are to be expected.
     const isRecent = this.rooms.some(({ answers }) => answers.length > 0);
     this.state = this.#machines.initialResource(isRecent ? this.state : undefined);
-    [this.phase, this.#management, this.#isInvisible] = ['open', 'none', false];
+    [this.phase, this.#management, this.isInvisible] = ['open', 'none', false];
     this.#session += 1;
     for (const room of this.rooms) {
       room.isBelieved = false;

@@ -43,6 +43,7 @@ const wrong: { readonly [Name in keyof Machines]?: readonly Machines[Name][] } =
   which: [(_, [first]) => [first], (_, eligible) => eligible],
   recipientsOf: [() => ({ reach: 'store' }), ({ type }, resources) => real.recipientsOf({ type }, resources)],
   isAvailable: [() => false, ({ route }) => route.value === 'open'],
+  hearsPresence: [() => true, real.isAvailable],
   initialAccount: [
     (settings) => ({ ...real.initialAccount(settings), timers: [{ timer: 'resumptionTimeout', delayMs: 0 }] }) as never,
   ],
