@@ -2,11 +2,12 @@
  *  overlap, and for presence that is lost. Not here: the route that waits (route.ts).
  *  Taken for granted, because an answer doesn't say which presence it is for: the client sends no available presence
  *  while a change of status is unanswered; and no new visit begins while a repeated join is unanswered, or behind a
- *  leave that is lost. @module */
+ *  leave that is lost. A new session may join behind either if the server has said the former one's goodbye; the room
+ *  then answers that presence before it ends the former visit. @module */
 import type { VisitEvent } from '../../../machines/visit.ts';
 import { checkAlone } from './alone.ts';
 import type { Due, Memory } from './alone.ts';
-import { AGAIN, LEAVE, NONE, STATUS, Visitor, places } from './visitor.ts';
+import { AGAIN, JOIN, LEAVE, NONE, SPOKEN_FOR, STATUS, Visitor, places } from './visitor.ts';
 import type { Field, Statement } from './visitor.ts';
 
 const statements: Readonly<Record<Statement, string>> = {
@@ -51,13 +52,14 @@ const isAsked = ({ queue, open }: Visitor): boolean => open > 0 && queue.length 
 const mayBeRefused = (visitor: Visitor): boolean => visitor.open === 0 || isAsked(visitor);
 const mayBeLost = (visitor: Visitor): boolean => mayBeRefused(visitor) || (visitor.hasOneVisit && !visitor.hasJoined);
 const isOutside = ({ open, hasJoined }: Visitor): boolean => open === 0 && !hasJoined;
+const isRepeated = (item: number | undefined): boolean => item === AGAIN || item === STATUS;
+const followsSpokenFor = (it: Visitor): boolean => it.isOccupant && it.own === 0 && it.lastWord === SPOKEN_FOR;
+const mayJoin = (it: Visitor): boolean =>
+  followsSpokenFor(it) || (!it.queue.includes(STATUS) && (it.hasJoined || !it.queue.includes(AGAIN)));
+const mayEnd = ({ queue }: Visitor): boolean => !isRepeated(queue[0]) || !queue.includes(JOIN);
 
 const happenings: Readonly<Record<string, Happening>> = {
-  'the client joins': [
-    { type: 'directed.available' },
-    (it) => it.join(),
-    (it) => hasPlace(it) && !it.queue.includes(STATUS) && (it.hasJoined || !it.queue.includes(AGAIN)),
-  ],
+  'the client joins': [{ type: 'directed.available' }, (it) => it.join(), (it) => hasPlace(it) && mayJoin(it)],
   'the client leaves': [{ type: 'directed.unavailable' }, (it) => it.leave(), (it) => hasPlace(it) || !it.hasJoined],
   'the room shows it in': [
     { type: 'room.entered' },
@@ -77,7 +79,7 @@ const happenings: Readonly<Record<string, Happening>> = {
   'the room refuses': [{ type: 'room.refused', isByRoom: true }, (it) => it.refuse('room'), mayBeRefused],
   'presence is lost': [{ type: 'room.refused' }, (it) => it.refuse('link'), mayBeLost],
   'presence times out': [{ type: 'room.refused', isInDoubt: true }, (it) => it.refuse('time-out'), mayBeLost],
-  'the room says goodbye': [{ type: 'room.left' }, (it) => it.goodbye()],
+  'the room says goodbye': [{ type: 'room.left' }, (it) => it.goodbye(), mayEnd],
   'the room is given up': [{ type: 'room.unreachable' }, (it) => it.giveUp()],
   'stanzas may have been lost': [{ type: 'check.due' }, (it) => it.ask('sendPing')],
   'a check is passed': [{ type: 'check.passed' }, (it) => it.hearCheck('passed')],
@@ -109,7 +111,7 @@ export const visitCheck = checkAlone<Field, Statement>({
   about: 'One full JID and one room: joins, leaves, lost presence, checks and late answers, over several sessions.',
   statements,
   bounds: `one room; ${places.length} stanzas on their way to it`,
-  pinned: [171, 2424, 10],
+  pinned: [187, 2638, 10],
   memory: { first: 0, second: 0, third: 0, fourth: 0, ...unvisited },
   occurrences: Object.entries(happenings).map(([label, [event, , may]]) => ({
     label,
