@@ -42,7 +42,8 @@ export function theoremsPage(data: TheoremsSheet): string {
       assumption.check,
     ])), '',
     `## ${ways.machines}`, '',
-    '`npm run explore`. *Mutants* counts the wrong machines that the statement refutes in scopes of at most 33,000 states (`npm run mutants -- --every-killer`).', '',
+    '`npm run explore`. *Mutants* counts the wrong machines that the statement refutes in scopes of at most 33,000 states (`npm run mutants -- --every-killer`).',
+    'A mutant of `visit` counts only for the first statement that refutes it.', '',
     ...groupsOf(ways.machines).flatMap(checkRows),
     '## Wrong servers', '',
     'Each is refuted by exhaustive search, on the shortest way, and by random search within so many histories.', '',
@@ -131,7 +132,8 @@ function mutantRows({ tallies: byMachine, survivors }: TheoremsSheet): string[] 
   return [
     '`npm run mutants`: every transition, guard, action, timer and initial state of every machine dropped, weakened, doubled, swapped or led elsewhere. A mutant',
     'is killed by a statement, or has the same table as the machine, or was compared with it in lockstep and could not be told from',
-    'it in the scopes of a pull request, or it survives, with a reason.', '',
+    'it in the scopes of a pull request, or it survives, with a reason.',
+    'Those of `visit` were compared only in the scopes of the tests.', '',
     table(['Machine', 'Mutants', 'Killed', 'Same table', 'Equivalent in scope', 'Survivors'], [
       ...tallies.map(([name, { mutants, killed, sameTable, equivalentInScope, survivors: alive }]) => cells(name, [mutants, killed, sameTable, equivalentInScope, alive])),
       cells('all', [sum(({ mutants }) => mutants), sum(({ killed }) => killed), sum(({ sameTable }) => sameTable), sum(({ equivalentInScope }) => equivalentInScope), sum(({ survivors: alive }) => alive)]),

@@ -26,13 +26,15 @@ export interface Mutant {
 }
 
 /** The mutants of a machine, in the order of its definition.
+ *  @param place only those of this place, which are then merged only with each other
  *  @example
  *  for (const { name, step } of mutantsOf(entry)) console.log(name, step.initial.value); */
-export function mutantsOf(entry: CatalogueEntry): readonly Mutant[] {
+export function mutantsOf(entry: CatalogueEntry, place?: string): readonly Mutant[] {
   const alphabet = alphabetOf(entry);
   const original = signatureOf(stepTableOf(entry.step, alphabet));
   const mutants = new Map<string, Mutant & { merged: string[] }>();
   for (const mutation of mutationsOf(configOf(entry))) {
+    if (place !== undefined && mutation.where !== place) continue;
     const step = built(entry, mutation);
     if (step === undefined) continue;
     const name = nameOf(entry, mutation);

@@ -77,6 +77,9 @@ describe('the list of mutants', () => {
 /** Whether all that can be wrong at a place can't be built, or has the table of a mutant of another place. */
 function isMerged(machine: string, where: string): boolean {
   const entry = entryOf(machine);
+  // Making every mutant of a large machine takes most of a minute, so the place alone is asked first.
+  const hasSameTable = (summary.machines[machine]?.sameTable ?? 0) > 0;
+  if (hasSameTable && mutantsOf(entry, where).every(({ isSameTable }) => isSameTable)) return true;
   return mutantsOf(entry).every((mutant) => mutant.where !== where);
 }
 

@@ -11,7 +11,7 @@ const pageSize = 100;
 const fates = {
   killed: ['killed', 'a theorem fails'],
   'same table': ['sameTable', 'the mistake changes nothing: the machine orders and keeps the same'],
-  'equivalent in scope': ['equivalentInScope', 'within the scopes of a pull request nobody can see a difference'],
+  'equivalent in scope': ['equivalentInScope', 'within the scopes that were tried nobody can see a difference'],
   survivor: ['survivors', 'it behaves differently, and no theorem forbids it'],
 };
 
