@@ -63,7 +63,12 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     const answer = page.getByRole('region', { name: 'What if this transition were wrong?' });
     await answer.locator('li', { hasText: 'Missing' }).waitFor();
     const without = await page.evaluate(`(async () => {
-      const [{ machines }, { whatIf }] = await Promise.all([import('./shared/sheets.js'), import('./views/machines/what-if.js')]);
+      const [{ machines }, { fillWhatIf }] = await Promise.all([import('./shared/sheets.js'), import('./views/machines/what-if.js')]);
+      const whatIf = (sheet, transition) => {
+        const element = document.createElement('section');
+        fillWhatIf(element, sheet, transition);
+        return element;
+      };
       const all = [...(await machines()).values()].flatMap((sheet) => sheet.transitions.map((transition) => ({ id: sheet.name + ': ' + transition.id, made: whatIf(sheet, transition) })));
       await new Promise((resolve) => setTimeout(resolve));
       return all.filter(({ made }) => made.childElementCount === 0).map(({ id }) => id);
