@@ -7,11 +7,6 @@ import type { RoomRecord } from '../core/store/store.ts';
  *  @internal */
 export const expiredPerClaim = 8;
 
-/** A text that the JSON of a room has exactly if an account is affiliated: no other member is named `jid`, and quotes
- *  within values are escaped. A search for it spares the database from parsing every room.
- *  @internal */
-export const affiliationText = (account: BareJid): string => `"jid":${JSON.stringify(account)}`;
-
 /** The part of a room's record that concerns one account.
  *  @internal */
 export const recordFor = (account: BareJid, { room, options, affiliations }: RoomRecord): ArchivedRoom['record'] => ({

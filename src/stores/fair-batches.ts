@@ -24,8 +24,6 @@ export function ownersOf(request: AnyRequest): readonly string[] | undefined {
       return [request.record.room, roomList];
     case 'room.remove':
       return [request.room, roomList];
-    case 'room.list':
-      return [roomList];
     case 'account.remove':
       // It also changes what the nodes of others say of the account.
       return undefined;
@@ -35,6 +33,7 @@ export function ownersOf(request: AnyRequest): readonly string[] | undefined {
       if ('account' in request) return [request.account];
       if ('room' in request) return [request.room];
       if ('owner' in request) return [request.owner];
+      if (/^room\./.test(request.op)) return [roomList];
       return /^(event|batch)\./.test(request.op) ? ['the sender of webhooks'] : undefined;
   }
 }

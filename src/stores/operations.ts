@@ -9,13 +9,14 @@ import type { NodeRecord } from '../core/store/node-operations.ts';
 import type { NoteOperations } from '../core/shards.ts';
 import type { AllOperations } from '../core/store/operations.ts';
 import type { OriginOperations } from '../core/store/origin.ts';
+import type { RoomOperations } from '../core/store/room-operations.ts';
 import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 
 /** The operations of the stores of this package.
  *  @internal */
 export interface KnownOperations
   extends AllOperations, PagingOperations, SurveyOperations, NoteOperations, OriginOperations, EventOperations,
-    BackendOperations {}
+    BackendOperations, RoomOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -67,6 +68,11 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'privacy.write': true,
   'room.list': false,
   'room.read': false,
+  'room.find': false,
+  'room.count': false,
+  'room.page': false,
+  'room.tombstones': false,
+  'room.knowing': false,
   'room.write': true,
   'room.remove': true,
   'archive.append': true,

@@ -26,6 +26,10 @@ export const tables = [
   'event_batch',
 ] as const;
 
+/** The tables that each database derives from `room` (sqlite/schema-rooms.ts). They are not copied.
+ *  @internal */
+export const derivedTables = ['room_member', 'room_listing', 'room_count'] as const;
+
 /** @internal */
 export type Table = (typeof tables)[number];
 

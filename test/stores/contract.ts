@@ -11,6 +11,7 @@ import { keyContract } from './contract-keys.ts';
 import { itemContract, nodeContract } from './contract-nodes.ts';
 import { eventContract } from './contract-events.ts';
 import { noteContract } from './contract-notes.ts';
+import { roomIndexContract } from './contract-rooms.ts';
 import { asideContract, offlineContract, privacyContract, roomContract, rosterContract } from './contract-lists.ts';
 import { contentOf, create, fill, jid, juliet, listing, nothing, record, romeo, roomRecord, verona } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
@@ -41,6 +42,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     privacyContract(perform);
     textContract(perform);
     roomContract(perform);
+    roomIndexContract(perform as never);
     archiveContract(perform);
     waitingContract(perform);
     retentionContract(perform);

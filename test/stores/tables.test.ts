@@ -2,9 +2,9 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { migrate } from '../../src/stores/sqlite/schema.ts';
-import { tables } from '../../src/stores/tables.ts';
+import { derivedTables, tables } from '../../src/stores/tables.ts';
 
-test('tables: every table of the schema is copied', () => {
+test('tables: every table of the schema is copied, or derived from one that is', () => {
   using database = new DatabaseSync(':memory:');
   migrate(database);
   expect(
@@ -12,5 +12,5 @@ test('tables: every table of the schema is copied', () => {
       .prepare("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name")
       .all()
       .map(({ name }) => name),
-  ).toEqual(tables.toSorted());
+  ).toEqual([...tables, ...derivedTables].sort());
 });

@@ -29,6 +29,7 @@ export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'f
     surveysKeys: true,
     servesBackends: true,
     pagesAccounts: true,
+    indexesRooms: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,
     keepsEvents: true,

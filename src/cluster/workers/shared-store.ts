@@ -140,6 +140,7 @@ export class RemoteStore implements FullStore, AccountLocks {
   readonly surveysKeys = true;
   readonly servesBackends = true;
   readonly pagesAccounts = true;
+  readonly indexesRooms = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
   readonly keepsEvents = true;

@@ -18,6 +18,8 @@ export interface FullStore extends ArchivingStore, NodeStore {
   readonly servesBackends?: true;
   /** True if the store also answers `account.page`, which lists a part of the accounts. */
   readonly pagesAccounts?: true;
+  /** True if the store also counts rooms, lists a part of them, and finds those of a user. */
+  readonly indexesRooms?: true;
   /** True if the store also answers `origin.read`, which tells the defaults that it was created with. */
   readonly keepsOrigin?: true;
   /** The package's own stores also keep the notes from which a server recovers its messages after a restart. */

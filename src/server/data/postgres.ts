@@ -63,6 +63,7 @@ export async function openPostgres(
     surveysKeys: true,
     servesBackends: true,
     pagesAccounts: true,
+    indexesRooms: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,
     keepsEvents: true,

@@ -2,11 +2,11 @@
  *  (core/store/backend-operations.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Claim } from '../../core/store/backend-operations.ts';
-import type { RoomRecord } from '../../core/store/store.ts';
 import { partsOf } from '../archive.ts';
 import { recordFor } from '../backend.ts';
 import type { OperationsOf } from '../operations.ts';
 import type { Archives } from './memory-archive.ts';
+import type { Rooms } from './memory-rooms.ts';
 
 /** The claims of one account by their keys, the oldest first.
  *  @internal */
@@ -14,7 +14,7 @@ export type Claims = Map<string, { readonly digest: string; claim: Claim }>;
 
 interface Memory {
   readonly accounts: ReadonlyMap<BareJid, { claims?: Claims }>;
-  readonly rooms: ReadonlyMap<BareJid, { readonly record: RoomRecord }>;
+  readonly rooms: Rooms;
   readonly archives: Archives;
 }
 
@@ -48,9 +48,10 @@ export function backendOperations({ accounts, rooms, archives }: Memory): Operat
       return { first: all[0]?.id ?? null, peers: [...newest].map(([peer, last]) => ({ peer, last })) };
     },
     'conversation.rooms': ({ account, also }) =>
-      [...rooms].flatMap(([room, { record }]) => {
+      [...new Set([...rooms.knowing(account), ...(also as BareJid[])])].flatMap((room) => {
+        const record = rooms.recordOf(room);
         const [first, last] = [archives.of(room)[0], archives.of(room).at(-1)];
-        const isWanted = also.includes(room) || record.affiliations.some(({ jid }) => jid === account);
+        const isWanted = record && (also.includes(room) || record.affiliations.some(({ jid }) => jid === account));
         return isWanted && first && last ? { record: recordFor(account, record), first: first.id, last: last.id } : [];
       }),
   };

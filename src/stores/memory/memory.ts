@@ -4,13 +4,14 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ReaderStanding } from '../../core/store/node-operations.ts';
 import { accountPageOf } from '../../core/store/account-pages.ts';
 import type { FullStore } from '../../core/store/operations.ts';
-import type { Aside, Credentials, OfflineMessage, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
+import type { Aside, Credentials, OfflineMessage, RosterRecord } from '../../core/store/store.ts';
 import { Archives } from './memory-archive.ts';
 import type { Kept } from './memory-archive.ts';
 import { backendOperations, type Claims } from './memory-backend.ts';
 import { memoryOutbox } from './memory-events.ts';
 import type { EventOutbox } from '../events.ts';
 import { Nodes } from './memory-nodes.ts';
+import { Rooms } from './memory-rooms.ts';
 import { groupsOf } from '../key-survey.ts';
 import { noteOperations } from './memory-notes.ts';
 import { carryOut, isAccount, namesOf, noAccount, notArchived, pageOf, storeClosed } from '../operations.ts';
@@ -39,7 +40,7 @@ interface Account {
  *  goes on above them, so that no version a contact list was cached under ever comes again. */
 interface Memory {
   readonly accounts: Map<BareJid, Account>;
-  readonly rooms: Map<BareJid, { readonly record: RoomRecord; readonly listing: RoomListing }>;
+  readonly rooms: Rooms;
   readonly archives: Archives;
   readonly nodes: Nodes;
   retiredVersion: number;
@@ -64,6 +65,7 @@ export function memoryStore(): FullStore {
     surveysKeys: true,
     servesBackends: true,
     pagesAccounts: true,
+    indexesRooms: true,
     keepsOrigin: true,
     keepsRecoveryNotes: true,
     keepsEvents: true,
@@ -80,7 +82,7 @@ export function memoryStore(): FullStore {
 /** The operations on new, empty maps.
  *  @internal */
 export function memoryOperations(): Operations {
-  const memory: Memory = { accounts: new Map(), rooms: new Map(), archives: new Archives(), nodes: new Nodes(), retiredVersion: 0, retiredSequence: 0 };
+  const memory: Memory = { accounts: new Map(), rooms: new Rooms(), archives: new Archives(), nodes: new Nodes(), retiredVersion: 0, retiredSequence: 0 };
   const outbox = memoryOutbox();
   return {
     ...accountOperations(memory),
@@ -89,7 +91,7 @@ export function memoryOperations(): Operations {
     ...documentOperations(memory),
     ...privacyOperations(memory),
     ...backendOperations(memory),
-    ...roomOperations(memory),
+    ...memory.rooms.operations((room) => memory.accounts.has(room) || memory.archives.remove(room)),
     ...archiveOperations(memory, outbox),
     ...outbox.operations,
     ...nodeOperations(memory),
@@ -235,21 +237,6 @@ function documentOperations(memory: Memory): OperationsOf<'document'> {
       memory.accounts.get(account)?.documents.get(name(space, key)) ?? null,
     'document.write': ({ account, space, key, xml }) => {
       existing(memory, account).documents.set(name(space, key), xml);
-      return null;
-    },
-  };
-}
-
-function roomOperations({ rooms, accounts, archives }: Memory): OperationsOf<'room'> {
-  return {
-    'room.list': ({ domain }) => [...rooms.values()].map(({ listing }) => listing).filter(({ room }) => room.slice(room.indexOf('@') + 1) === domain),
-    'room.read': ({ room }) => rooms.get(room)?.record ?? null,
-    'room.write': ({ record, listing }) => {
-      rooms.set(record.room, { record, listing });
-      return null;
-    },
-    'room.remove': ({ room }) => {
-      if (rooms.delete(room) && !accounts.has(room)) archives.remove(room);
       return null;
     },
   };

@@ -1,10 +1,9 @@
 /** Idempotency keys, and the peers and rooms of an account, in PL/pgSQL. Not here: the two ways to find peers
  *  (../sqlite/sqlite-backend.ts), why conditions have `= ANY` (archive.ts). @module */
-import { affiliationText, archivedRoomsOf, expiredPerClaim, type RoomRow } from '../backend.ts';
-import { accountId, define, texts, type ProceduresOf } from './procedure.ts';
-
-/** A plan that is made for an empty archive stays, and must not sort a full one. */
-const planning = 'STABLE SET enable_sort = off SET jit = off';
+import { archivedRoomsOf, expiredPerClaim, type RoomRow } from '../backend.ts';
+import { isAffiliationSql } from '../rooms.ts';
+import { accountId, define, planning, texts, type ProceduresOf } from './procedure.ts';
+import { ofUser } from './rooms.ts';
 
 const endOf = (owner: string, direction: 'ASC' | 'DESC'): string => `(
   SELECT archive.id FROM archive WHERE archive.owner = ANY (ARRAY[${owner}])
@@ -33,14 +32,16 @@ export const backendFunctions: readonly string[] = [
     END`,
   ),
   define(
-    `rooms_of(_affiliation text, _also text[]) RETURNS jsonb ${planning}`,
+    `archived_rooms(_account text, _also text[]) RETURNS jsonb ${planning}`,
     `
+    DECLARE _rooms text[] := _also || ARRAY(
+      SELECT room ${ofUser('_account')} AND ${isAffiliationSql} ORDER BY key, room);
     BEGIN
       RETURN to_jsonb(ARRAY(
         SELECT jsonb_build_object(
           'record', record, 'first', ${endOf('kept.id', 'ASC')}, 'last', ${endOf('kept.id', 'DESC')})
         FROM room, LATERAL (SELECT id FROM owner WHERE owner.jid = room.jid LIMIT 1) AS kept
-        WHERE strpos(record, _affiliation) > 0 OR room.jid = ANY (_also)));
+        WHERE room.jid = ANY (_rooms)));
     END`,
   ),
 ];
@@ -77,8 +78,7 @@ export const backendProcedures: ProceduresOf<'idempotency' | 'conversation'> = {
     sql: "BEGIN RETURN peers_of((SELECT id FROM owner WHERE jid = r->>'owner'), (r->'after')::bigint); END",
   },
   'conversation.rooms': {
-    send: ({ account }) => ({ affiliation: affiliationText(account) }),
-    sql: `BEGIN RETURN rooms_of(r->>'affiliation', ${texts('also')}); END`,
+    sql: `BEGIN RETURN archived_rooms(r->>'account', ${texts('also')}); END`,
     reply: (rows: RoomRow[], { account }) => archivedRoomsOf(account, rows),
   },
 };

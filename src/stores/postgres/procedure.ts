@@ -29,6 +29,10 @@ export type Use = 'alone' | 'shared';
 export const define = (head: string, block: string): string =>
   `CREATE OR REPLACE FUNCTION ${head} LANGUAGE plpgsql AS $$ ${block} $$;\n`;
 
+/** The settings of a function that reads. A plan that is made for an empty table stays, and must not sort a full one.
+ *  @internal */
+export const planning = 'STABLE SET enable_sort = off SET jit = off';
+
 /** A block that returns one value, or null where the query has no row.
  *  @internal */
 export const one = (query: string): string => `BEGIN RETURN to_jsonb((${query})); END`;

@@ -13,7 +13,7 @@ import { noteProcedures } from './notes.ts';
 import { offlineFunctions, offlineProcedures } from './offline.ts';
 import { all, define, one } from './procedure.ts';
 import type { Procedure, Use } from './procedure.ts';
-import { roomProcedures } from './rooms.ts';
+import { roomFunctions, roomProcedures } from './rooms.ts';
 
 /** All procedures, the most frequent first, because the database tries them in this order. */
 const procedures: { readonly [O in Operation]: Procedure<O> } = {
@@ -32,8 +32,9 @@ const adminQueries = {
   domains: {
     sql: all(`
       SELECT jsonb_build_object('domain', domain, 'accounts', sum(accounts), 'rooms', sum(rooms))
-      FROM (SELECT jid, 1, 0 FROM account UNION ALL SELECT jid, 0, 1 FROM room) AS kept (jid, accounts, rooms), substr(jid, strpos(jid, '@') + 1) AS domain
-      GROUP BY domain ORDER BY domain`),
+      FROM (SELECT jid, 1, 0 FROM account UNION ALL SELECT domain, 0, rooms FROM room_count WHERE creator = '')
+        AS kept (jid, accounts, rooms), substr(jid, strpos(jid, '@') + 1) AS domain
+      GROUP BY domain HAVING sum(accounts + rooms) > 0 ORDER BY domain`),
   },
   leftovers: { sql: one("EXISTS (SELECT FROM owner WHERE jid IS NULL) OR EXISTS (SELECT FROM node WHERE owner = '')") },
 };
@@ -55,6 +56,7 @@ export function functionsOf(use: Use, more: Readonly<Record<string, { readonly s
     ...nodeFunctions,
     ...eventFunctions,
     ...backendFunctions,
+    ...roomFunctions,
     ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
     define(
       'carry_out(r jsonb) RETURNS jsonb',

@@ -1,5 +1,5 @@
 /** The space that a store takes in PostgreSQL. @module */
-import { tables } from '../tables.ts';
+import { derivedTables, tables } from '../tables.ts';
 import { Connection } from './connection.ts';
 import type { PostgresStoreOptions } from './options.ts';
 
@@ -16,7 +16,7 @@ export async function postgresBytes(options: PostgresStoreOptions): Promise<numb
       connection.rows<{ bytes: number }>(
         "SELECT coalesce(sum(pg_total_relation_size(to_regclass('waystate.' || name))), 0)::int8 AS bytes"
           + ' FROM unnest($1::text[]) name',
-        tables,
+        [...tables, ...derivedTables],
       ),
     );
     return row?.bytes ?? 0;

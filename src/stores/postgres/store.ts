@@ -39,6 +39,7 @@ export class GroupedStore implements FullStore {
   readonly surveysKeys = true;
   readonly servesBackends = true;
   readonly pagesAccounts = true;
+  readonly indexesRooms = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
   readonly keepsEvents = true;

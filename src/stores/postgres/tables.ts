@@ -1,5 +1,5 @@
 /** The PostgreSQL store as rows. Not here: what is done with them (../tables.ts). @module */
-import { anyRow, pageRows, tables } from '../tables.ts';
+import { anyRow, derivedTables, pageRows, tables } from '../tables.ts';
 import type { Row, Table, Tables } from '../tables.ts';
 import { Claim } from './claim.ts';
 import { Connection } from './connection.ts';
@@ -16,6 +16,11 @@ const countOn = Object.entries({ account: 'id', owner: 'id', peer: 'id', node: '
       + `SELECT setval(pg_get_serial_sequence('${table}', '${column}'), max(${column})) FROM ${table};`,
   )
   .join('');
+
+/** Rooms are indexed at the end: each change of a count within one transaction would be slower than the one before. */
+const finish = `
+  ${countOn} SELECT index_rooms(); ALTER TABLE room ENABLE TRIGGER index_room;
+  ANALYZE ${[...tables, ...derivedTables].join()}`;
 
 /** The tables in a database.
  *  @throws (rejects) DatabaseFailure, as all that is done with them does
@@ -37,7 +42,7 @@ export async function postgresTables(
   return {
     isEmpty: async () => (await rowsOf(anyRow)).length === 0,
     read: (table) => pagesOf(table, rowsOf),
-    clear: () => run(`TRUNCATE ${tables.join()}`),
+    clear: () => run(`TRUNCATE ${tables.join()}; ALTER TABLE room DISABLE TRIGGER index_room`),
     async write(table, rows) {
       // By name, so that a column which is missing here is an error and not a loss.
       const columns = Object.keys(rows[0] ?? {}).join();
@@ -46,7 +51,7 @@ export async function postgresTables(
         JSON.stringify(rows),
       );
     },
-    commit: () => run(`${countOn} ANALYZE ${tables.join()}`).then(() => connection.end('COMMIT').catch(explain)),
+    commit: () => run(finish).then(() => connection.end('COMMIT').catch(explain)),
     close: () => claim.close(),
   };
 }

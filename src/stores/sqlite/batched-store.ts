@@ -58,6 +58,7 @@ export class BatchedStore implements FullStore {
   readonly surveysKeys = true;
   readonly servesBackends = true;
   readonly pagesAccounts = true;
+  readonly indexesRooms = true;
   readonly keepsOrigin = true;
   readonly keepsRecoveryNotes = true;
   readonly keepsEvents = true;

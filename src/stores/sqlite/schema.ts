@@ -2,6 +2,7 @@
  *  never edited: a change is one more at the end of the list, here and in postgres/schema.ts. Not here: the statements that read and
  *  write the tables (sqlite-operations.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
+import { roomIndexes } from './schema-rooms.ts';
 import { undo } from './transaction.ts';
 
 /** What marks a file as ours (`PRAGMA application_id`): "Ways".
@@ -216,6 +217,7 @@ export const migrations: readonly string[] = [
   ) STRICT;
   CREATE INDEX idempotency_at ON idempotency (at);
   `,
+  roomIndexes,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

@@ -3,8 +3,9 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Claim } from '../../core/store/backend-operations.ts';
-import { affiliationText, archivedRoomsOf, expiredPerClaim, type RoomRow } from '../backend.ts';
+import { archivedRoomsOf, expiredPerClaim, type RoomRow } from '../backend.ts';
 import type { OperationsOf } from '../operations.ts';
+import { isAffiliationSql } from '../rooms.ts';
 import type { IdCache } from './sqlite-known.ts';
 
 /** @internal */
@@ -50,8 +51,9 @@ export function conversationOperations(database: DatabaseSync, known: IdCache): 
     FROM peer WHERE last > ?`);
   const rooms = database.prepare(`
     SELECT record, (SELECT min(id) ${ofOwner} = owner.id) AS first, (SELECT max(id) ${ofOwner} = owner.id) AS last
-    FROM room CROSS JOIN owner USING (jid)
-    WHERE instr(record, ?) > 0 OR room.jid IN (SELECT value FROM json_each(?))`);
+    FROM room CROSS JOIN owner USING (jid) WHERE room.jid IN (
+      SELECT room FROM room_member INDEXED BY room_member_user WHERE jid = ? AND ${isAffiliationSql}
+      UNION ALL SELECT value FROM json_each(?))`);
   return {
     'conversation.peers': ({ owner: address, after }) => {
       const owner = known.owner(address) ?? 0;
@@ -60,6 +62,6 @@ export function conversationOperations(database: DatabaseSync, known: IdCache): 
       return { first: first.get(owner)?.['id'] as number | null, peers };
     },
     'conversation.rooms': ({ account, also }) =>
-      archivedRoomsOf(account, rooms.all(affiliationText(account), JSON.stringify(also)) as RoomRow[]),
+      archivedRoomsOf(account, rooms.all(account, JSON.stringify(also)) as RoomRow[]),
   };
 }

@@ -3,7 +3,7 @@
  *  (sqlite-offline.ts), those that are archived (sqlite-archive.ts), nodes (sqlite-nodes.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Credentials, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
+import type { Credentials, RosterRecord } from '../../core/store/store.ts';
 import { groupsOf } from '../key-survey.ts';
 import { noAccount } from '../operations.ts';
 import type { Operations, OperationsOf as Of } from '../operations.ts';
@@ -15,6 +15,7 @@ import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
 import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
 import { originIn } from './sqlite-origin.ts';
+import { roomOperations } from './sqlite-rooms.ts';
 
 /** The operations, and what they know by heart: it is to be forgotten when somebody else has written, and when what they did is undone.
  *  @internal */
@@ -177,30 +178,6 @@ function documentOperations(database: DatabaseSync): Of<'document'> {
     },
     'document.write': ({ account, space, key, xml }) => {
       if (write.run(space, key, xml, account).changes !== 1) throw noAccount(account);
-      return null;
-    },
-  };
-}
-
-function roomOperations(database: DatabaseSync, removeArchive: Removal): Of<'room'> {
-  const list = database.prepare("SELECT listing FROM room WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
-  const read = database.prepare('SELECT record FROM room WHERE jid = ?');
-  const write = database.prepare(`
-    INSERT INTO room (jid, record, listing) VALUES (?, ?, ?)
-    ON CONFLICT (jid) DO UPDATE SET record = excluded.record, listing = excluded.listing`);
-  const remove = database.prepare('DELETE FROM room WHERE jid = ?');
-  return {
-    'room.list': ({ domain }) => list.all(domain).map(({ listing }) => JSON.parse(listing as string) as RoomListing),
-    'room.read': ({ room }) => {
-      const row = read.get(room) as { record: string } | undefined;
-      return row === undefined ? null : (JSON.parse(row.record) as RoomRecord);
-    },
-    'room.write': ({ record, listing }) => {
-      write.run(record.room, JSON.stringify(record), JSON.stringify(listing));
-      return null;
-    },
-    'room.remove': ({ room }) => {
-      if (remove.run(room).changes === 1) removeArchive(room);
       return null;
     },
   };

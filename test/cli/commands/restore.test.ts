@@ -44,7 +44,7 @@ const configOf = (data: string) => loadConfig({ options: { data }, flags: new Ma
 /** Makes a data directory in which everything has one mark. */
 function fill(data: string, mark: string, day: number): void {
   using database = openDatabase({ directory: data });
-  database.prepare("INSERT INTO room VALUES (?, '', '')").run(mark);
+  database.prepare("INSERT INTO room VALUES (?, '{}', '{}')").run(mark);
   for (const path of ['tls', `files/${day}`, 'files/3', 'files/unfinished'])
     mkdirSync(join(data, path), { recursive: true });
   for (const path of ['secret', 'tls/key', `files/${day}/photo`, 'files/3/photo'])

@@ -149,7 +149,8 @@ withPostgres('postgres', (cluster, open) => {
     expect(
       await cluster.sql(`
       SELECT table_name || '.' || column_name AS name FROM information_schema.columns
-      WHERE table_schema = 'waystate' AND table_name NOT IN ('shard', 'waystate_version', 'life', 'fence', 'home', 'account_lock') ORDER BY 1`),
+      WHERE table_schema = 'waystate' AND table_name NOT IN ('shard', 'waystate_version', 'life', 'fence', 'home', 'account_lock')
+        AND table_name || '.' || column_name NOT IN ('room_member.key', 'room_count.id') ORDER BY 1`),
     ).toEqual(theirs);
   });
 

@@ -1,0 +1,56 @@
+/** The requests that spare a server from reading all rooms: data only. None takes longer because a domain has more
+ *  rooms. A tombstone is a stored room whose listing has `destroyed`. Not here: their answers from a list in memory
+ *  (room-index.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { RoomListing, RoomRecord, StoreRequest } from './store.ts';
+import type { Task } from './task.ts';
+
+/** A page says how many rooms come before it, unless they are more than so many. */
+export const mostCountedBefore = 1_000;
+
+/** What a store answers if it has `indexesRooms: true`. */
+export interface RoomOperations {
+  /** A room or tombstone, as it was written. */
+  'room.find': {
+    request: { readonly room: BareJid };
+    reply: { readonly record: RoomRecord; readonly listing: RoomListing } | null;
+  };
+  /** Counts the rooms of a domain, or with `isDestroyed` its tombstones. `created` has a number for each of `creators`.
+   *  One of these is an address, or `@example.org` for that domain and all its users. */
+  'room.count': {
+    request: { readonly domain: string; readonly creators: readonly string[]; readonly isDestroyed?: boolean };
+    reply: { readonly rooms: number; readonly created: readonly number[] };
+  };
+  /** The first `limit` rooms behind the address `after`, in the order of `compareAddresses`, without tombstones.
+   *  `total` counts those of all pages, and `before` those up to `after`; it is null beyond `mostCountedBefore`. */
+  'room.page': {
+    request: { readonly domain: string; readonly after: string; readonly limit: number; readonly onlyPublic?: boolean };
+    reply: { readonly listings: readonly RoomListing[]; readonly total: number; readonly before: number | null };
+  };
+  /** The `limit` oldest tombstones of a domain, or those of one creator. */
+  'room.tombstones': {
+    request: { readonly domain: string; readonly creator?: BareJid; readonly limit: number };
+    reply: readonly RoomListing[];
+  };
+  /** The rooms and tombstones whose records have a user as their creator, as the author of their subject, or with an
+   *  affiliation: the first `limit` behind the address `after`, in the order of `compareAddresses`. `user` is
+   *  no domain. */
+  'room.knowing': {
+    request: { readonly domain: string; readonly user: BareJid; readonly after: string; readonly limit: number };
+    reply: readonly BareJid[];
+  };
+}
+
+/** Asks such a store, inside a task. */
+export function* askRoomStore<O extends keyof RoomOperations>(
+  request: { readonly op: O } & RoomOperations[O]['request'],
+): Task<RoomOperations[O]['reply']> {
+  return (yield request as unknown as StoreRequest) as RoomOperations[O]['reply'];
+}
+
+/** Orders by code points, as databases do. `<` compares UTF-16 code units, and so puts an emoji before U+FFFD. */
+export function compareAddresses(one: string, other: string): number {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at += 1;
+  return (one.codePointAt(at) ?? -1) - (other.codePointAt(at) ?? -1);
+}

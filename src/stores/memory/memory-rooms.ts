@@ -1,0 +1,76 @@
+/** Rooms in memory, with the indexes that the databases have. Not here: what the operations mean (core/store/store.ts,
+ *  core/store/room-operations.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { RoomIndex } from '../../core/store/room-index.ts';
+import { compareAddresses } from '../../core/store/room-operations.ts';
+import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
+import type { OperationsOf } from '../operations.ts';
+
+const usersOf = ({ creator, subject, affiliations }: RoomRecord): readonly BareJid[] => [
+  creator,
+  ...(subject === undefined ? [] : [subject.by]),
+  ...affiliations.map(({ jid }) => jid),
+];
+
+const isOf = (domain: string, room: BareJid): boolean => room.slice(room.indexOf('@') + 1) === domain;
+
+/** @internal */
+export class Rooms {
+  readonly #kept = new Map<BareJid, { readonly record: RoomRecord; readonly listing: RoomListing }>();
+  readonly #index = new RoomIndex();
+  readonly #knowing = new Map<BareJid, Set<BareJid>>();
+
+  has(room: BareJid): boolean {
+    return this.#kept.has(room);
+  }
+
+  recordOf(room: BareJid): RoomRecord | undefined {
+    return this.#kept.get(room)?.record;
+  }
+
+  /** The rooms whose records name a user. */
+  knowing(user: BareJid): readonly BareJid[] {
+    return [...(this.#knowing.get(user) ?? [])];
+  }
+
+  /** @param removed is told of each room that has been removed */
+  operations(removed: (room: BareJid) => void): OperationsOf<'room'> {
+    return {
+      'room.list': ({ domain }) =>
+        [...this.#kept.values()].map(({ listing }) => listing).filter(({ room }) => isOf(domain, room)),
+      'room.read': ({ room }) => this.recordOf(room) ?? null,
+      'room.find': ({ room }) => this.#kept.get(room) ?? null,
+      'room.count': (request) => this.#index.count(request),
+      'room.page': (request) => this.#index.page(request),
+      'room.tombstones': (request) => this.#index.tombstones(request),
+      'room.knowing': ({ domain, user, after, limit }) =>
+        this.knowing(user)
+          .filter((room) => isOf(domain, room) && compareAddresses(room, after) > 0)
+          .sort(compareAddresses)
+          .slice(0, limit),
+      'room.write': ({ record, listing }) => {
+        this.#forgetUsers(record.room);
+        this.#kept.set(record.room, { record, listing });
+        this.#index.set(listing);
+        for (const user of usersOf(record))
+          this.#knowing.set(user, (this.#knowing.get(user) ?? new Set<BareJid>()).add(record.room));
+        return null;
+      },
+      'room.remove': ({ room }) => {
+        this.#forgetUsers(room);
+        this.#index.delete(room);
+        if (this.#kept.delete(room)) removed(room);
+        return null;
+      },
+    };
+  }
+
+  #forgetUsers(room: BareJid): void {
+    const record = this.recordOf(room);
+    for (const user of record === undefined ? [] : usersOf(record)) {
+      const rooms = this.#knowing.get(user);
+      rooms?.delete(room);
+      if (rooms?.size === 0) this.#knowing.delete(user);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+/** What both databases have in common for the operations in core/store/room-operations.ts. Not here: the tables
+ *  (sqlite/schema-rooms.ts). @module */
+import { mostCountedBefore } from '../core/store/room-operations.ts';
+
+/** The conditions of the two indexes of `room_listing` from which pages are read, and the kinds that each has.
+ *  @internal */
+export const pagedRooms = {
+  all: { condition: 'destroyed IS NULL', kinds: "'public', 'hidden'" },
+  public: { condition: "kind = 'public'", kinds: "'public'" },
+} as const;
+
+/** The member `before` of a page, of a count that has stopped behind `mostCountedBefore`.
+ *  @internal */
+export const beforeOf = (count: number): number | null => (count > mostCountedBefore ? null : count);
+
+/** The JSON of the listing, in a query of `room_listing`.
+ *  @internal */
+export const listingSql = '(SELECT listing FROM room WHERE room.jid = room_listing.jid)';
+
+/** Whether a row of `room_member` is an affiliation.
+ *  @internal */
+export const isAffiliationSql = "relation NOT IN ('creator', 'subject')";
