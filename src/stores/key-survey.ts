@@ -1,12 +1,10 @@
-/** The operation `credentials.survey` for stores that read credentials in JavaScript. postgres/accounts.ts has the same
- *  rule in SQL. @module */
+/** The operation `credentials.survey` for the store in memory. Each database has the same rule in SQL, in its
+ *  schema-accounts.ts. @module */
 import { keysIn } from '../core/store/keys.ts';
 import type { KeyGroup, KeySet, KeyShape } from '../core/store/keys.ts';
 import type { ScramKeys } from '../core/store/store.ts';
 
-/** The text of a UUID, in a syntax that JavaScript and PostgreSQL read alike.
- *  @internal */
-export const uuidPattern = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+const uuidPattern = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 function shapeOf({ salt, iterations }: ScramKeys): KeyShape {
   const bytes = Math.floor((salt.replaceAll('=', '').length * 3) / 4);

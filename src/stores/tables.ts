@@ -26,9 +26,9 @@ export const tables = [
   'event_batch',
 ] as const;
 
-/** The tables that each database derives from `room` (sqlite/schema-rooms.ts). They are not copied.
+/** The tables that each database derives from the others by triggers (sqlite/schema-*.ts). They are not copied.
  *  @internal */
-export const derivedTables = ['room_member', 'room_listing', 'room_count'] as const;
+export const derivedTables = ['room_member', 'room_listing', 'room_count', 'account_count', 'node_person'] as const;
 
 /** @internal */
 export type Table = (typeof tables)[number];

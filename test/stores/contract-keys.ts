@@ -48,4 +48,18 @@ export function keyContract(perform: Perform): void {
       ]),
     );
   });
+
+  test('credentials: the survey and the total of a page follow each change of keys, and each removal', async () => {
+    const own = (iterations: number) => credentialsFrom({ 'SCRAM-SHA-1': keys('salt', iterations) });
+    const [a, b, c] = [jid('a@d.example'), jid('b@d.example'), jid('c@d.example')];
+    for (const account of [a, b, c, c]) await perform({ op: 'account.create', account, credentials: own(1) });
+    await perform({ op: 'credentials.write', account: a, credentials: own(2) });
+    await perform({ op: 'credentials.write', account: b, credentials: own(2) });
+    await perform({ op: 'account.remove', account: c });
+    expect(await surveyKeys({ surveysKeys: true, perform }, 'd.example')).toEqual([
+      { accounts: 2, shapes: { 'SCRAM-SHA-1': { salt: 4, iterations: 2 } } },
+    ]);
+    const range = { domain: 'd.example', search: '', after: '', limit: 1 };
+    expect(await perform({ op: 'account.page', ...range } as never)).toEqual({ accounts: [a], total: 2 });
+  });
 }

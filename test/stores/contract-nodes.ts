@@ -66,6 +66,21 @@ export function nodeContract(perform: Perform): void {
     ]);
   });
 
+  test('nodes: a person whom a later record names is taken out of it; items can be read uncounted', async () => {
+    await create(perform);
+    await write(service, 'news', { record: { ...record(), subscriptions: [romeo] } });
+    await write(service, 'news', { record: { ...record(), subscriptions: [romeo, `${juliet}/balcony`] } });
+    await perform({ op: 'account.remove', account: juliet });
+    expect(await list(service)).toEqual([{ node: 'news', record: { ...record(), subscriptions: [romeo] } }]);
+    const [place, item] = [
+      { owner: service, node: 'news' },
+      { id: 'a', publisher: romeo, at: 1, xml: '<a/>' },
+    ];
+    await perform({ op: 'item.write', ...place, item, most: 9 });
+    const page = { ids: ['a'], isLast: false, limit: 9, maxLength: 9, skipsCount: true };
+    expect(await perform({ op: 'item.read', ...place, ...page })).toMatchObject({ items: [item], more: false });
+  });
+
   test('nodes: whoever takes the name of an account that is gone is a stranger to the nodes of others (XEP-0077 §3.2)', async () => {
     await create(perform);
     const known: NodeRecord = {

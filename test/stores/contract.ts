@@ -1,4 +1,4 @@
-/** What every store must do: the suite that memory.test.ts, sqlite.test.ts and postgres/store.long.test.ts run.
+/** What every store must do: the suite that memory.test.ts, sqlite.test.ts and plans/postgres.long.test.ts run.
  *  Not here: random histories (model.test.ts), durability (kill.test.ts). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { FullStore } from '../../src/core/store/operations.ts';

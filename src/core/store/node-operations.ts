@@ -93,6 +93,8 @@ export interface NodeOperations {
       readonly isLast: boolean;
       readonly limit: number;
       readonly maxLength: number;
+      /** The asker needs neither `count` nor `index`, so a store may answer 0 and spare itself the whole node. */
+      readonly skipsCount?: boolean;
     };
     reply: ItemPage | null;
   };

@@ -33,7 +33,7 @@ export class ServerList {
   /** The items with these ids, or all; the oldest first. */
   async read(ids?: readonly string[]): Promise<readonly ItemRecord[]> {
     const range = { isLast: false, limit: this.#most, maxLength: Number.MAX_SAFE_INTEGER, ...(ids && { ids }) };
-    return (await this.#store.perform({ op: 'item.read', ...this.#place, ...range }))?.items ?? [];
+    return (await this.#store.perform({ op: 'item.read', ...this.#place, ...range, skipsCount: true }))?.items ?? [];
   }
 
   /** Adds an item, or replaces the one with its id. */

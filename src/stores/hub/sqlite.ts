@@ -54,7 +54,8 @@ const STATEMENTS: Readonly<Record<Statement[0], string>> = {
   heads: `
     SELECT user AS key, state AS value,
       (SELECT max(number) FROM messages WHERE user = states.user AND number IS NOT NULL) AS number
-    FROM states WHERE instr(user, ?) = 1`,
+    FROM states, (SELECT ? AS prefix)
+    WHERE user >= prefix AND user < substr(prefix, 1, length(prefix) - 1) || char(unicode(substr(prefix, -1)) + 1)`,
 };
 
 /** How long the thread of an owner waits for another writer, in milliseconds. Its hub repeats the call. */

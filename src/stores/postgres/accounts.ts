@@ -2,7 +2,6 @@
  *  (procedure.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
-import { uuidPattern } from '../key-survey.ts';
 import { noAccount } from '../operations.ts';
 import { accountId, all, found, one, parsed, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
@@ -28,12 +27,6 @@ const changingRoster = (statement: string) => ({
 /** A text as a part of a pattern of LIKE. */
 const literal = (text: string): string => text.replace(/[\\%_]/g, '\\$&');
 
-/** The `KeyShape` of the keys in `value`. */
-const keyShape = `jsonb_build_object('iterations', value->'iterations', 'salt', CASE
-  WHEN CASE WHEN value->>'salt' ~ '^[A-Za-z0-9+/]{48}$'
-    THEN encode(decode(value->>'salt', 'base64'), 'escape') ~ '${uuidPattern.source}' END THEN '"uuid"'
-  ELSE to_jsonb(length(replace(value->>'salt', '=', '')) * 3 / 4) END)`;
-
 /** @internal */
 export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster' | 'document' | 'privacy'> = {
   'account.read': {
@@ -45,21 +38,31 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
     },
   },
   'account.list': {
-    sql: all(`
-      SELECT jid FROM account WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain'
-        AND (NOT r ? 'contact' OR EXISTS (SELECT FROM roster WHERE roster.account = account.id AND roster.jid = r->>'contact')) ORDER BY jid`),
+    sql: `
+      BEGIN
+        IF r ? 'contact' THEN RETURN to_jsonb(ARRAY(
+          SELECT holder FROM roster, LATERAL (SELECT jid FROM account WHERE id = roster.account LIMIT 1) AS own (holder)
+          WHERE roster.jid = r->>'contact' AND substr(holder, strpos(holder, '@') + 1) = r->>'domain' ORDER BY holder));
+        END IF;
+        RETURN to_jsonb(ARRAY(
+          SELECT jid FROM account WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain' ORDER BY jid));
+      END`,
   },
   'account.page': {
     send: ({ domain, search }) => ({ pattern: `%${literal(search)}%@${literal(domain)}` }),
     sql: `
-      DECLARE _pattern text := r->>'pattern'; _after text := r->>'after';
-        _waiting int := coalesce((r->>'hasOffline')::boolean, false)::int;
+      DECLARE _pattern text := r->>'pattern'; _after text := r->>'after'; _limit bigint := (r->'limit')::bigint;
+        _waiting int := coalesce((r->>'hasOffline')::boolean, false)::int; _page text[]; _total bigint;
       BEGIN
-        RETURN jsonb_build_object(
-          'accounts', ARRAY(
-            SELECT jid FROM account WHERE jid LIKE _pattern AND offline_waiting >= _waiting AND jid > _after
-            ORDER BY jid LIMIT (r->'limit')::bigint),
-          'total', (SELECT count(*) FROM account WHERE jid LIKE _pattern AND offline_waiting >= _waiting));
+        _page := ARRAY(
+          SELECT jid FROM account WHERE jid LIKE _pattern AND offline_waiting >= _waiting AND jid > _after
+          ORDER BY jid LIMIT _limit);
+        IF _after = '' AND cardinality(_page) < _limit THEN _total := cardinality(_page);
+        ELSIF r->>'search' = '' AND _waiting = 0 THEN
+          _total := (SELECT coalesce(sum(count), 0) FROM account_count WHERE domain = r->>'domain');
+        ELSE _total := (SELECT count(*) FROM account WHERE jid LIKE _pattern AND offline_waiting >= _waiting);
+        END IF;
+        RETURN jsonb_build_object('accounts', _page, 'total', _total);
       END`,
   },
   'account.create': {
@@ -99,11 +102,8 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
   },
   'credentials.survey': {
     sql: all(`
-      SELECT jsonb_build_object('shapes', shapes, 'accounts', count(*))
-      FROM credentials JOIN account ON account.id = credentials.account, LATERAL (
-        SELECT coalesce(jsonb_object_agg(key, ${keyShape}), '{}') AS shapes
-        FROM jsonb_each(keys::jsonb) WHERE value->>'storedKey' <> '!') AS own
-      WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain' GROUP BY shapes`),
+      SELECT jsonb_build_object('shapes', shapes, 'accounts', sum(count)) FROM account_count
+      WHERE domain = r->>'domain' GROUP BY shapes HAVING sum(count) > 0`),
   },
   'roster.read': {
     sql: one(`

@@ -53,7 +53,8 @@ export const nodeFunctions = [
     'leave_nodes(_jid text) RETURNS void',
     `
     BEGIN
-      UPDATE node SET record = without_person(record::json, _jid) WHERE people = 1 AND strpos(record, btrim(to_json(_jid)::text, '"')) > 0;
+      UPDATE node SET record = without_person(record::json, _jid)
+      WHERE id = ANY (ARRAY(SELECT node FROM node_person WHERE jid = _jid));
       UPDATE node SET owner = '', name = id WHERE owner = _jid;
       IF FOUND THEN PERFORM clear_nodes(${removalBatchSize}); END IF;
     END`,
@@ -105,12 +106,13 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
         IF r ? 'before' THEN _before := ${numberOf("r->>'before'")}; END IF;
         IF num_nulls(_node, _after, _before) > 0 THEN RETURN NULL; END IF;
         IF r ? 'ids' THEN ${pagingBy(`${between} AND ${isNamed}`, 'number')} ELSE ${pagingBy(between, 'number')} END IF;
+        IF (r->'skipsCount')::boolean THEN RETURN jsonb_build_object('count', 0, 'rows', _page); END IF;
         -- Which row is the first of the page is not known before the cut, so each is given its place, by a binary search.
         _numbers := ARRAY(SELECT number FROM item WHERE node = _node ORDER BY number);
         RETURN jsonb_build_object('count', cardinality(_numbers), 'rows', ARRAY(
           SELECT entry || jsonb_build_object('index', width_bucket((entry->'number')::bigint, _numbers) - 1) FROM unnest(_page) AS entry));
       END`,
-    reply: (page: { rows: (ItemRecord & { index: number })[]; count: number } | null, bounds) => {
+    reply: (page: { rows: (ItemRecord & { index?: number })[]; count: number } | null, bounds) => {
       if (page === null) return null;
       const [rows, more] = fitting(page.rows, bounds);
       return {

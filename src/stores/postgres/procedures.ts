@@ -32,8 +32,9 @@ const adminQueries = {
   domains: {
     sql: all(`
       SELECT jsonb_build_object('domain', domain, 'accounts', sum(accounts), 'rooms', sum(rooms))
-      FROM (SELECT jid, 1, 0 FROM account UNION ALL SELECT domain, 0, rooms FROM room_count WHERE creator = '')
-        AS kept (jid, accounts, rooms), substr(jid, strpos(jid, '@') + 1) AS domain
+      FROM (
+        SELECT domain, count, 0 FROM account_count UNION ALL SELECT domain, 0, rooms FROM room_count WHERE creator = ''
+      ) AS kept (domain, accounts, rooms)
       GROUP BY domain HAVING sum(accounts + rooms) > 0 ORDER BY domain`),
   },
   leftovers: { sql: one("EXISTS (SELECT FROM owner WHERE jid IS NULL) OR EXISTS (SELECT FROM node WHERE owner = '')") },

@@ -1,6 +1,8 @@
 /** The tables of the PostgreSQL store. They are those of SQLite, column by column, and ../sqlite/schema.ts says what
  *  they mean. A migration, once released, is never edited: a change is one more at the end of the list. Not here: who
  *  applies them (migrate.ts). @module */
+import { accountCounts } from './schema-accounts.ts';
+import { nodePeople } from './schema-nodes.ts';
 import { roomIndexes } from './schema-rooms.ts';
 
 /** The scripts that lead from an empty schema to the present one. Names compare by their bytes, as in SQLite, so no
@@ -189,6 +191,11 @@ export const migrations: readonly string[] = [
   ALTER TABLE shard ADD COLUMN IF NOT EXISTS lease_end bigint NOT NULL DEFAULT 0;
   `,
   roomIndexes,
+  `
+  ${accountCounts}
+  ${nodePeople}
+  CREATE INDEX roster_contact ON roster (jid);
+  `,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

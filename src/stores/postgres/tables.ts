@@ -42,7 +42,7 @@ export async function postgresTables(
   return {
     isEmpty: async () => (await rowsOf(anyRow)).length === 0,
     read: (table) => pagesOf(table, rowsOf),
-    clear: () => run(`TRUNCATE ${tables.join()}; ALTER TABLE room DISABLE TRIGGER index_room`),
+    clear: () => run(`TRUNCATE ${[...tables, ...derivedTables].join()}; ALTER TABLE room DISABLE TRIGGER index_room`),
     async write(table, rows) {
       // By name, so that a column which is missing here is an error and not a loss.
       const columns = Object.keys(rows[0] ?? {}).join();

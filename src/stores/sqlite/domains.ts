@@ -12,9 +12,10 @@ export interface KeptDomain {
 }
 
 const counted = `
-  WITH kept (jid, accounts, rooms) AS (
-    SELECT jid, 1, 0 FROM account UNION ALL SELECT domain, 0, rooms FROM room_count WHERE creator = '')
-  SELECT substr(jid, instr(jid, '@') + 1) AS domain, sum(accounts) AS accounts, sum(rooms) AS rooms FROM kept GROUP BY domain ORDER BY domain`;
+  WITH kept (domain, accounts, rooms) AS (
+    SELECT domain, count, 0 FROM account_count WHERE count > 0
+    UNION ALL SELECT domain, 0, rooms FROM room_count WHERE creator = '')
+  SELECT domain, sum(accounts) AS accounts, sum(rooms) AS rooms FROM kept GROUP BY domain ORDER BY domain`;
 
 /** The domains of a store that has been opened before, and so is of the present schema.
  *  @internal */

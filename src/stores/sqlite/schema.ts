@@ -2,6 +2,8 @@
  *  never edited: a change is one more at the end of the list, here and in postgres/schema.ts. Not here: the statements that read and
  *  write the tables (sqlite-operations.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
+import { accountCounts } from './schema-accounts.ts';
+import { nodePeople } from './schema-nodes.ts';
 import { roomIndexes } from './schema-rooms.ts';
 import { undo } from './transaction.ts';
 
@@ -218,6 +220,12 @@ export const migrations: readonly string[] = [
   CREATE INDEX idempotency_at ON idempotency (at);
   `,
   roomIndexes,
+  `
+  ${accountCounts}
+  ${nodePeople}
+  -- Who has a contact, for the removal of that contact's account.
+  CREATE INDEX roster_contact ON roster (jid);
+  `,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

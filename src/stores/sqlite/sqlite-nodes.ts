@@ -76,14 +76,11 @@ function trimming(database: DatabaseSync): (node: number, most: number) => void 
 export function nodeRemoval(database: DatabaseSync, batchSize: number): (owner: BareJid) => void {
   const leave = database.prepare("UPDATE node SET owner = '', name = id WHERE owner = ?");
   const clear = nodeClearing(database);
-  const listKnown = database.prepare('SELECT id, record FROM node WHERE people = 1');
+  const listKnown = database.prepare('SELECT id, record FROM node_person JOIN node ON id = node WHERE jid = ?');
   const write = database.prepare('UPDATE node SET record = ? WHERE id = ?');
   return (owner) => {
-    for (const { id, record: kept } of listKnown.all()) {
-      const text = kept as string;
-      if (text.includes(owner))
-        write.run(JSON.stringify(withoutPerson(JSON.parse(text) as NodeRecord, owner)), id ?? null);
-    }
+    for (const { id, record } of listKnown.all(owner))
+      write.run(JSON.stringify(withoutPerson(JSON.parse(record as string) as NodeRecord, owner)), id ?? null);
     if (leave.run(owner).changes > 0) clear(batchSize);
   };
 }
@@ -139,7 +136,7 @@ function reading(database: DatabaseSync): OperationsOf<'item'>['item.read'] {
         + `(SELECT count(*) FROM item WHERE node = :node AND number ${side} :first) AS side`,
     );
   const counts: PageStatements = { oldest: count('<'), newest: count('>=') };
-  return ({ owner, node: name, ids, after, before, ...bounds }) => {
+  return ({ owner, node: name, ids, after, before, skipsCount, ...bounds }) => {
     const range = find.get({ owner, name, after: after ?? null, before: before ?? null }) as Range | undefined;
     if (range === undefined || range.after === null || range.before === null) return null;
     const end = bounds.isLast ? 'newest' : 'oldest';
@@ -147,16 +144,13 @@ function reading(database: DatabaseSync): OperationsOf<'item'>['item.read'] {
     const rows =
       ids === undefined ? all[end].iterate(values) : some[end].iterate({ ...values, ids: JSON.stringify(ids) });
     const [found, more] = fitting(rows as unknown as Iterable<ItemRecord & { readonly number: number }>, bounds);
+    const items = found.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml }));
+    if (skipsCount === true) return { items, more, count: 0, index: 0 };
     const { count: total, side } = counts[end].get({ node: range.node, first: found[0]?.number ?? 0 }) as {
       count: number;
       side: number;
     };
-    return {
-      items: found.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml })),
-      more,
-      count: total,
-      index: bounds.isLast ? total - side : side,
-    };
+    return { items, more, count: total, index: bounds.isLast ? total - side : side };
   };
 }
 

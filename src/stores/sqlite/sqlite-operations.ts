@@ -3,8 +3,8 @@
  *  (sqlite-offline.ts), those that are archived (sqlite-archive.ts), nodes (sqlite-nodes.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { KeyGroup } from '../../core/store/keys.ts';
 import type { Credentials, RosterRecord } from '../../core/store/store.ts';
-import { groupsOf } from '../key-survey.ts';
 import { noAccount } from '../operations.ts';
 import type { Operations, OperationsOf as Of } from '../operations.ts';
 import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
@@ -66,6 +66,7 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     AND instr(jid, :search) BETWEEN 1 AND length(jid) - length(:suffix) - length(:search) + 1`;
   const page = database.prepare(`SELECT jid ${matching} AND jid > :after ORDER BY jid LIMIT :limit`);
   const count = database.prepare(`SELECT count(*) AS total ${matching}`);
+  const countAll = database.prepare('SELECT ifnull(sum(count), 0) AS total FROM account_count WHERE domain = ?');
   const create = database.prepare(`
     INSERT INTO account (jid, roster_version, offline_sequence)
     SELECT ?, roster_version, offline_sequence FROM retired WHERE true
@@ -87,7 +88,9 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     'account.page': ({ domain, search, after, limit, hasOffline = false }) => {
       const wanted = { suffix: `@${domain}`, search, waiting: Number(hasOffline) };
       const accounts = page.all({ ...wanted, after, limit }).map((row) => row['jid'] as BareJid);
-      return { accounts, total: count.get(wanted)?.['total'] as number };
+      if (after === '' && accounts.length < limit) return { accounts, total: accounts.length };
+      const counted = search === '' && !hasOffline ? countAll.get(domain) : count.get(wanted);
+      return { accounts, total: counted?.['total'] as number };
     },
     'account.create': ({ account, credentials }) => {
       const created = create.get(account) as { id: number } | undefined;
@@ -114,11 +117,7 @@ function credentialsOperations(database: DatabaseSync): Of<'credentials'> {
   const write = database.prepare(`
     UPDATE credentials SET keys = ?
     WHERE account = (SELECT id FROM account WHERE jid = ?) AND keys = coalesce(?, keys)`);
-  const list = database.prepare(`
-    SELECT keys FROM credentials JOIN account ON id = account WHERE substr(jid, instr(jid, '@') + 1) = ?`);
-  function* allOf(domain: string): Generator<Credentials> {
-    for (const row of list.iterate(domain)) yield JSON.parse(row['keys'] as string) as Credentials;
-  }
+  const survey = database.prepare('SELECT shapes, count FROM account_count WHERE domain = ? AND count > 0');
   return {
     'credentials.read': ({ account }) => {
       const row = read.get(account) as { keys: string } | undefined;
@@ -126,7 +125,11 @@ function credentialsOperations(database: DatabaseSync): Of<'credentials'> {
     },
     'credentials.write': ({ account, credentials, previous }) =>
       write.run(JSON.stringify(credentials), account, previous ? JSON.stringify(previous) : null).changes === 1,
-    'credentials.survey': ({ domain }) => groupsOf(allOf(domain)),
+    'credentials.survey': ({ domain }) =>
+      survey.all(domain).map(({ shapes, count }) => ({
+        shapes: JSON.parse(shapes as string) as KeyGroup['shapes'],
+        accounts: count as number,
+      })),
   };
 }
 

@@ -25,6 +25,8 @@ export class Cluster {
   readonly host = `127.${randomInt(200, 250)}.${randomInt(256)}.${randomInt(1, 255)}`;
   readonly port = 15_432;
   directory = '';
+  /** Told of what PostgreSQL logs, in pieces of any size. */
+  onLog: ((text: string) => void) | undefined;
   #process: ChildProcess | undefined;
   readonly #settings: readonly string[];
   readonly #abort = (): void => void this.#process?.kill('SIGQUIT');
@@ -80,6 +82,7 @@ export class Cluster {
     await new Promise<void>((resolve, reject) => {
       child.stderr
         .setEncoding('utf8')
+        .on('data', (text: string) => this.onLog?.(text))
         .on(
           'data',
           (text: string) => (log = log.slice(-2000) + text).includes('ready to accept connections') && resolve(),

@@ -1,11 +1,11 @@
-/** PostgreSQL does what every store must. Not here: a database that goes away (outage.long.test.ts), the commands
- *  (test/server/data/postgres.long.test.ts). @module */
+/** PostgreSQL does what every store must. Not here: the contract (../plans/postgres.long.test.ts), a database that
+ *  goes away (outage.long.test.ts), the commands (test/server/data/postgres.long.test.ts). @module */
 import { randomBytes } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { checkStore } from '../../../properties/store/check.ts';
 import { migrate } from '../../../src/stores/sqlite/schema.ts';
-import { durableContract, storeContract } from '../contract.ts';
+import { durableContract } from '../contract.ts';
 import { create, credentials, jid, juliet, romeo } from '../fixtures.ts';
 import { assertKillsLoseNothing } from '../sqlite/kill.ts';
 import { withPostgres } from './suite.ts';
@@ -15,7 +15,6 @@ withPostgres('postgres', (cluster, open) => {
     const store = await open();
     return { store, reopen: () => store.close().then(() => open()), dispose: () => store.close() };
   };
-  storeContract('contract', underContract);
   durableContract(underContract);
 
   test('it replies as its whole history says', { timeout: 180_000 }, async () => {

@@ -91,6 +91,22 @@ test('schema: messages in a file of schema 6 keep their times, and one that is a
   expect(read(20).map(({ xml }) => xml)).toEqual(['old', 'new']);
 });
 
+test('schema: the accounts and nodes in a file of schema 12 are counted and indexed', () => {
+  migrate(database, migrations.slice(0, 12));
+  database.exec(`
+    INSERT INTO account (jid, roster_version, offline_sequence) VALUES ('${juliet}', 0, 0);
+    INSERT INTO credentials VALUES (1, '{"SCRAM-SHA-1": {"salt": "c2FsdA==", "iterations": 7, "storedKey": "YQ=="}}');
+    INSERT INTO node VALUES (1, 'nodes.example', 'news', '{"options":{},"subscriptions":["${juliet}/a"]}', 1)`);
+  migrate(database);
+  database.exec('PRAGMA foreign_keys = ON');
+  const store = sqliteOperations(database);
+  const survey = () => store['credentials.survey']({ domain: juliet.slice(juliet.indexOf('@') + 1) });
+  expect(survey()).toEqual([{ shapes: { 'SCRAM-SHA-1': { salt: 4, iterations: 7 } }, accounts: 1 }]);
+  store['account.remove']({ account: juliet });
+  expect(survey()).toEqual([]);
+  expect(store['node.list']({ owner: 'nodes.example' as never })[0]?.record.subscriptions).toEqual([]);
+});
+
 test('schema: a migration that fails leaves the old schema whole', () => {
   migrate(database);
   const before = tables();
