@@ -4,6 +4,7 @@
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { Cite } from '../../machines/step.ts';
+import { historyTargetsOf } from './history.ts';
 
 /** One state of a machine. */
 export interface MachineState {
@@ -101,7 +102,7 @@ export function modelOfMachine(name: string, machine: AnyStateMachine): MachineM
     ...placeOf(node.meta),
   }));
   const about = root.description ?? '';
-  const transitions = nodes.flatMap(ownTransitionsOf);
+  const transitions = nodes.flatMap((node) => [...ownTransitionsOf(node), ...defaultOf(node)]);
   return { name, about, spec: sectionsOf(root.meta), states, transitions, isInOrderOfEntry: true };
 }
 
@@ -145,6 +146,15 @@ function ownTransitionsOf(node: AnyStateNode): MachineTransition[] {
   });
 }
 
+/** The default of a history state, which is drawn and listed like a transition. */
+function defaultOf(node: AnyStateNode): MachineTransition[] {
+  const [target, ...more] = historyTargetsOf(node).map(pathOf);
+  if (target === undefined) return [];
+  const source = pathOf(node);
+  const label = { type: 'xstate.history', event: 'default', isTimer: false, guard: undefined, effects: [], spec: '' };
+  return [{ id: `${source}/default/0`, source, target, ...(more.length > 0 && { moreTargets: more }), ...label }];
+}
+
 /** Stands for the guard of the branch that is taken when no earlier one is. */
 const ELSE = 'else';
 
@@ -161,7 +171,10 @@ function inOrderOfEntry(node: AnyStateNode): AnyStateNode[] {
   const childAround = (inner: AnyStateNode | undefined): AnyStateNode | undefined =>
     inner === undefined || inner.parent === node ? inner : childAround(inner.parent);
   for (const child of reached) {
-    const targets = [child, ...below(child)].flatMap(definedIn).flatMap(({ target = [] }) => target);
+    const targets = [child, ...below(child)].flatMap((each) => [
+      ...definedIn(each).flatMap(({ target = [] }) => target),
+      ...historyTargetsOf(each),
+    ]);
     for (const sibling of targets.map(childAround)) if (sibling !== undefined) reached.add(sibling);
   }
   return [...new Set([...reached, ...childrenOf(node)])].flatMap((child) => [child, ...inOrderOfEntry(child)]);

@@ -161,7 +161,8 @@ export class SourceConfig {
       }
       return texts.map((text) => `→ ${text} (${this.#isWhole ? 'no such state' : '?'})`);
     };
-    if (typeof state.config['target'] === 'string') dropMissing(state.config, 'the default', state.place);
+    if (listOf(state.config['target']).some((target) => typeof target === 'string'))
+      dropMissing(state.config, 'the default', state.place);
     for (const { config, event, place, conditions } of state.transitions) {
       config['actions'] = [...dropMissing(config, event, place), ...listOf(config['actions'])];
       const foreign = (this.whyVersion4 === undefined ? ['cond', 'in'] : []).find((key) => config[key]);

@@ -3,6 +3,7 @@
  *  that only a guard's code makes unreachable is not found. @module */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { nodesOf } from '../../../machines/interpreter.ts';
+import { historyTargetsOf } from '../../machine-formats/history.ts';
 import { definedIn, NO_STATE, pathOf } from '../../machine-formats/model.ts';
 
 /** A probable mistake in a machine. */
@@ -25,7 +26,7 @@ export function findingsOf(machine: AnyStateMachine): readonly Finding[] {
     // The only state of its level, and a region without states, have nowhere to go by design.
     const hasAlternatives = parent.type === 'compound' && childrenOf(parent).length > 1;
     const isIdle = type === 'atomic' && hasAlternatives && node.invoke.length === 0;
-    const isStuck = isIdle && !possible.some((transition) => concerns(transition, node));
+    const isStuck = isIdle && !possible.some((transition) => concerns(transition, node, reached));
     return isStuck ? [{ kind: 'dead end', state: pathOf(node) }] : [];
   });
 }
@@ -36,42 +37,78 @@ const isWithin = (node: AnyStateNode | undefined, outer: AnyStateNode): boolean 
   node !== undefined && (node === outer || isWithin(node.parent, outer));
 const commonAncestor = (one: AnyStateNode, other: AnyStateNode): AnyStateNode =>
   isWithin(other, one) || one.parent === undefined ? one : commonAncestor(one.parent, other);
+const lineageOf = (node: AnyStateNode | undefined): AnyStateNode[] => (node ? [node, ...lineageOf(node.parent)] : []);
 
+/** Follows XState's rules for the states that a transition enters. */
 function reachable(root: AnyStateNode): ReadonlySet<AnyStateNode> {
   const reached = new Set<AnyStateNode>();
+  /** The states that are entered as a whole, so that their initial states are too. */
   const entered = new Set<AnyStateNode>();
   const enter = (node: AnyStateNode): void => {
     if (entered.has(node)) return;
     entered.add(node);
-    for (let each: AnyStateNode | undefined = node; each !== undefined; each = each.parent) {
-      reached.add(each);
-      if (each.type === 'parallel') for (const region of regionsOf(each)) if (!isWithin(node, region)) enter(region);
+    reached.add(node);
+    if (node.type === 'compound') node.initial.target.forEach(enter);
+    if (node.type === 'parallel') regionsOf(node).forEach(enter);
+    if (node.type !== 'history') return;
+    const defaults = defaultsOf(node);
+    defaults.forEach(enter);
+    enterAround(defaults, node.parent);
+  };
+  /** Enters the states around some targets, up to the domain. Only a region without a target begins anew. */
+  const enterAround = (targets: readonly AnyStateNode[], domain: AnyStateNode | undefined): void => {
+    const isNamed = (region: AnyStateNode): boolean =>
+      targets.some((each) => isWithin(each, region) || (each.type === 'history' && each.parent === region.parent));
+    for (const target of targets.filter((each) => each !== domain)) {
+      for (const around of lineageOf(target.parent)) {
+        reached.add(around);
+        if (around.type === 'parallel') for (const region of regionsOf(around)) if (!isNamed(region)) enter(region);
+        if (around === domain) break;
+      }
     }
-    for (const next of defaultsOf(node)) enter(next);
   };
   enter(root);
-  // A state's `onDone` becomes possible only when a final state inside it has been reached.
-  for (let before = 0; before < entered.size;) {
-    before = entered.size;
-    for (const node of reached) for (const { target = [] } of possibleIn(node, reached)) target.forEach(enter);
+  // What has been reached decides what a history state restores, and whether a state's `onDone` is possible.
+  for (let before = 0; before < entered.size + reached.size;) {
+    before = entered.size + reached.size;
+    for (const node of reached) {
+      // Shallow history restores a child without what was inside it. Deep history restores only what was reached.
+      const isShallow = node.type === 'history' && node.history !== 'deep';
+      if (isShallow && node.parent) for (const child of regionsOf(node.parent)) if (reached.has(child)) enter(child);
+      for (const transition of possibleIn(node, reached)) {
+        transition.target?.forEach(enter);
+        for (const targets of outcomesOf(transition, reached)) enterAround(targets, domainOf(transition, targets));
+      }
+    }
   }
   return reached;
 }
 
-/** Where the machine goes on when it enters a state. */
-function defaultsOf(node: AnyStateNode): readonly AnyStateNode[] {
-  const { parent } = node;
-  if (node.type === 'compound') return node.initial.target;
-  if (node.type !== 'history' || parent === undefined) return [];
-  const targets = [node.config.target ?? []].flat() as string[];
-  if (targets.length === 0) return [parent];
-  const byKeys = (target: string): AnyStateNode | undefined =>
-    target
-      .split(/(?<!\\)\./)
-      .reduce<AnyStateNode | undefined>((at, key) => at?.states[key.replaceAll('\\.', '.')], parent);
-  return targets.map(
-    (target) => (target.startsWith('#') ? node.machine.getStateNodeById(target) : byKeys(target)) ?? parent,
-  );
+/** Where a history state leads while it remembers nothing. */
+function defaultsOf(history: AnyStateNode): readonly AnyStateNode[] {
+  const [named, { parent = history }] = [historyTargetsOf(history), history];
+  return named.length > 0 ? named : parent.type === 'compound' ? parent.initial.target : [parent];
+}
+
+/** The targets of a transition: with the defaults of its history states, and with these states themselves, which then
+ *  stand for what they remember. */
+function outcomesOf(
+  { target = [] }: AnyTransitionDefinition,
+  reached: ReadonlySet<AnyStateNode>,
+): readonly (readonly AnyStateNode[])[] {
+  const byDefault = new Set<AnyStateNode>(target);
+  for (const each of byDefault) if (each.type === 'history') for (const next of defaultsOf(each)) byDefault.add(next);
+  const canRemember = target.some(({ type, parent }) => type === 'history' && parent && reached.has(parent));
+  return [[...byDefault].filter(({ type }) => type !== 'history'), ...(canRemember ? [target] : [])];
+}
+
+/** The state inside which a transition leaves and enters everything; undefined if it leaves the machine's root too. */
+function domainOf(
+  { source, reenter }: AnyTransitionDefinition,
+  targets: readonly AnyStateNode[],
+): AnyStateNode | undefined {
+  if (!reenter && targets.every((each) => isWithin(each, source))) return source;
+  return lineageOf(source.parent).find((around) => targets.every(({ parent }) => isWithin(parent, around)));
 }
 
 const isCompletion = ({ eventType, source }: AnyTransitionDefinition): boolean =>
@@ -94,11 +131,17 @@ function canComplete(node: AnyStateNode, reached: ReadonlySet<AnyStateNode>): bo
 
 /** Whether a transition can be taken while the machine is in a state that is not final, and belongs to that
  *  state or ends it. */
-function concerns(transition: AnyTransitionDefinition, node: AnyStateNode): boolean {
-  const { source, target = [] } = transition;
+function concerns(
+  transition: AnyTransitionDefinition,
+  node: AnyStateNode,
+  reached: ReadonlySet<AnyStateNode>,
+): boolean {
+  const { source } = transition;
   if (isWithin(node, source)) {
     return !isCompletion(transition) || (source !== node.parent && source !== node.parent?.parent);
   }
   const shared = commonAncestor(source, node);
-  return shared.type === 'parallel' && target.some((each) => isWithin(shared, commonAncestor(source, each)));
+  const leavesAllRegions = (targets: readonly AnyStateNode[]): boolean =>
+    targets.length > 0 && isWithin(shared, domainOf(transition, targets) ?? shared);
+  return shared.type === 'parallel' && outcomesOf(transition, reached).some(leavesAllRegions);
 }

@@ -85,7 +85,9 @@ function transitionOf({ transition, y, height, spans }: Label, left: number, top
   ].join('\n');
 }
 
-function titleOf({ source, event, guard, target, effects, spec, isReentering }: MachineTransition): string {
+function titleOf(transition: MachineTransition): string {
+  const { source, event, guard, moreTargets = [], effects, spec, isReentering } = transition;
+  const target = transition.target === undefined ? undefined : [transition.target, ...moreTargets].join(' and ');
   const to = isReentering ? 'reenters' : 'to';
   const on = `${source} on ${event}${guard === undefined ? '' : ` when ${guard}`}`;
   const where = target !== undefined ? `${to} ${target}` : effects[0]?.startsWith('→ ') ? 'to no known state' : 'stays';

@@ -59,12 +59,13 @@ function stateDetails({ name, transitions }, { path, description, spec, isInitia
 /** @param {string} machine
  *  @param {readonly TransitionSheet[]} transitions */
 function answersOf(machine, transitions) {
-  const items = transitions.map(({ id, event, guard, target, effects }) => h('li', {},
+  const items = transitions.map(({ id, event, guard, target, moreTargets = [], effects }) => h('li', {},
     h('a', { href: addressOf(machine, id) }, h('code', {}, eventName(event))),
     guard && h('small', {}, guardText(guard)), ' ',
     target === undefined
       ? !leadsNowhere({ effects }) && h('small', {}, 'stays')
-      : h('span', {}, '→ ', h('code.state', {}, target)),
+      : h('span', {}, '→ ', h('code.state', {}, target),
+        ...moreTargets.flatMap((path) => [' and ', h('code.state', {}, path)])),
     effects.length > 0 && h('small', {}, ` / ${effects.join(', ')}`)));
   return h('ul.answers', { 'aria-label': 'Transitions' }, ...items);
 }
@@ -85,7 +86,8 @@ function transitionDetails(sheet, transition) {
       h('dt', {}, 'in'), h('dd', {}, link(source)),
       ...(guard === undefined ? [] : [h('dt', {}, 'if'), h('dd', {}, guard === 'else' ? 'no earlier branch is taken' : h('code', {}, guard))]),
       h('dt', {}, 'leads to'), h('dd', {}, target === undefined ? without : link(target),
-        target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`)),
+        target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`),
+        ...(transition.moreTargets ?? []).flatMap((path) => [' and ', link(path)])),
       h('dt', {}, 'effects'), h('dd', {}, effects.length === 0 ? 'none' : h('ul', {}, ...effects.map((effect) => effectItem(effect, wires))))),
     ...(name.startsWith('own/') ? [] : [whatIf(sheet, transition)]),
     ...sectionsOf(spec, true),

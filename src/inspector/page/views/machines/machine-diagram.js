@@ -72,11 +72,12 @@ function eventsOf({ name, transitions }, state) {
   return h('section.events', {}, h('h3', {}, h('code.state', {}, state.path)),
     h('div.wide', {}, h('table', {},
       h('thead', {}, h('tr', {}, ...['Event', 'Leads to', 'Effects', 'Section'].map((text) => h('th', { scope: 'col' }, text)))),
-      h('tbody', {}, ...own.map(({ id, event, guard, target, effects, spec }) => h('tr', { 'data-id': id },
+      h('tbody', {}, ...own.map(({ id, event, guard, target, moreTargets, effects, spec }) => h('tr', { 'data-id': id },
         h('td', {}, h('a', { href: addressOf(name, id) }, h('code', {}, eventName(event))), guard && h('small', {}, guardText(guard))),
         h('td', {}, target === undefined
           ? h('small', {}, leadsNowhere({ effects }) ? 'no known state' : 'stays')
-          : h('code.state', {}, target)),
+          : h('code.state', {}, target),
+        ...(moreTargets ?? []).flatMap((path) => [' and ', h('code.state', {}, path)])),
         h('td', {}, ...effects.map((effect) => h('code.effect', {}, effect))),
         h('td', {}, cites(spec))))))));
 }
