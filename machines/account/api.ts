@@ -51,6 +51,7 @@ export interface AccountStoredMessage<Message = unknown> {
   readonly had?: readonly string[] | undefined;
 }
 
+/** What a room tells a resource. @inline */
 type RoomAnswer = Extract<ResourceEvent, { type: `room.${string}` }>;
 
 /** What happens to a user. Later releases may add some. */
