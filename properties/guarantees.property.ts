@@ -6,7 +6,7 @@
  *      npm run guarantees -- --openfire    # both fail, where a route lasts only as long as presence
  *  @module */
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { Obligations, check } from './guarantees/check.ts';
 import { ROOMS, histories, withoutPresence } from './guarantees/history.ts';
 import type { History } from './guarantees/history.ts';
@@ -33,7 +33,9 @@ export const first = (options?: ServersOptions) =>
     const other = await deliver(withoutPresence(history), { ...options, scheduler });
     // Timing decides about a message that is not stored, if it races with a login, a logout or an opt-out.
     for (const message of one.messages.filter((each) => isStored(each) || !each.hasRaced))
-      delivery.expect('independent', message.id, usersWith(message, other)).toEqual(usersWith(message, one));
+      delivery
+        .expect('independent', { id: message.id, to: message.user }, usersWith(message, other))
+        .toEqual(usersWith(message, one));
     fc.pre(delivery.hasAny); // A history that owes nothing doesn't count.
   });
 
@@ -62,8 +64,8 @@ function arrives(message: Message, rest: Rest): void {
     ? sessions.some(({ state, hasOptedOut }) => state === 'connected' && !hasOptedOut)
     : willing.length > 0 && (type === 'chat' || (to === user && (type === 'normal' || type === 'headline')));
   const clients = readersOf(message, rest).map(({ client }) => client);
-  if (steady.includes(to)) delivery.expect('arrivals', `the readers of ${id}`, clients).toContain(to);
-  else if (isOwed) delivery.expect('arrivals', `the readers of ${id}`, usersWith(message, rest)).toContain(user);
+  if (steady.includes(to)) delivery.expect('arrivals', { id, to }, clients).toContain(to);
+  else if (isOwed) delivery.expect('arrivals', { id, to: user }, usersWith(message, rest)).toContain(user);
 }
 
 /** Each message that a session reads was sent to its user just so, comes once, and comes in its sender's order. */
@@ -72,7 +74,7 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
   const lastOf = new Map<string, number>();
   for (const stanza of read) {
     const { id } = stanza.attrs;
-    const subject = `${id} at ${session.nick}`;
+    const subject = { id: String(id), to: session };
     const sent = rest.messages.find((each) => each.id === id && each.user === session.user);
     delivery.expect('unchanged', subject, contentOf(stanza)).toEqual(sent && contentOf(sent.stanza));
     delivery.expect('once', subject, read.filter(({ attrs }) => attrs.id === id).length).toBe(1);
@@ -103,14 +105,14 @@ function isToldAll(session: Session): void {
   for (const room of ROOMS) isTold(session, `${room}/${session.nick}`, answersOf(room, session));
   if (session.state === 'connected') return;
   // Only what has come before the closing tag counts as read.
-  farewell.expect('closing tags', session.nick, session.hasClosingTag).toBe(true);
+  farewell.expect('closing tags', { to: session }, session.hasClosingTag).toBe(true);
   hasLeftAllRooms(session);
 }
 
 /** The guarantee at its plainest: a session that has ended has read the goodbye of each room that has welcomed it. */
 function hasLeftAllRooms(session: Session): void {
   if (session.state === 'connected') return;
-  expect(roomsOf(session), `the rooms that ${session.nick} has not been told of leaving`).toEqual([]);
+  farewell.expectNone('rooms without a goodbye', { to: session }, roomsOf(session));
 }
 
 type Answer = 'echoes' | 'own goodbyes' | 'welcomes' | 'goodbyes of rooms';
@@ -144,7 +146,7 @@ function isTold(session: Session, from: string, owed: readonly Answer[]): void {
   const told = presenceFrom(session, from);
   for (const [index, kind] of owed.entries()) {
     const type = kind.includes('goodbyes') ? 'unavailable' : 'available';
-    farewell.expect(kind, `presence ${index + 1} from ${from} at ${session.nick}`, told[index]).toBe(type);
+    farewell.expect(kind, { number: index + 1, from, to: session }, told[index]).toBe(type);
   }
-  expect(told.slice(owed.length), `more presence from ${from} at ${session.nick}`).toEqual([]);
+  farewell.expectNone('more presence', { from, to: session }, told.slice(owed.length));
 }

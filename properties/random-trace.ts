@@ -4,6 +4,7 @@ import { TRACE_VERSION, TraceError } from '../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../src/core/traces/trace.ts';
 import type { History } from './arbitrary/history.ts';
 import { homesApart } from './world/homes-apart.ts';
+import { storyOfActs } from './story/acts.ts';
 import { judge } from './theorem.ts';
 import type { Failure, Theorem } from './theorem.ts';
 import { allTheorems as theorems } from './theorems.ts';
@@ -26,9 +27,12 @@ interface RandomReplay {
 export function traceOf(theorem: Theorem, { fault, history, seed, path }: Failure, { core, again }: { readonly core?: string; readonly again: string }): Trace {
   const { name, statement, formula, spec } = theorem;
   const replay = { history, ...(core !== undefined && { core }), seed, path };
+  const steps = stepsOf(theorem, { history, ...(core !== undefined && { core }) });
+  const failure = { theorem: { name, statement, formula, spec }, fault, story: storyOfActs(history, steps, fault) };
+  const title = `A history that breaks: ${name}`;
   return {
-    header: { waystate: 'trace', version: TRACE_VERSION, kind: 'random', title: `A history that breaks: ${name}`, theorem: { name, statement, formula, spec }, fault, replay, again },
-    steps: stepsOf(theorem, { history, ...(core !== undefined && { core }) }),
+    header: { waystate: 'trace', version: TRACE_VERSION, kind: 'random', title, ...failure, replay, again },
+    steps,
   };
 }
 

@@ -40,7 +40,7 @@ const { values } = readCommandLine({
     'update-rare': { type: 'boolean', about: 'records the transitions that under 1 % of the histories take' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where a failure is saved' },
     unreduced: { type: 'boolean', about: 'reports a failure as it was found' },
-    full: { type: 'boolean', about: 'prints the whole dialogue of a failure' },
+    full: { type: 'boolean', about: 'prints the whole story of a failure' },
     json: { type: 'string', value: 'FILE', about: "keeps a summary of the core's theorems" },
   },
 });

@@ -40,7 +40,7 @@ const { values } = readCommandLine({
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where failures are saved' },
     unreduced: { type: 'boolean', about: 'reports failures as they were found' },
     'update-rare': { type: 'boolean', about: 'records the transitions that under 1 % of the histories take' },
-    full: { type: 'boolean', about: 'prints the whole dialogue of a failure, and what has failed in it' },
+    full: { type: 'boolean', about: 'prints the whole story of a failure' },
   },
 });
 

@@ -36,6 +36,10 @@ export interface Failure {
   readonly fault: string;
   readonly history: History;
   readonly dialogue: string;
+  /** From `checkServer`: the acts with what each client read, the fault, and how to open the trace. */
+  readonly story?: string;
+  /** From `checkServer`: the text of a trace file, which `waystate inspect FILE` opens as that story. */
+  readonly trace?: string;
   readonly seed: number;
   readonly path: string;
 }

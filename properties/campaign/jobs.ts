@@ -18,12 +18,13 @@ import { causeOf, check, statements } from '../simulator/check.ts';
 import type { Counterexample } from '../simulator/check.ts';
 import { Counts } from '../simulator/coverage/counts.ts';
 import type { Tallies } from '../simulator/coverage/counts.ts';
-import { quoted, reportOf } from '../simulator/finding.ts';
+import { reportOf } from '../simulator/finding.ts';
 import type { ReportOptions } from '../simulator/finding.ts';
 import { historyOf } from '../simulator/generator/history.ts';
 import type { History } from '../simulator/generator/history.ts';
 import { independence, isCompared } from '../simulator/independence.ts';
 import { comesToRest } from '../simulator/theorems/resources.ts';
+import { quoted, storyText } from '../story/text.ts';
 import { check as checkCore, judge } from '../theorem.ts';
 import type { Theorem } from '../theorem.ts';
 import { allTheorems } from '../theorems.ts';
@@ -205,11 +206,12 @@ function playCore(job: CoreJob, counts: Counts): Finding[] {
   const file = join(traces, `${name.replace(/\W+/g, '-')}-${failure.seed}.jsonl`);
   const again = `npm run waystate -- replay ${quoted(file)}`;
   mkdirSync(traces, { recursive: true });
-  writeFileSync(file, encodeTrace(traceOf(theorem, failure, { again, ...(core !== undefined && { core }) })));
+  const trace = traceOf(theorem, failure, { again, ...(core !== undefined && { core }) });
+  writeFileSync(file, encodeTrace(trace));
   const text =
     `FAILED  ${name}\n  ${statement}\n`
     + `  ${formula}   (${spec.join(', ')})\n  bounds: ${bounds}${core ? `; the core is "${core}"` : ''}\n\n`
-    + `  ${failure.fault}\n${failure.dialogue}\n`
+    + `${trace.header.story === undefined ? failure.dialogue : storyText(trace.header.story)}\n`
     + `  see it: npm run waystate -- inspect ${quoted(file)}\n  again: ${again}`;
   return [{ name: `${seed}`, cause: name, text }];
 }

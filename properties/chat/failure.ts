@@ -1,5 +1,7 @@
 /** Tells a failure of `checkChat` as a story for people, and as a trace for the inspector. @module */
+import type { Story } from '../../src/core/traces/story.ts';
 import { TRACE_VERSION, encodeTrace } from '../../src/core/traces/trace.ts';
+import type { TraceStep } from '../../src/core/traces/trace.ts';
 import { statements } from './theorems.ts';
 import type { ChatTheoremName } from './theorems.ts';
 import type { Fault, Step } from './world.ts';
@@ -38,6 +40,7 @@ export function failureOf(theorem: ChatTheoremName, fault: Fault, played: readon
       title: `A history that breaks: ${theorem}`,
       theorem: { name: theorem, statement: statements[theorem] },
       fault: fault.text,
+      story: storyOf(steps, fault.text),
       replay: {},
     },
     steps: steps.map((step, index) => ({
@@ -48,4 +51,16 @@ export function failureOf(theorem: ChatTheoremName, fault: Fault, played: readon
     })),
   });
   return { theorem, fault: fault.text, story: story.join('\n'), trace };
+}
+
+/** The clients of a chat show words, and have neither JIDs nor machines. */
+function storyOf(steps: readonly Pick<TraceStep, 'label' | 'shown'>[], ending: string): Story {
+  const names = new Set(steps.flatMap(({ shown }) => shown.map(({ to }) => to)));
+  return {
+    clients: [...names].map((name) => ({ name, jid: '', traits: [] })),
+    steps: [{ label: 'Nobody is logged in', shown: [] }, ...steps].map(({ label, shown }, until) => {
+      return { label, until, read: shown.map(({ to, what }) => ({ by: to, text: what, xml: '' })), machines: [] };
+    }),
+    ending,
+  };
 }

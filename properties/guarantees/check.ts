@@ -1,15 +1,15 @@
 /** Runs a property of ../guarantees.property.ts with the seed and the number of histories that a command has chosen
- *  (vitest.ts), counts its obligations, and prints a counterexample with one round in each line. `npm test` has a fixed
- *  seed. @module */
+ *  (vitest.ts), counts its obligations, and tells a counterexample as a story. `npm test` has a fixed seed. @module */
 import fc from 'fast-check';
-import { parse } from 'ltx';
 import { expect } from 'vitest';
 import type { Assertion } from 'vitest';
-import type { TraceStep } from '../../src/core/traces/trace.ts';
-import { saveTrace } from '../simulator/finding.ts';
+import { bareOf } from '../../src/judges/presence.ts';
+import type { Ending } from '../story/narrator.ts';
 import { describe } from './history.ts';
 import type { History } from './history.ts';
-import { recordings } from './servers.ts';
+import { endingOf, nameOf } from './owed.ts';
+import type { Kind, Owed, Subject } from './owed.ts';
+import { endingOfAssertion, tell, titleOf } from './story.ts';
 
 const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '6', WAYSTATE_PROGRESS } = process.env;
 
@@ -19,22 +19,38 @@ const HISTORIES_FOR_ALL_KINDS = 30;
 export type Property = fc.IAsyncPropertyWithHooks<[History, fc.Scheduler]>;
 
 /** The obligations of one property, counted by kind. One that is judged at several rests counts once. */
-export class Obligations<Kind extends string> {
-  readonly counts: Map<Kind, number>;
+export class Obligations<Counted extends Kind> {
+  readonly counts: Map<Counted, number>;
   readonly #judged = new Set<string>();
   #how = '';
+  #last: Owed | undefined;
 
-  constructor(...kinds: Kind[]) {
+  constructor(...kinds: Counted[]) {
     this.counts = new Map(kinds.map((kind) => [kind, 0]));
   }
 
-  /** Vitest's `expect`, for one obligation.
-   *  @param subject tells it from the others of its kind in one play of a history */
-  expect<Value>(kind: Kind, subject: string, actual: Value): Assertion<Value> {
-    const name = `${kind}: ${subject}`;
+  /** Vitest's `expect`, for one obligation. */
+  expect<Value>(kind: Counted, subject: Subject, actual: Value): Assertion<Value> {
+    const name = nameOf(kind, subject);
     if (!this.#judged.has(name)) this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
     this.#judged.add(name);
-    return expect(actual, `${name} ${this.#how}`.trim());
+    return this.#assertion(kind, subject, actual);
+  }
+
+  /** Asserts that a list of faults is empty. That doesn't count, since a server that does nothing has none. */
+  expectNone(kind: Kind, subject: Subject, actual: readonly string[]): void {
+    this.#assertion(kind, subject, actual).toEqual([]);
+  }
+
+  /** How the story of a play ends that has thrown. An assertion throws at once, so it is that of the last obligation. */
+  endingOf(error: unknown): Ending {
+    const isAssertion = error instanceof Error && error.name === 'AssertionError';
+    return isAssertion && this.#last !== undefined ? endingOf(this.#last) : endingOfAssertion(error);
+  }
+
+  #assertion<Value>(kind: Kind, subject: Subject, actual: Value): Assertion<Value> {
+    this.#last = { kind, subject, actual };
+    return expect(actual, `${nameOf(kind, subject)} ${this.#how}`.trim());
   }
 
   /** Whether the present play has had any. */
@@ -46,29 +62,17 @@ export class Obligations<Kind extends string> {
    *  @param how ends the message of each failure from now on */
   beginPlay(how = ''): void {
     this.#how = how;
+    this.#last = undefined;
     this.#judged.clear();
   }
 }
 
 const print = (text: string): void => void (WAYSTATE_PROGRESS && process.stdout.write(text));
 
-/** Whether a server reads presence, or a message other than a room's subject. A shrunk history fails by the last. */
-function isRelevant({ input }: TraceStep): boolean {
-  const { type, element = '' } = (input ?? {}) as { type?: string; element?: string };
-  const stanza = type === 'stream.element' ? parse(element) : undefined;
-  return stanza?.name === 'presence' || stanza?.getChild('body') !== undefined;
-}
-
-/** Plays a counterexample again to record it, and returns the command that shows the trace. */
-async function save(property: Property, [history, used]: [History, fc.Scheduler], fault: string): Promise<string[]> {
-  const scheduler = fc.cloneIfNeeded(used);
-  recordings.set(scheduler, undefined);
-  await property.run([history, scheduler]);
-  const statement = expect.getState().currentTestName ?? '';
-  const failure = { theorem: { name: 'One of the two guarantees', statement }, fault, isRelevant };
-  const trace = recordings.get(scheduler)?.finish(history, failure);
-  const file = `traces/guarantee-${/^\w*/.exec(statement.toLowerCase())?.[0]}-${WAYSTATE_SEED}.jsonl`;
-  return trace === undefined ? [] : [saveTrace(file, trace)];
+/** A client that neither acts nor is written to only logs in and out, and is left out of the story. */
+function hasPart({ rounds }: History, client: string, { about }: Ending): boolean {
+  const named = rounds.flat().flatMap((step) => ('to' in step ? [step.by, bareOf(step.to)] : step.by));
+  return about === undefined || [about, ...named].some((jid) => jid === client || jid === bareOf(client));
 }
 
 /** Checks a property, and shrinks one counterexample: that of its plainer part, if that has one. */
@@ -89,7 +93,7 @@ async function search(whole: Property, plainer: Property | undefined, numRuns: n
  *  @throws (rejects) Error with the shrunk history if the property fails, or if it has judged too little */
 export async function check(
   whole: Property,
-  obligations: Obligations<string>,
+  obligations: Obligations<Kind>,
   plainer?: Property,
   runs = Number(WAYSTATE_RUNS),
 ): Promise<void> {
@@ -98,16 +102,23 @@ export async function check(
   print(`${expect.getState().currentTestName}\n  `);
   for (const each of [whole, plainer]) each?.beforeEach(() => obligations.beginPlay()).afterEach(() => print('.'));
   const { property, details } = await search(whole, plainer, runs);
-  const { failed, counterexample, errorInstance, numRuns, numShrinks, seed } = details;
+  const { failed, counterexample, errorInstance, seed } = details;
   print(failed ? '\n  FAILS\n\n' : '\n');
   if (failed && counterexample === null)
     throw new Error(`Most histories owe nothing: ${fc.defaultReportMessage(details)}`);
   if (counterexample !== null) {
     const error = errorInstance as Error;
-    const title = `History ${numRuns} of seed ${seed} fails. Shrunk ${numShrinks} times:`;
-    const lines = [...describe(counterexample[0]), error.message].map((line) => `  ${line}`);
-    const command = await save(property, counterexample, error.message);
-    throw Object.assign(error, { message: [title, ...lines, ...command].join('\n') });
+    const [history] = counterexample;
+    property.afterEach(() => {});
+    const name = expect.getState().currentTestName ?? '';
+    const story = await tell(property, counterexample, {
+      name,
+      file: `guarantee-${/^\w*/.exec(name.toLowerCase())?.[0]}-${seed}`,
+      endingOf: (thrown) => obligations.endingOf(thrown),
+      hasPart: (client, ending) => hasPart(history, client, ending),
+    });
+    const untold = [...describe(history), error.message].map((line) => `  ${line}`).join('\n');
+    throw new Error(`${titleOf(details)}\n${story ?? untold}`);
   }
   print(`  obligations judged: ${[...counts].map(([kind, count]) => `${count} ${kind}`).join(', ')}\n\n`);
   const unjudged = [...counts.keys()].filter((kind) => counts.get(kind) === 0);

@@ -1,6 +1,7 @@
 /** A device of the simulation, as a plain property needs it: it does one thing after the other, and keeps what it has
  *  read. It loses nothing that it has sent. @module */
 import type { Element } from 'ltx';
+import { CLOSING_TAG, actionOf } from '../../src/core/traces/stanza-words.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { Device } from '../simulator/client/device.ts';
 import type { Session } from '../simulator/client/session.ts';
@@ -10,6 +11,7 @@ import { plainProfile } from '../simulator/generator/settings.ts';
 import type { Profile } from '../simulator/generator/settings.ts';
 import { close, speeds } from '../simulator/perform/clients.ts';
 import type { World } from '../simulator/world.ts';
+import type { Narrator } from '../story/narrator.ts';
 import { isStanza } from '../world/acknowledging.ts';
 
 /** The acts of a slow client come while its socket is full, and before and after the server's timeouts. */
@@ -38,6 +40,12 @@ export interface Stream {
   hasEnded: boolean;
 }
 
+interface Act {
+  /** What a story says behind the client's name; empty for an act that is no step of its own. */
+  readonly does: string;
+  readonly perform: (session: Session) => void;
+}
+
 /** A client that sends no presence by itself. It acts while its servers settle, and logs in first if need be. */
 export class Client {
   readonly jid: string;
@@ -45,24 +53,27 @@ export class Client {
   readonly #device: Device;
   readonly #traits: readonly Trait[];
   readonly #streams = new Map<Session, Stream>();
-  readonly #acts: ((session: Session) => void)[] = [];
+  readonly #acts: Act[] = [];
+  readonly #narrator: Narrator | undefined;
   /** The session whose end the present act waits for. */
   #closing: Session | undefined;
   /** The server may not have handled all that the client has sent. */
   #isUnconfirmed = false;
 
-  constructor(world: World, jid: string, traits: readonly Trait[] = []) {
+  constructor(world: World, jid: string, traits: readonly Trait[] = [], narrator?: Narrator) {
     const [account = '', resourcepart = ''] = jid.split('/');
     const profile = traits.reduce<Profile>((sum, trait) => ({ ...sum, ...profiles[trait] }), plainProfile);
     this.jid = jid;
     this.#world = world;
     this.#traits = traits;
+    this.#narrator = narrator;
     this.#device = new Device(world, account, resourcepart, profile);
     world.judges = [
       ...world.judges,
       {
         loggedIn: ({ stream }, session) => {
           if (session === undefined || session !== this.#device.sessions.at(-1)) return;
+          narrator?.meet(jid, traits, session.jid);
           if (!this.#streams.has(session))
             this.#streams.set(session, { read: [], hasClosingTag: false, hasEnded: false });
           if (traits.includes('slow')) stream.readAt(speeds.crawling);
@@ -103,12 +114,13 @@ export class Client {
 
   /** Logs in or resumes, unless it is connected. */
   logIn(): void {
-    this.#enqueue(() => this.#finishAct());
+    this.#enqueue('', () => this.#finishAct());
   }
 
-  /** Sends a stanza. */
-  send(xml: string): void {
-    this.#enqueue((session) => {
+  /** Sends a stanza.
+   *  @param does what a story calls this action, such as `blocks Romeo`; empty if it belongs to the one before */
+  send(xml: string, does?: string): void {
+    this.#enqueue(does ?? (this.#narrator === undefined ? '' : actionOf(xml)), (session) => {
       session.send(xml);
       this.#isUnconfirmed = true;
       this.#finishAct();
@@ -117,7 +129,7 @@ export class Client {
 
   /** Says whether its user is looking at it (XEP-0352). */
   indicate(state: 'active' | 'inactive'): void {
-    this.#enqueue(({ stream }) => {
+    this.#enqueue(`says that it is ${state}`, ({ stream }) => {
       stream.send(`<${state} xmlns="${NS.clientState}"/>`);
       this.#finishAct();
     });
@@ -125,7 +137,7 @@ export class Client {
 
   /** Sends the closing tag, and reads on until the server has hung up (RFC 6120 §4.4). */
   close(): void {
-    this.#enqueue((session) => {
+    this.#enqueue('closes the stream', (session) => {
       this.#closing = session;
       close(this.#world, session, this.#traits.includes('halfCloses') ? 'half-close' : 'tag');
     });
@@ -133,7 +145,7 @@ export class Client {
 
   /** Binds its full JID anew over a second connection, and reads on over the first (RFC 6120 §7.7.2.2). */
   replace(): void {
-    this.#enqueue((session) => {
+    this.#enqueue('logs in anew, while the old stream is open', (session) => {
       const logIn = (): void => {
         this.#device.logIn(false);
         this.#device.online(() => this.#finishAct());
@@ -145,12 +157,12 @@ export class Client {
 
   /** Loses its connection, and resumes the session with its next act. Only for a client that `resumes`. */
   disconnect(): void {
-    this.#enqueue((session) => this.#confirm(session, () => this.#cut(session)));
+    this.#enqueue('loses the connection', (session) => this.#confirm(session, () => this.#cut(session)));
   }
 
   /** Loses its connection with whatever is under way, and resumes at once. Only for a client that `resumes`. */
   reconnect(): void {
-    this.#enqueue((session) => {
+    this.#enqueue('loses the connection, with whatever is under way', (session) => {
       if (session.counts?.id === undefined) this.#confirm(session, () => this.#cut(session));
       else this.#cut(session);
     });
@@ -171,6 +183,8 @@ export class Client {
   #hear(session: Session, heard: Heard): void {
     const stream = this.#streams.get(session);
     if (stream === undefined) return;
+    if (heard !== 'disconnected' && !stream.hasEnded)
+      this.#narrator?.read(this.jid, heard === 'closing tag' ? CLOSING_TAG : heard.toString());
     if (heard === 'closing tag') stream.hasClosingTag = stream.hasEnded = true;
     else if (heard === 'disconnected') stream.hasEnded ||= !session.stream.wasDeaf;
     else if (!stream.hasEnded && isStanza(heard.name)) stream.read.push(heard);
@@ -180,14 +194,22 @@ export class Client {
     this.#finishAct();
   }
 
-  #enqueue(act: (session: Session) => void): void {
-    if (this.#acts.push(act) === 1) this.#beginAct();
+  #enqueue(does: string, perform: Act['perform']): void {
+    if (this.#acts.push({ does, perform }) === 1) this.#beginAct();
   }
 
   #beginAct(): void {
     const [act] = this.#acts;
     const isSlow = this.#traits.includes('slow');
-    if (act !== undefined) this.#world.loop.io(isSlow ? SLOW_ACT_MS : 1, () => this.#device.online(act), isSlow);
+    if (act !== undefined) this.#world.loop.io(isSlow ? SLOW_ACT_MS : 1, () => this.#perform(act), isSlow);
+  }
+
+  #perform({ does, perform }: Act): void {
+    if (!this.isConnected && this.#streams.size > 0) this.#narrator?.begin('connects again', this.jid);
+    this.#device.online((session) => {
+      if (does !== '') this.#narrator?.begin(does, this.jid);
+      perform(session);
+    });
   }
 
   #finishAct(): void {

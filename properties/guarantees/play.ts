@@ -1,6 +1,7 @@
 /** Plays a history, and tells at each rest what the clients have sent and read. Nothing is judged here. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { addressOf, roomOf } from '../../src/core/traces/stanza-words.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Client, Stream } from './client.ts';
@@ -118,27 +119,33 @@ function xmlOf({ type, content }: MessageStep, id: string, to: string): string {
 
 function perform(client: Client, step: Exclude<Step, MessageStep>, nick: string): void {
   const privacy = (id: string, xml: string): void =>
-    client.send(`<iq type="set" id="${id}"><query xmlns="${NS.privacy}">${xml}</query></iq>`);
+    client.send(`<iq type="set" id="${id}"><query xmlns="${NS.privacy}">${xml}</query></iq>`, '');
   switch (step.does) {
     case 'available':
       return client.send(`<presence><priority>${step.priority}</priority></presence>`);
     case 'unavailable':
       return client.send('<presence type="unavailable"/>');
     case 'invisible':
-      client.send('<presence type="unavailable"/>');
+      client.send('<presence type="unavailable"/>', 'goes invisible');
       privacy('list', `<list name="invisible">${INVISIBLE}</list>`);
       privacy('activate', '<active name="invisible"/>');
-      return client.send('<presence/>');
+      return client.send('<presence/>', '');
     case 'join':
       return client.send(`<presence to="${step.room}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
     case 'leave':
-      return client.send(`<presence to="${step.room}/${nick}" type="unavailable"/>`);
+      return client.send(`<presence to="${step.room}/${nick}" type="unavailable"/>`, `leaves ${roomOf(step.room)}`);
     case 'active':
     case 'inactive':
       return client.indicate(step.does);
     default:
       return client[step.does]();
   }
+}
+
+function wordsOf({ to, type, content }: MessageStep, number: number): string {
+  const what = content === 'burst' ? `the long messages m${number} to m${number + BURST.messages - 1}` : `m${number}`;
+  const details = [...(type === 'chat' ? [] : [`type ${type}`]), ...(content === 'no-store' ? [content] : [])];
+  return `writes ${what} to ${addressOf(to)}${details.length > 0 ? ` (${details.join(', ')})` : ''}`;
 }
 
 /** Sends the messages of a step, whose ids go on from a number. */
@@ -149,7 +156,7 @@ function send(servers: Servers, step: MessageStep, count: number): Pick<Message,
     const number = count + index + 1;
     const id = `m${number}`;
     const xml = xmlOf(step, id, to);
-    client.send(xml);
+    client.send(xml, index === 0 ? wordsOf(step, number) : '');
     const stanza = parse(xml);
     stanza.attrs.from = client.address;
     return { number, id, stanza };

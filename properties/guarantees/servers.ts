@@ -1,5 +1,6 @@
 /** The simulated world, as a plain property needs it: two real servers with the default configuration, and clients that
  *  send and read stanzas. Nothing fails, and nothing is judged here. @module */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Scheduler } from 'fast-check';
 import { openfireWires } from '../../machines/openfire-wires.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -10,6 +11,7 @@ import { plainSettings } from '../simulator/generator/settings.ts';
 import { startRecording } from '../simulator/trace.ts';
 import type { Recording } from '../simulator/trace.ts';
 import { World } from '../simulator/world.ts';
+import type { Narrator } from '../story/narrator.ts';
 import { writeRoom } from '../world/contents.ts';
 import { Client } from './client.ts';
 import type { Trait } from './client.ts';
@@ -39,8 +41,14 @@ export interface Servers extends AsyncDisposable {
   settle(): Promise<void>;
 }
 
-/** The servers that start under one of these schedulers are recorded. The value is the recording of the latest. */
-export const recordings = new WeakMap<Scheduler, Recording | undefined>();
+const recordings = new AsyncLocalStorage<Recording[]>();
+
+/** Runs a play, and gives the recording of the last servers that it has started. */
+export async function recordLast<Result>(play: () => Promise<Result>) {
+  const made: Recording[] = [];
+  const result = await recordings.run(made, play);
+  return { result, recording: made.at(-1) };
+}
 
 const tampered =
   (tamper: NonNullable<ServersOptions['tamper']>): CoreWrapper =>
@@ -72,8 +80,8 @@ export async function startServers(
   const wrapCore = tamper ? tampered(tamper) : process.env['WAYSTATE_OPENFIRE'] ? asOpenfire : undefined;
   // The batched store keeps the order of its requests by itself, so the scheduler may delay any of its answers.
   const settings = { ...plainSettings, seed: 1, servers: 2, store: 'batched', profiles: [] } as const;
-  const recording = scheduler && recordings.has(scheduler) ? startRecording(settings.servers, wrapCore) : undefined;
-  if (scheduler && recording) recordings.set(scheduler, recording);
+  const recording = recordings.getStore() && startRecording(settings.servers, wrapCore);
+  if (recording) recordings.getStore()?.push(recording);
   const world = new World(settings, recording ?? (wrapCore ? { wrapCore } : {}));
   world.hasDefaultRooms = true;
   for (const jid of jids) await world.siteOf(jid)?.addAccount(jid.replace(/\/.*/, ''));
@@ -81,8 +89,9 @@ export async function startServers(
     await world.siteOf(room)?.disk.direct.perform(writeRoom(room, 'prince@verona.test' as BareJid));
   await world.loop.rest(bounds.restMs.value);
   if (rooms.includes(SILENT_ROOM)) connectSilentRoom(world);
+  const options = { traits, ...(scheduler && { scheduler }) };
   // A drain is the longest wait without I/O; that for stored messages is shorter.
-  return logInClients(world, jids, { traits, ...(scheduler && { scheduler }) }, world.config.drainTimeoutMs);
+  return logInClients(world, jids, options, world.config.drainTimeoutMs, recording?.narrator);
 }
 
 /** Logs a client in for each full JID, and gives the world to the scheduler.
@@ -92,11 +101,13 @@ export async function logInClients(
   jids: readonly string[],
   { scheduler, traits = {} }: ServersOptions,
   longestWaitMs: number,
+  narrator?: Narrator,
 ): Promise<Servers> {
-  const clients = jids.map((jid) => new Client(world, jid, traits[jid]));
+  const clients = jids.map((jid) => new Client(world, jid, traits[jid], narrator));
   const settle = async (): Promise<void> => {
     await world.loop.rest(longestWaitMs + bounds.restMs.value);
     for (const each of clients) each.noteRest();
+    narrator?.rest();
     const stuck = clients.find(({ isBusy }) => isBusy);
     if (stuck !== undefined)
       throw new Error(`${stuck.jid} waits in vain for a login, an answer or the end of its stream`);

@@ -1,11 +1,11 @@
 /** Plays a history of a model, and reduces and tells one that fails. @module */
 import { join } from 'node:path';
 import { list, shrinkAsync } from '../shrink.ts';
-import { MAX_COLUMNS, MAX_LINES } from '../simulator/dialogue.ts';
 import { Livelock } from '../simulator/environment/event-loop.ts';
-import { quoted, saveTrace, wrapped } from '../simulator/finding.ts';
+import { saveTrace } from '../simulator/finding.ts';
 import type { ReportOptions } from '../simulator/finding.ts';
 import { startRecording } from '../simulator/trace.ts';
+import { MAX_COLUMNS, MAX_LINES, quoted, wrapped } from '../story/text.ts';
 import type { Model } from './model.ts';
 import { Mismatch, ModelRun } from './run.ts';
 import type { RunOptions } from './run.ts';

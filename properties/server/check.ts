@@ -1,11 +1,13 @@
 /** Checks theorems on any server: the same histories and the same judgement as for a core, played on what an adapter gives.
  *  Not here: the theorem about a core's memory, which no client sees. @module */
 import fc from 'fast-check';
+import { encodeTrace } from '../../src/core/traces/trace.ts';
 import { dialogueOf } from '../arbitrary/history.ts';
 import type { History } from '../arbitrary/history.ts';
 import { inOrder, oneFate, presenceDecidesNothing, reached } from '../message.property.ts';
 import { goodbyeFirst, noGhosts, noLeak } from '../presence.property.ts';
 import { list, shrinkAsync } from '../shrink.ts';
+import { quoted, storyText } from '../story/text.ts';
 import type { Theorem, Verdict } from '../theorem.ts';
 import type { Run } from '../world/run.ts';
 import { hidingTrial, invisibility } from './offered.ts';
@@ -15,6 +17,7 @@ import { ending, playOn } from './play.ts';
 import { partsOf, reportOf } from './report.ts';
 import type { ServerPart, ServerReport } from './report.ts';
 import type { Awaitable, TestedServer } from './tested-server.ts';
+import { traceOf } from './trace.ts';
 
 /** What every server of RFC 6121 must hold. Those about blocking (XEP-0191) and lists (XEP-0016) are in `theorems`.
  *  @public
@@ -43,6 +46,8 @@ export interface ServerCheckOptions {
   readonly seed: number;
   /** The longest history that is played; 50 acts unless given. Servers that take their time want fewer. */
   readonly acts?: number;
+  /** A directory, in which the trace of each failure is saved. It needs Node; without it no file is written. */
+  readonly traces?: string;
 }
 
 /** How to check a whole server. `runs` counts the random histories of each theorem.
@@ -56,7 +61,7 @@ type ServerMaker = () => Awaitable<TestedServer>;
 
 /** Checks every part of a server that its adapter offers, and names the parts that it leaves unchecked.
  *  @param makeServer gives a fresh server for each history
- *  @throws (rejects) when `makeServer` does at first; TypeError for a room that is no bare JID; RangeError for an
+ *  @throws (rejects) when `makeServer` does at first, or a trace can't be saved; TypeError for a room that is no bare JID; RangeError for an
  *  unknown part, or a time in `offers` that is negative or not finite
  *  @public
  *  @example
@@ -83,7 +88,7 @@ export function checkServer(
 export function checkServer(
   theorem: Theorem,
   makeServer: () => Awaitable<TestedServer>,
-  { runs, seed, acts }: ServerCheckOptions,
+  { runs, seed, acts, traces }: ServerCheckOptions,
 ): Promise<Verdict>;
 export function checkServer(
   subject: Theorem | ServerMaker,
@@ -117,7 +122,7 @@ async function checkParts(makeServer: ServerMaker, { only, ...options }: ServerR
 async function checkTheorem(
   theorem: PlayedTheorem,
   makeServer: ServerMaker,
-  { runs, seed, acts = 50 }: ServerCheckOptions,
+  { runs, seed, acts = 50, traces }: ServerCheckOptions,
 ): Promise<Verdict> {
   let premises = 0;
   const faultOf = async (history: History): Promise<string | undefined> => {
@@ -132,9 +137,23 @@ async function checkTheorem(
   const [found] = outcome.counterexample ?? [];
   if (found === undefined) return { theorem, runs: outcome.numRuns, premises, failure: undefined };
   const history = await shrinkAsync(found, list(), async (smaller) => (await faultOf(smaller)) !== undefined);
-  const fault = (await judgeOn(makeServer, theorem, history)).fault ?? 'the history has another outcome each time';
+  const { run, fault = 'the history has another outcome each time' } = await judgeOn(makeServer, theorem, history);
+  const traced = traceOf(theorem, { fault, history, run }, 'a server');
+  const trace = encodeTrace(traced);
+  const story = `${storyText(traced.header.story)}\n  see it: ${howToOpen(trace, theorem.name, traces)}`;
   const dialogue = [...(history.length > 0 ? [dialogueOf(history)] : []), `   then  ${ending}`].join('\n');
-  return { theorem, runs: outcome.numRuns, premises, failure: { fault, history, dialogue, seed: outcome.seed, path: outcome.counterexamplePath ?? '' } };
+  const failure = { fault, history, dialogue, story, trace, seed: outcome.seed, path: outcome.counterexamplePath ?? '' };
+  return { theorem, runs: outcome.numRuns, premises, failure };
+}
+
+/** Saves a trace if there is a directory for it. The file system is loaded only then, so that browsers need none. */
+function howToOpen(trace: string, name: string, directory: string | undefined): string {
+  if (directory === undefined) return "pass the option traces: 'traces', which saves a file for waystate inspect";
+  const { mkdirSync, writeFileSync } = process.getBuiltinModule('node:fs');
+  const file = `${directory}/${name.replaceAll(/\W+/g, '-')}.jsonl`;
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(file, trace);
+  return `npx waystate inspect ${quoted(file)}`;
 }
 
 async function judgeOn(makeServer: ServerMaker, theorem: PlayedTheorem, history: History): Promise<{ readonly run?: Run; readonly fault?: string }> {

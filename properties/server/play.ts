@@ -89,18 +89,24 @@ class Play {
 
   async run(history: History): Promise<PlayedRun> {
     for (const act of history) await this.#step(() => this.#act(act));
-    if (this.#sessions.some(isAway)) await this.#step(() => this.#wait());
-    for (const name of partakersOf(history)) await this.#step(() => this.#collect(name));
+    const endLabels: string[] = [];
+    const end = (label: string, act: () => Promise<AnyDeed>): Promise<void> => (endLabels.push(label), this.#step(act));
+    const close = (session: Client): Promise<void> =>
+      end(`${session.jid.replace('@localhost', '')} closes its stream`, () => this.#close(session));
+    if (this.#sessions.some(isAway)) await end('time passes, and nobody can come back any more', () => this.#wait());
+    for (const name of partakersOf(history))
+      await end(`${name}/${collector} connects, and becomes available`, () => this.#collect(name));
     const last = [...this.#live.values()].at(-1);
-    for (const session of [...this.#live.values()]) if (session !== last) await this.#step(() => this.#close(session));
+    for (const session of [...this.#live.values()]) if (session !== last) await close(session);
     const heardByLast = last && { jid: last.jid, heard: [...last.heard] };
-    if (last !== undefined) await this.#step(() => this.#close(last));
+    if (last !== undefined) await close(last);
     return {
       sessions: this.#sessions,
       last: heardByLast,
       fates: this.#messages.flatMap((message, index) => this.#fatesOf(message, String(index + 1))),
       messages: this.#messages,
       steps: this.#steps,
+      endLabels,
       moments: this.#moments,
       offers: this.#offers,
     };

@@ -26,7 +26,7 @@ export interface ServerReport {
   readonly failures: readonly Verdict[];
   /** The parts that were not played, and those with a theorem that had nothing to judge. */
   readonly unchecked: readonly { readonly part: ServerPart; readonly reason: string }[];
-  /** All of this for a terminal, with the dialogue of each failure. */
+  /** All of this for a terminal, with the story of each failure. */
   readonly text: string;
 }
 
@@ -76,7 +76,7 @@ export function reportOf(outcomes: ReadonlyMap<ServerPart, readonly Verdict[] | 
   const lines = verdicts
     .filter((verdict) => !isUnseen(verdict))
     .map(({ theorem: { name }, failure }) =>
-      failure === undefined ? `holds      ${name}` : `FAILS      ${name}: ${failure.fault}\n${failure.dialogue}`,
+      failure === undefined ? `holds      ${name}` : `FAILS      ${name}: ${failure.fault}\n${failure.story}`,
     );
   const text = [...lines, ...unchecked.map(({ part, reason }) => `unchecked  ${part}: ${reason}`)].join('\n');
   return { verdicts, failures: verdicts.filter(({ failure }) => failure !== undefined), unchecked, text };

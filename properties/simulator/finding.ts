@@ -1,12 +1,12 @@
-/** A history that fails, as a campaign collects it and as a person reads it: reduced, as a dialogue, and as a trace.
+/** A history that fails, as a campaign collects it and as a person reads it: reduced, as a story, and as a trace.
  *  Not here: the campaign (../campaign). @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
+import { quoted, storyText, wrapped } from '../story/text.ts';
 import { shrink } from './check.ts';
 import type { Counterexample } from './check.ts';
-import { dialogueOf } from './dialogue.ts';
 import { traceOf } from './trace.ts';
 
 export interface ReportOptions {
@@ -14,15 +14,9 @@ export interface ReportOptions {
   readonly traces: string;
   /** A failing history is reported as it is. */
   readonly isUnreduced: boolean;
-  /** Its dialogue is not shortened. */
+  /** Its story is not shortened. */
   readonly isFull?: boolean;
 }
-
-/** A path as one word of a shell. */
-export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`);
-
-/** Breaks a text into indented lines of at most 120 columns. */
-export const wrapped = (text: string): string => `  ${text.replaceAll(/(?=.{119})(.{1,118}) /g, '$1\n  ')}`;
 
 /** @returns the line with the command that opens the trace in the inspector */
 export function saveTrace(file: string, trace: Trace): string {
@@ -39,10 +33,11 @@ export async function reportOf(found: Counterexample, name: string, options: Rep
   const failure = options.isUnreduced ? found : await shrink(found);
   const file = join(options.traces, `simulation-${name}.jsonl`);
   const again = `npm run simulate -- --history ${quoted(file)}`;
+  const trace = await traceOf(failure.history, { failure, again });
+  const { story } = trace.header;
   return [
     `FAILED  ${number} ${title}, in history ${name}\n${wrapped(`${statement} (${spec.join(', ')})`)}`,
-    await dialogueOf(failure.history, failure, options),
-    wrapped(failure.fault),
-    `${saveTrace(file, await traceOf(failure.history, { failure, again }))}\n  again: ${again}`,
+    story === undefined ? wrapped(failure.fault) : storyText(story, options.isFull),
+    `${saveTrace(file, trace)}\n  again: ${again}`,
   ].join('\n\n');
 }

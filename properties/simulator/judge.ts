@@ -14,6 +14,8 @@ export interface Judge {
   heard?(session: Session, heard: Heard): void;
   /** A client has closed its stream of its own accord. */
   closed?(session: Session): void;
+  /** A client has connected, to log in. */
+  loggingIn?(login: Login): void;
   /** A login has ended; `session` is undefined where it has failed. */
   loggedIn?(login: Login, session: Session | undefined): void;
   /** A push service has read a notification. */

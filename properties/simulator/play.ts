@@ -41,6 +41,8 @@ export interface Violation {
 /** Sees all that the judges see, after the specification has, and each act. */
 export interface Watcher extends Judge {
   act?(act: Act): void;
+  /** A part of the end begins, which every history has behind its acts. */
+  ending?(part: 'healing' | 'last login' | 'archives' | 'leaving'): void;
   /** The last devices have waited for their stored messages, and now send presence (`Settings.isLastPresenceLate`). */
   beforeLastPresence?(): void;
 }
@@ -118,10 +120,14 @@ class Run {
       perform(this.world, act, index + 1);
       await this.#pause((pause = act.then));
     }
+    this.#watcher?.ending?.('healing');
     await this.#heal();
+    this.#watcher?.ending?.('last login');
     const last = await this.#logInLast();
+    this.#watcher?.ending?.('archives');
     for (const session of last) readArchive(session);
     await this.#rest('archives');
+    this.#watcher?.ending?.('leaving');
     await this.#leave(last);
   }
 

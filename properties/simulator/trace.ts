@@ -13,10 +13,12 @@ import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../src/core/traces/trace.ts';
 import { serialize } from '../../src/core/xml/writer.ts';
 import { labelOf } from '../simulation-trace.ts';
+import { Narrator } from '../story/narrator.ts';
 import type { CoreWrapper } from './environment/server.ts';
 import type { History } from './generator/history.ts';
 import { play } from './play.ts';
 import type { Violation } from './play.ts';
+import { narrate } from './story.ts';
 import { theorems } from './theorems/all.ts';
 import type { Wrappers } from './world.ts';
 
@@ -29,17 +31,21 @@ export interface TraceOptions extends Wrappers {
 
 export async function traceOf(history: History, options: TraceOptions = {}): Promise<Trace> {
   const { failure, again } = options;
-  const { wrapCore, finish } = startRecording(history.settings.servers, options.wrapCore);
-  await play(history, { ...options, wrapCore, theorems: theorems.filter((theorem) => theorem === failure?.theorem) });
-  return finish(history, failure, again);
+  const { wrapCore, narrator, finish } = startRecording(history.settings.servers, options.wrapCore);
+  const story = failure && narrate(narrator, history.settings, failure);
+  const judged = theorems.filter((theorem) => theorem === failure?.theorem);
+  await play(history, { ...options, wrapCore, theorems: judged, ...(story && { watch: story.watch }) });
+  return finish(history, failure && story && { ...failure, story: story.finish() }, again);
 }
 
 export interface Recording {
   readonly wrapCore: CoreWrapper;
-  /** The trace so far. The failure is marked at the last step, or at the last for which `isRelevant` holds. */
+  /** Makes a story of the same steps, if it is told what the clients do and read. */
+  readonly narrator: Narrator;
+  /** The trace so far. The failure is marked at the last step. */
   readonly finish: (
     history: unknown,
-    failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>> & { isRelevant?(step: TraceStep): boolean },
+    failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>> & Pick<TraceHeader, 'story'>,
     again?: string,
   ) => Trace;
 }
@@ -71,7 +77,7 @@ export function startRecording(servers: number, inner: CoreWrapper = (core) => c
       replay: { servers, history, cores, restarts },
       ...(again !== undefined && { again }),
     };
-    const last = steps.findLast((step) => failure?.isRelevant?.(step)) ?? steps.at(-1);
+    const last = steps.at(-1);
     if (failure === undefined || last === undefined) return { header, steps };
     const { name, statement, spec = [] } = failure.theorem;
     return {
@@ -80,11 +86,12 @@ export function startRecording(servers: number, inner: CoreWrapper = (core) => c
         title: `A history that breaks: ${name}`,
         theorem: { name, statement, spec },
         fault: failure.fault,
+        ...(failure.story && { story: failure.story }),
       },
       steps: steps.with(last.step - 1, { ...last, broken: [name] }),
     };
   };
-  return { wrapCore, finish };
+  return { wrapCore, narrator: new Narrator(steps), finish };
 }
 
 /** A recorded core whose steps have their inputs unredacted. */

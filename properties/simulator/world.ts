@@ -361,6 +361,7 @@ export class World implements DeviceHost {
 
   loginBegun(login: Login, shown: readonly Credential[]): void {
     this.logins.push(login);
+    for (const judge of this.judges) judge.loggingIn?.(login);
     for (const credential of shown) if (credential.endsLogin === true) this.#expectExpiry(login, credential);
     const device = this.devices.find(({ account, name }) => account === login.account && name === login.device);
     for (const session of this.conditions.isPrompt ? this.connected : []) {

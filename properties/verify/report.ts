@@ -1,10 +1,8 @@
-/** The report of a check, for people, for CI and for the inspector. Not here: how it is found (campaign.ts). @module */
+/** The report of a check, for people and for CI. Not here: how it is found (campaign.ts). @module */
 import { escapeXML } from 'ltx';
-import { dialogueOf, labelsOf } from '../arbitrary/history.ts';
-import { ending, partakersOf } from '../server/play.ts';
+import { dialogueOf } from '../arbitrary/history.ts';
+import { ending } from '../server/play.ts';
 import { choicesInWords } from '../server/profile.ts';
-import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
-import type { Trace } from '../../src/core/traces/trace.ts';
 import { printable } from '../../src/printable.ts';
 import type { Finding, Judgement, Outcomes } from './campaign.ts';
 
@@ -95,36 +93,3 @@ export function junitOf({ judgements }: Outcomes, server: string): string {
 /** XML has no word for most control characters, and a server may have said anything. */
 // eslint-disable-next-line no-control-regex
 const escaped = (text: string): string => escapeXML(text.replace(/[\0-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]/g, '?'));
-
-/** A fault as a trace that the inspector shows. It can't be played again without the server: so it is one that was
- *  watched.
- *  @param server its address, for the title */
-export function traceOf(
-  { theorem: { name, statement, formula, spec } }: Judgement,
-  { fault, history, run }: Finding,
-  server: string,
-): Trace {
-  const labels = [
-    ...labelsOf(history),
-    ...partakersOf(history).map((who) => `${who}/collector connects, and is available`),
-  ];
-  const steps = run?.steps ?? history.map(() => []);
-  return {
-    header: {
-      waystate: 'trace',
-      version: TRACE_VERSION,
-      kind: 'watched',
-      title: `A history in which ${server} breaks: ${name}`,
-      theorem: { name, statement, formula, spec },
-      fault,
-      replay: { history },
-    },
-    steps: steps.map((shown, index) => ({
-      step: index + 1,
-      label: labels[index] ?? 'a stream is closed',
-      transitions: [],
-      shown,
-      ...(index === steps.length - 1 && { broken: [name] }),
-    })),
-  };
-}

@@ -67,6 +67,8 @@ export interface Run {
   readonly messages: readonly SentMessage[];
   /** What each act brought, in order, and then what the end did. */
   readonly steps: readonly (readonly Shown[])[];
+  /** What the end did, in words, for each of its steps; on a server that is checked from outside. */
+  readonly endLabels?: readonly string[];
   /** Where there are archives. */
   readonly archived?: Archived;
   /** What the rooms on another server have heard, where there is one. */

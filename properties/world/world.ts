@@ -9,6 +9,7 @@ import type { Input } from '../../src/core/input.ts';
 import type { Fate, Transition } from '../../src/core/kernel/observer.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
+import { begunWith } from '../../src/core/traces/recording.ts';
 import type { TraceStep } from '../../src/core/traces/trace.ts';
 import { deedOf, NAMES, labelsOf } from '../arbitrary/history.ts';
 import type { Act, Actor, AnyDeed, History } from '../arbitrary/history.ts';
@@ -101,7 +102,9 @@ class World {
       this.#watch?.settle();
     } finally {
       this.#told.push(this.#shown.filter(({ to }) => to !== 'fate'));
-      this.#onStep?.({ step: this.#told.length, label, transitions: this.#transitions, shown: this.#shown });
+      const begun = begunWith(this.#transitions, this.#driver.core);
+      const step = { step: this.#told.length, label, transitions: this.#transitions, shown: this.#shown };
+      this.#onStep?.(begun.length > 0 ? { ...step, begun } : step);
       this.#transitions = [];
       this.#shown = [];
     }

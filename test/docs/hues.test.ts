@@ -22,6 +22,12 @@ describe.each(['light', 'dark'] as const)('docs: on %s paper', (mode) => {
     expect(contrast(hue[mode], paper[mode])).toBeGreaterThanOrEqual(3);
   });
 
+  test('no hue is red, which means that something is wrong', () => {
+    const angles = Object.values<Hue>(hues).map((hue) => labOf(linear(hue[mode]))).map(([, a, b]) => Math.atan2(b, a));
+    // In CIE L*a*b*, crimson lies at 20 degrees and vermilion at 55.
+    expect(angles.map((angle) => (angle * 180) / Math.PI).filter((angle) => angle > 0 && angle < 65)).toEqual([]);
+  });
+
   test.each(Object.keys(eyes))('a %s tells each two hues apart', (eye) => {
     const seen = Object.entries<Hue>(hues).map(([name, hue]) => ({ name, lab: labOf(seenBy(eyes[eye] ?? [[0, 0, 0], [0, 0, 0], [0, 0, 0]], linear(hue[mode]))) }));
     const near = seen.flatMap((a, index) => seen.slice(index + 1).map((b) => ({ pair: `${a.name}, ${b.name}`, apart: Math.round(Math.hypot(...a.lab.map((value, at) => value - (b.lab[at] ?? 0)))) })));

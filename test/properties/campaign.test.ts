@@ -14,7 +14,8 @@ import { causeOf, check, statements } from '../../properties/simulator/check.ts'
 import { Counts } from '../../properties/simulator/coverage/counts.ts';
 import { exceptionOf, exceptions } from '../../properties/simulator/coverage/exceptions.ts';
 import { gapsOf } from '../../properties/simulator/coverage/report.ts';
-import { MAX_LINES, dialogueOf } from '../../properties/simulator/dialogue.ts';
+import { traceOf } from '../../properties/simulator/trace.ts';
+import { MAX_LINES, storyText } from '../../properties/story/text.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import { allTheorems } from '../../properties/theorems.ts';
@@ -154,7 +155,7 @@ test('failures that differ in names and numbers have one cause', () => {
   expect(new Set(faults.map((fault) => causeOf({ theorem: statements[0]!, fault }))).size).toBe(2);
 });
 
-describe('the dialogue of a failure', () => {
+describe('the story of a failure', () => {
   const again: Act[] = Array.from({ length: 12 }, () => ({ do: 'relogin', by: 0, resume: false, then: 'rest' }));
   const acts: Act[] = [...again, { do: 'join', by: 0, room: 0, nick: 'own', then: 'rest' }];
   const profiles = Array.from({ length: DEVICES }, () => ({ ...plainProfile, presence: 0 }));
@@ -163,13 +164,14 @@ describe('the dialogue of a failure', () => {
 
   test('shows the client’s own close, numbers the sessions of one name, and fits on a screen', async () => {
     const found = (await check(history, wrong))!;
-    const lines = (await dialogueOf(history, found, wrong)).split('\n');
+    const story = (await traceOf(history, { ...wrong, failure: found })).header.story!;
+    const lines = storyText(story).split('\n');
     expect(found.fault).toMatch(/^juliet@verona.test\/phone#13 is closed without/);
-    expect(lines).toContainEqual(expect.stringMatching(/juliet\/phone#13 → closing tag$/));
+    expect(lines).toContainEqual(expect.stringMatching(/Juliet logs in for session #13/));
+    expect(lines).toContainEqual(expect.stringMatching(/Everybody logs out/));
+    expect(story.about).toBe('Juliet');
     expect(lines.length).toBeLessThanOrEqual(MAX_LINES + 1);
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(120);
-    expect((await dialogueOf(history, found, { ...wrong, isFull: true })).split('\n').length).toBeGreaterThan(
-      2 * MAX_LINES,
-    );
+    expect(storyText(story, true).split('\n').length).toBeGreaterThan(2 * MAX_LINES);
   });
 });

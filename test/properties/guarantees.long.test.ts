@@ -3,20 +3,25 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { GUARANTEE_HISTORIES, runGuarantees } from '../../properties/guarantees/vitest.ts';
+import { storyText } from '../../properties/story/text.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 
 test('a route that lasts only as long as presence loses a message, and the goodbye of a remote room', () => {
   const { isHolding, output } = runGuarantees(1, GUARANTEE_HISTORIES, true);
-  const stepsIn = (report: string) => [...report.matchAll(/(?<=(?:round \d+:|;) \S+\.test\/\w+ )\w+/g)].flat().sort();
   expect(isHolding).toBe(false);
-  expect(output.split('Shrunk').slice(1).map(stepsIn)).toEqual([['message'], ['available', 'join']]);
-  expect(output).toContain("has not been told of leaving: expected [ 'hall@rooms.mantua.test' ]");
   const files = [...output.matchAll(/see it: npm run waystate -- inspect (\S+)/g)].map(([, file = '']) => file);
   const traces = files.map((file) => decodeTrace(readFileSync(file, 'utf8')));
-  expect(traces.map(({ steps }) => steps.find(({ broken }) => broken)?.label)).toEqual([
-    expect.stringContaining('sends message'),
-    expect.stringContaining('sends presence unavailable to juliet@verona.test/phone'),
+  const stories = traces.flatMap(({ header }) => header.story ?? []);
+  expect(stories.map(({ steps, ending }) => [...steps.slice(1).map(({ label }) => label), ending])).toEqual([
+    ['Juliet writes m1 to Romeo', 'Romeo was owed message m1, and it never came.'],
+    [
+      'Juliet becomes available',
+      'Juliet asks to join the room hall',
+      'Juliet closes the stream',
+      'Juliet was owed the goodbye of the room hall, and it never came.',
+    ],
   ]);
+  for (const story of stories) expect(output).toContain(storyText(story));
   const routes = traces.map(({ steps }) =>
     steps
       .flatMap(({ transitions }) => transitions)

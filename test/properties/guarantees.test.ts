@@ -82,9 +82,9 @@ test.for<[string, typeof first, Tamper, RegExp]>([
   ['lets a message overtake another', first, where(isMessage, overtaking()), /^in order/],
   ['welcomes nobody', second, where(isPresence('', true), never), /^welcomes/],
   ['keeps a room’s goodbye', second, where(isPresence('unavailable', true), never), /^goodbyes of rooms/],
-  ['repeats a room’s goodbye', second, where(isPresence('unavailable', true), twice), /^more presence from garden/],
+  ['repeats a room’s goodbye', second, where(isPresence('unavailable', true), twice), /^more presence: from garden/],
   ['keeps an own goodbye', second, where(isPresence('unavailable', false), never), /^own goodbyes/],
-  ['repeats an own goodbye', second, where(isPresence('unavailable', false), twice), /^more presence from juliet/],
+  ['repeats an own goodbye', second, where(isPresence('unavailable', false), twice), /^more presence: from juliet/],
 ])('a server that %s is refuted (%$)', async ([, property, tamper, fault]) => {
   expect(await faultOf(property({ tamper }), visit)).toMatch(fault);
 });

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { startServers } from '../../properties/guarantees/servers.ts';
+import { assertProperty } from '../../properties/guarantees/story.ts';
 
 const [JULIET, ROMEO] = ['juliet@verona.test/phone', 'romeo@mantua.test/desk'];
 
@@ -15,9 +16,9 @@ const inOrder = (options = {}) =>
     expect(messages.map((message) => message.getChildText('body'))).toEqual(texts);
   });
 
-test('each message arrives once, and in order', () => fc.assert(inOrder(), { seed: 1, numRuns: 10 }));
+test('each message arrives once, and in order', () => assertProperty(inOrder(), { seed: 1, numRuns: 10 }));
 
 test('a server that sends each message twice is refuted', async () => {
   const tamper = (xml: string) => (xml.startsWith('<message') ? [xml, xml] : [xml]);
-  await expect(fc.assert(inOrder({ tamper }), { seed: 1 })).rejects.toThrow('Counterexample');
+  await expect(assertProperty(inOrder({ tamper }), { seed: 1 })).rejects.toThrow('was owed once, and came');
 });

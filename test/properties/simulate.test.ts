@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { replayers } from '../../properties/replay.ts';
 import { check, shrink, statements } from '../../properties/simulator/check.ts';
 import type { CheckOptions } from '../../properties/simulator/check.ts';
-import { dialogueOf } from '../../properties/simulator/dialogue.ts';
 import { kinds } from '../../properties/simulator/generator/acts.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { historyOf } from '../../properties/simulator/generator/history.ts';
@@ -99,12 +98,14 @@ describe('a wrong server', () => {
     expect(await refute(about, wrong, name)).toBeDefined();
   });
 
-  test('is reduced to a short dialogue, and to a trace that names the theorem', async () => {
+  test('is reduced to a short story, and to a trace that names the theorem', async () => {
     const [about, wrong, name] = wrongServers[0]!;
     const found = await shrink((await refute(about, wrong, name))!, wrong);
     expect(found.history.acts.map((act) => act.do)).toEqual(['unavailable', 'message']);
-    expect(await dialogueOf(found.history, found, wrong)).toMatch(/logs in[^]*: unavailable[^]*: message \(to /);
     const { header, steps } = await traceOf(found.history, { ...wrong, failure: found });
     expect([header.theorem?.name, steps.at(-1)?.broken]).toEqual([name, [name]]);
+    const labels = header.story?.steps.map(({ label }) => label).join('\n');
+    expect(labels).toMatch(/logs in[^]* becomes unavailable[^]* writes m2 \(to /);
+    expect(header.story?.ending).toBe(found.fault);
   });
 });

@@ -23,7 +23,8 @@ import { verify } from '../../../properties/verify/campaign.ts';
 import type { Campaign, Outcomes } from '../../../properties/verify/campaign.ts';
 import { OtherServer } from '../../../properties/verify/other-server.ts';
 import type { OtherServerOptions } from '../../../properties/verify/other-server.ts';
-import { junitOf, textOf, traceOf } from '../../../properties/verify/report.ts';
+import { traceOf } from '../../../properties/server/trace.ts';
+import { junitOf, textOf } from '../../../properties/verify/report.ts';
 import { scenarioOf } from '../../../properties/verify/scenario.ts';
 import { ServerFault } from '../../../properties/verify/stream.ts';
 import type { Access } from '../../../properties/verify/stream.ts';
@@ -204,7 +205,7 @@ function save(
       if (finding === undefined || traces === undefined) continue;
       const path = join(traces, theorem.name.replace(/\W+/g, '-'));
       mkdirSync(traces, { recursive: true });
-      writeFileSync(`${path}.jsonl`, encodeTrace(traceOf(judgement, finding, server)));
+      writeFileSync(`${path}.jsonl`, encodeTrace(traceOf(theorem, finding, server)));
       print(`trace: ${path}.jsonl (waystate inspect shows it)`);
       const scenario = scenarioOf(theorem, finding.fault, finding.history);
       if (scenario === undefined) continue;

@@ -87,7 +87,7 @@ function notesIn(reply: unknown, redaction: Redaction): readonly Note[] {
 }
 
 /** The machines of a resource that has just been bound: until they do something nothing else would tell of them. */
-function begunWith(transitions: readonly Transition[], core: Core): NonNullable<TraceStep['begun']> {
+export function begunWith(transitions: readonly Transition[], core: Core): NonNullable<TraceStep['begun']> {
   return transitions.filter(({ machine, to }) => machine === 'stream' && to === 'bound').flatMap(({ of }) => {
     const { jid, states = {} } = core.standing(of)[0] ?? {};
     return jid === undefined ? [] : Object.entries(states).filter(([machine]) => machine !== 'stream').map(([machine, state]) => ({ machine, of: jid, state }));

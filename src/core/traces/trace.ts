@@ -3,6 +3,7 @@
  *  (docs/reference/trace.md). Not here: who records (recording.ts, properties), who plays a trace again
  *  (properties/replay.ts), who shows it. @module */
 import type { Decision, Transition } from '../kernel/observer.ts';
+import type { Story } from './story.ts';
 
 /** The version that is written; a reader refuses any other.
  *  @example
@@ -24,6 +25,8 @@ export interface TraceHeader {
   readonly theorem?: { readonly name: string; readonly statement: string; readonly formula?: string; readonly spec?: readonly string[] };
   /** What is wrong, with names in it. */
   readonly fault?: string;
+  /** The failure with one step for each action of a user; absent from older traces, and where nothing fails. */
+  readonly story?: Story;
   /** All that is needed to play it again, by kind. */
   readonly replay: Readonly<Record<string, unknown>>;
   /** The command that plays it again. */

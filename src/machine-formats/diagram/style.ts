@@ -10,13 +10,13 @@ export interface Hue {
 }
 
 /** After Okabe and Ito's colours, moved as far as each must be to stand out from its paper, and from the others for
- *  colour-blind eyes; `test/docs/hues.test.ts` computes both. */
+ *  colour-blind eyes; `test/docs/hues.test.ts` computes both. None is red, which means that something is wrong. */
 export const hues = {
   blue: { light: '#0072b2', dark: '#3a9ad9' },
   orange: { light: '#c98700', dark: '#eba80a' },
   green: { light: '#009e73', dark: '#12b886' },
   purple: { light: '#c2629a', dark: '#d98bb8' },
-  vermilion: { light: '#b54400', dark: '#e8622a' },
+  violet: { light: '#6a35c9', dark: '#a07cff' },
   sky: { light: '#2e96d3', dark: '#7cc7f2' },
   grey: { light: '#4a535c', dark: '#c9d1d9' },
 } as const satisfies Readonly<Record<string, Hue>>;
@@ -29,7 +29,7 @@ export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   session: 'orange', notification: 'orange',
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',
-  route: 'vermilion', delivery: 'vermilion', inbox: 'vermilion',
+  route: 'violet', delivery: 'violet', inbox: 'violet',
   room: 'sky', occupant: 'sky', visit: 'sky', farewell: 'sky',
   iq: 'grey', home: 'grey', shutdown: 'grey',
 };
@@ -79,7 +79,7 @@ const furtherRules = `.machine .parallel>.box{fill:var(--hue);fill-opacity:.05;s
 .machine .unreachable,.machine .dead-end{--hue:${hues.orange.light}}
 .machine .reentering>.row{fill-opacity:.07;stroke:var(--hue);stroke-width:1}
 .machine .unknown{--hue:${hues.purple.light}}
-.machine .mistaken{--hue:${hues.vermilion.dark}}
+.machine .mistaken{--hue:${hues.violet.dark}}
 .machine .unknown>.box,.machine .unreachable>.box{stroke-dasharray:2 3}
 `;
 

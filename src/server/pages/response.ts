@@ -67,7 +67,7 @@ dd .address { -webkit-user-select: all; user-select: all; }
 
 const icon = `data:image/svg+xml,${encodeURIComponent(
   '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><circle cx="7" cy="16" r="5" fill="#0072b2"/>'
-    + '<circle cx="25" cy="8" r="5" fill="#009e73"/><circle cx="25" cy="24" r="5" fill="#d55e00"/>'
+    + '<circle cx="25" cy="8" r="5" fill="#009e73"/><circle cx="25" cy="24" r="5" fill="#6a35c9"/>'
     + '<path d="M12 14 20 10M12 18l8 4" stroke="#888" stroke-width="2.5"/></svg>',
 )}`;
 

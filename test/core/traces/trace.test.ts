@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { TRACE_VERSION, TraceError, decodeTrace, encodeLine, encodeTrace } from '../../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../../src/core/traces/trace.ts';
-import { storyOf, streamed } from '../../inspector/page/story.ts';
+import { timelineOf, streamed } from '../../inspector/page/timeline.ts';
 import { codePoint } from '../../code-point.ts';
 
 const word = fc.string({ unit: codePoint });
@@ -38,7 +38,7 @@ describe('trace: text', () => {
 
   test('the page reads the same, in whatever pieces it comes', async () => {
     await fc.assert(fc.asyncProperty(traces, fc.integer({ min: 1, max: 200 }), async (trace, size) => {
-      const story = await storyOf(streamed(encodeTrace(trace), size));
+      const story = await timelineOf(streamed(encodeTrace(trace), size));
       expect(JSON.stringify({ header: story.header, steps: trace.steps.map(({ step: number }) => story.step(number)) })).toBe(JSON.stringify(trace));
     }), { numRuns: 100 });
   });
@@ -89,7 +89,7 @@ describe('trace: what is no trace is refused with its line', () => {
     ['a queue without items', changedStep({ queues: [{ name: 'x' }] }), 'line 3: queues must be a list of objects with name and items'],
   ])('%s, by the page in the same words', async (_what, text, message) => {
     expect(() => decodeTrace(text)).toThrow(new TraceError(message));
-    await expect(storyOf(streamed(text))).rejects.toThrow(new Error(message));
+    await expect(timelineOf(streamed(text))).rejects.toThrow(new Error(message));
   });
 
   test('a field that is not known is kept, and means nothing', () => {

@@ -4,14 +4,16 @@ import { svg } from '../sequence/drawing.js';
 import { h, hueOf, setText } from '../shared/dom.js';
 import { eventName } from '../shared/sheets.js';
 import { firedWires, isTie, routeMovedByPresence, wiresOf } from './fired.js';
-import { layoutOf, pathBetween, sizes } from './layout.js';
+import { labelPlace, layoutOf, middleOf, pathBetween, sizes } from './layout.js';
 
 /** @import { MachineSheet } from '../../data/sheets.ts' */
 /** @import { Fired, Move } from './fired.js' */
 /** The states by machine, and the moves that have just led there. `wires`: those that are running, where that is
- *  known. `isTied`: where it is not, the route has been seen to follow presence.
+ *  known. `isTied`: where it is not, the route has been seen to follow presence. `earlier`: the moves of former
+ *  steps, so that a machine at rest shows how it has come to its state.
  *  @typedef {{ readonly states: Readonly<Record<string, string>>, readonly moves: readonly Move[],
- *    readonly wires?: readonly Fired[] | undefined, readonly isTied?: true | undefined }} ResourceStep */
+ *    readonly wires?: readonly Fired[] | undefined, readonly isTied?: true | undefined,
+ *    readonly earlier?: readonly Move[] }} ResourceStep */
 
 /** @typedef {readonly [question: string, answers: Readonly<Record<string, string>>]} Question */
 /** What each machine decides, and the answer of each state in which it is not "no".
@@ -96,6 +98,8 @@ function figureOf(sheet, [question, answers]) {
   let current;
   /** @type {readonly Move[]} */
   let own = [];
+  /** @type {Move | undefined} */
+  let former;
   let width = 0;
   new ResizeObserver(() => {
     width = picture.clientWidth;
@@ -105,11 +109,12 @@ function figureOf(sheet, [question, answers]) {
     element,
     /** @param {ResourceStep} step
      *  @param {readonly Fired[]} fired */
-    show({ states, moves }, fired) {
+    show({ states, moves, earlier = [] }, fired) {
       current = states[name];
       own = moves.filter(({ machine, ignored }) => machine === name && !ignored);
+      former = earlier.findLast(({ machine, from, to }) => machine === name && from !== to && to === current);
       setText(answer, current === undefined ? '–' : Object.hasOwn(answers, current) ? `${answers[current]}` : 'no');
-      const last = own.at(-1);
+      const last = own.findLast(({ from, to }) => from !== to) ?? own.at(-1);
       const wire = fired.findLast(({ to }) => to === name);
       element.classList.toggle('has-moved', last !== undefined);
       picture.setAttribute('aria-label', `${name}: ${current ?? 'not begun'}`);
@@ -121,23 +126,34 @@ function figureOf(sheet, [question, answers]) {
   };
 
   function draw() {
-    if (width > 0) picture.replaceChildren(...marksOf(sheet, width, current, own));
+    if (width > 0) picture.replaceChildren(...marksOf(sheet, width, current, own, former));
   }
 }
 
 /** @param {MachineSheet} sheet
  *  @param {number} width
  *  @param {string | undefined} current
- *  @param {readonly Move[]} moves */
-function marksOf(sheet, width, current, moves) {
+ *  @param {readonly Move[]} moves
+ *  @param {Move | undefined} former is drawn faintly, if none of the moves changes the state */
+function marksOf(sheet, width, current, moves, former) {
   const { boxes, edges, groupHeight } = layoutOf(sheet, width);
-  const taken = moves.flatMap(({ from, to }) => {
+  const changes = moves.filter(({ from, to }) => from !== to);
+  const arrows = (changes.length === 0 && former ? [former] : changes).flatMap(({ event, from, to }) => {
     const [start, end] = [boxes.get(from), boxes.get(to)];
-    if (from === to || start === undefined || end === undefined) return [];
+    if (start === undefined || end === undefined) return [];
     // A wrong server takes transitions that the definition doesn't have.
     const edge = edges.find(({ sources, target }) => target === to && sources.includes(from));
-    return svg('path', { class: 'is-taken', d: edge?.path ?? pathBetween(start, end, boxes, width) });
+    const { path, middle } = edge ?? {
+      path: pathBetween(start, end, boxes, width),
+      middle: middleOf(start, end, boxes),
+    };
+    return { path, middle, name: eventName(event.type, sheet.name) };
   });
+  const taken = arrows.map(({ path }) =>
+    svg('path', { class: changes.length > 0 ? 'is-taken' : 'was-taken', d: path }),
+  );
+  // In one column there is no room between the states, and the event stands only below the diagram.
+  const labels = width < sizes.column ? [] : arrows.map(({ middle, name }) => labelOf(middle, name, width));
   const states = [...boxes].map(([path, { x, y, lines, ...size }]) => {
     const { description = '', isFinal = false } = sheet.states.find((each) => each.path === path) ?? {};
     const mark = path === current ? 'is-current' : moves.some(({ from }) => from === path) ? 'is-left' : '';
@@ -152,5 +168,15 @@ function marksOf(sheet, width, current, moves) {
   });
   const border = { class: 'resource-group', x: 1, y: 2, width: width - 2, rx: 8 };
   const group = groupHeight === undefined ? [] : [svg('rect', { ...border, height: groupHeight - border.y })];
-  return [...group, ...edges.map(({ path }) => svg('path', { d: path })), ...taken, ...states];
+  return [...group, ...edges.map(({ path }) => svg('path', { d: path })), ...taken, ...states, ...labels];
+}
+
+/** The name of an event on its arrow.
+ *  @param {{ readonly x: number, readonly y: number }} middle
+ *  @param {string} name
+ *  @param {number} width */
+function labelOf(middle, name, width) {
+  const { x, y, ...size } = labelPlace(middle, name, width);
+  const frame = svg('rect', { x: x - size.width / 2, y: y - size.height / 2, ...size, rx: 4 });
+  return svg('g', { class: 'resource-event' }, frame, svg('text', { x, y: y + 4 }, name));
 }

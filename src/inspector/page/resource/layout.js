@@ -6,7 +6,8 @@
 /** The centre and size of a state, and the lines of its name.
  *  @typedef {Point & { readonly width: number, readonly height: number, readonly lines: readonly string[] }} Box */
 /** All transitions from some states to another.
- *  @typedef {{ readonly sources: readonly string[], readonly target: string, readonly path: string }} Edge */
+ *  @typedef {{ readonly sources: readonly string[], readonly target: string, readonly path: string,
+ *    readonly middle: Point }} Edge */
 
 /** By machine and state: from left to right and from top to bottom, each from 0 to 1.
  *  @type {Readonly<Record<string, Readonly<Record<string, readonly [number, number]>>>>} */
@@ -49,7 +50,10 @@ export function layoutOf({ name, states, transitions }, width) {
       .filter(
         ([target]) => target !== source && transitions.some((each) => each.source === source && each.target === target),
       )
-      .map(([target, to]) => ({ sources: [source], target, path: pathBetween(from, to, boxes, width) })),
+      .map(([target, to]) => {
+        const path = pathBetween(from, to, boxes, width);
+        return { sources: [source], target, path, middle: middleOf(from, to, boxes) };
+      }),
   );
   // Every state of presence leads to its end, and six arrows would cross all others.
   const end = name === 'presence' && !isColumn ? boxes.get('ended') : undefined;
@@ -57,7 +61,7 @@ export function layoutOf({ name, states, transitions }, width) {
   const tip = { x: end.x, y: end.y - end.height / 2 - 2 };
   const start = { x: end.x, y: tip.y - 24 };
   const sources = edges.filter(({ target }) => target === 'ended').flatMap((edge) => edge.sources);
-  const merged = { sources, target: 'ended', path: line(start, tip) };
+  const merged = { sources, target: 'ended', path: line(start, tip), middle: { x: start.x, y: start.y - 1 } };
   return { boxes, edges: [...edges.filter(({ target }) => target !== 'ended'), merged], groupHeight: start.y };
 }
 
@@ -76,6 +80,31 @@ export function pathBetween(from, to, boxes, width) {
   const down = Math.sign(to.y - from.y) * 8;
   const corners = `Q${outer} ${from.y} ${outer} ${from.y + down}V${to.y - down}Q${outer} ${to.y} ${x} ${to.y}`;
   return `M${x} ${from.y}${corners}${head({ x: outer, y: to.y }, { x, y: to.y })}`;
+}
+
+/** Where the event of an arrow stands: as near to its middle as the states allow.
+ *  @param {Box} from
+ *  @param {Box} to
+ *  @param {ReadonlyMap<string, Box>} boxes
+ *  @returns {Point} */
+export function middleOf(from, to, boxes) {
+  const along = (/** @type {number} */ share) => ({
+    x: from.x + (to.x - from.x) * share,
+    y: from.y + (to.y - from.y) * share,
+  });
+  const isFree = (/** @type {Point} */ { x, y }) =>
+    [...boxes.values()].every((box) => Math.abs(box.y - y) > (box.height + 16) / 2 || Math.abs(box.x - x) > 100);
+  // Between two states of one row the name has room only below them.
+  return [0.5, 0.6, 0.4, 0.7, 0.3, 0.8].map(along).find(isFree) ?? { x: along(0.5).x, y: along(0.5).y + 26 };
+}
+
+/** The centre and size of the name of an event, which stays within the diagram.
+ *  @param {Point} middle
+ *  @param {string} name
+ *  @param {number} width of the diagram */
+export function labelPlace({ x, y }, name, width) {
+  const half = Math.min(width, name.length * 6.7 + 8) / 2;
+  return { x: Math.max(half, Math.min(width - half, x)), y, width: 2 * half, height: 16 };
 }
 
 /** Where the line from a box's centre to a point leaves the box.

@@ -1,8 +1,6 @@
 /** The controls of the view Guarantees: a choice of one among a few, and the steps. @module */
 import { h, keyed, setText } from '../../shared/dom.js';
 
-/** @import { Comparison, Rule } from '../../../play/guarantees/compare.ts' */
-
 /** A row of buttons, of which at most one is pressed.
  *  @template {string} Value
  *  @param {string} label
@@ -33,22 +31,14 @@ export function stepBar(go, signal) {
   new ResizeObserver(reveal).observe(list);
   return {
     element: h('div.guarantees-steps', {}, back, next, list),
-    /** @param {Comparison} comparison
-     *  @param {Rule} rule
+    /** @param {readonly { readonly label: string, readonly mark: string }[]} steps `mark` says what goes wrong in one
      *  @param {number} at */
-    show(comparison, rule, at) {
-      [current, last] = [at, comparison[rule].length - 1];
+    show(steps, at) {
+      [current, last] = [at, steps.length - 1];
       // A disabled button would lose the focus.
       back.setAttribute('aria-disabled', String(at === 0));
       setText(next, at === last ? 'Start again' : 'Next step');
-      const items = comparison[rule].map(({ label, Juliet, Romeo }, index) => {
-        const marks = [
-          rule === 'openfire' && index === comparison.firstDifference && 'first difference',
-          ...new Set([...Juliet.missed, ...Romeo.missed].map(({ fate }) => `stanza ${fate}`)),
-          Juliet.broken.length + Romeo.broken.length > 0 && 'guarantee broken',
-        ];
-        return { index, label, mark: marks.filter(Boolean).join(', ') };
-      });
+      const items = steps.map((step, index) => ({ ...step, index }));
       keyed(list, items, ({ index }) => String(index), itemOf);
       reveal();
     },
@@ -61,6 +51,7 @@ export function stepBar(go, signal) {
       /** @param {{ readonly label: string, readonly mark: string }} step */
       update({ label, mark }) {
         button.replaceChildren(h('b', {}, index), h('span', {}, label, ' ', h('em', {}, mark)));
+        button.title = label;
         button.setAttribute('aria-current', index === current ? 'step' : 'false');
         button.classList.toggle('is-ahead', index > current);
       },

@@ -5,7 +5,7 @@ import { resourceDiagrams } from '../../resource/diagrams.js';
 import { h } from '../../shared/dom.js';
 import { machines } from '../../shared/sheets.js';
 import { guaranteesCode } from '../play/play-code.js';
-import { moveOf } from '../traces/story.js';
+import { moveOf } from '../traces/timeline.js';
 import { choice, stepBar } from './controls.js';
 import { rulesPanel } from './rules.js';
 import { usersPanel } from './users.js';
@@ -126,10 +126,11 @@ function screenOf(code, sheets, signal) {
     const frames = comparison[rule].slice(0, at + 1);
     const { states = {}, transitions = [] } = frames[at]?.[whose] ?? {};
     cases.show(code.cases.includes(played) ? played.id : undefined);
-    steps.show(comparison, rule, at);
+    steps.show(stepsOf(comparison, rule), at);
     rules.show(comparison, view);
     owners.show(whose);
-    diagrams.show({ states, moves: transitions.map(moveOf), wires: code.wiresUnder(rule).wires });
+    const earlier = frames.flatMap((frame) => frame[whose].transitions.map(moveOf));
+    diagrams.show({ states, moves: transitions.map(moveOf), earlier, wires: code.wiresUnder(rule).wires });
     users.show(frames);
     limit.hidden = at < MOST_STEPS;
     trace.hidden = rule !== 'waystate';
@@ -140,3 +141,15 @@ function screenOf(code, sheets, signal) {
     openTrace(new File([comparison.traceOf(view.whose)], `${played.id}.jsonl`));
   }
 }
+
+/** @param {Comparison} comparison
+ *  @param {Rule} rule */
+const stepsOf = (comparison, rule) =>
+  comparison[rule].map(({ label, Juliet, Romeo }, index) => {
+    const marks = [
+      rule === 'openfire' && index === comparison.firstDifference && 'first difference',
+      ...new Set([...Juliet.missed, ...Romeo.missed].map(({ fate }) => `stanza ${fate}`)),
+      Juliet.broken.length + Romeo.broken.length > 0 && 'guarantee broken',
+    ];
+    return { label, mark: marks.filter(Boolean).join(', ') };
+  });

@@ -1,6 +1,7 @@
 /** The two users of the view Guarantees: what each has read and can do, and the stanzas under way to each one's
  *  server. @module */
 import { h, keyed, setText } from '../../shared/dom.js';
+import { itemsOf, readingCard, readingHeader } from './reading.js';
 
 /** @import { Action, Step, User } from '../../../play/guarantees/cases.ts' */
 /** @import { Frame } from '../../../play/guarantees/compare.ts' */
@@ -9,13 +10,13 @@ import { h, keyed, setText } from '../../shared/dom.js';
 /** @param {Code} code
  *  @param {(step: Step) => void} act */
 export function usersPanel(code, act) {
-  const xml = h('input', { type: 'checkbox', change: () => show(shown) });
+  const { xml, header } = readingHeader(() => show(shown));
   const cards = code.userNames.map(cardOf);
   const lanes = code.userNames.map(laneOf);
   const element = h(
     'div.guarantees-users',
     {},
-    h('header', {}, h('h2', {}, 'What they have read'), h('label', {}, xml, ' Show XML')),
+    header,
     ...cards.map((card) => card.element),
     h(
       'section.guarantees-link',
@@ -34,37 +35,25 @@ export function usersPanel(code, act) {
     for (const part of [...cards, ...lanes]) part.show(/** @type {Frame} */ (frames.at(-1)));
   }
 
-  /** A stanza that no client shows has an item only as XML.
-   *  @param {string} stanza
-   *  @param {string} className
-   *  @param {string} [fate] */
-  function itemsOf(stanza, className, fate) {
-    const meaning = code.meaningOf(stanza);
-    if (meaning === '' && !xml.checked) return [];
-    const words = fate === undefined ? [meaning] : [h('b', {}, `${fate} `), h('s', {}, meaning)];
-    return [h('li', { class: className }, ...words, xml.checked && h('code', {}, stanza))];
+  /** @param {string} stanza */
+  function itemOf(stanza) {
+    return { text: code.meaningOf(stanza), xml: stanza };
   }
 
   /** @param {User} user */
   function cardOf(user) {
-    const log = h('ol', { 'aria-label': `What ${user} has read`, tabindex: 0 });
     const belief = h('p.hint', {});
     const buttons = h('div', { role: 'group', 'aria-label': `What ${user} can do` });
-    const title = h('h3', {}, user, ' ', h('small', {}, `on ${code.users[user].domain}`));
-    const reveal = () =>
-      (log.scrollTop = log.lastElementChild instanceof HTMLElement ? log.lastElementChild.offsetTop : 0);
-    new ResizeObserver(reveal).observe(log);
+    const card = readingCard(user, `on ${code.users[user].domain}`, belief, buttons);
     return {
-      element: h('section.guarantees-user', { 'aria-label': user }, title, log, belief, buttons),
+      element: card.element,
       /** @param {Frame} last */
       show(last) {
         const items = shown.flatMap((frame, index) => [
-          ...frame[user].read.flatMap((stanza) => itemsOf(stanza, frame === last && index > 0 ? 'is-new' : '')),
-          ...frame[user].missed.flatMap((each) =>
-            itemsOf(each.xml, 'is-missed', each.fate === 'lost' ? 'Lost:' : 'Held:'),
-          ),
+          ...frame[user].read.map((stanza) => ({ ...itemOf(stanza), isNew: frame === last && index > 0 })),
+          ...frame[user].missed.map((each) => ({ ...itemOf(each.xml), fate: each.fate === 'lost' ? 'Lost' : 'Held' })),
         ]);
-        log.replaceChildren(...items);
+        card.show(items, xml.checked);
         belief.replaceChildren(
           'The client shows: ',
           h('b', {}, last[user].isShownInRoom ? 'in the room' : 'in no room'),
@@ -76,7 +65,6 @@ export function usersPanel(code, act) {
           ([place]) => String(place),
           () => buttonOf(user),
         );
-        reveal();
       },
     };
   }
@@ -104,7 +92,7 @@ export function usersPanel(code, act) {
       element: h('div', {}, h('span', {}, user === 'Juliet' ? `← ${name}` : `→ ${name}`), list, button),
       /** @param {Frame} last */
       show(last) {
-        list.replaceChildren(...last[user].underWay.flatMap((stanza) => itemsOf(stanza, '')));
+        list.replaceChildren(...last[user].underWay.flatMap((stanza) => itemsOf(itemOf(stanza), xml.checked)));
         button.ariaDisabled = String(last[user].underWay.length === 0);
       },
     };

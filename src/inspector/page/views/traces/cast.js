@@ -2,11 +2,11 @@
  *  are shown that have moved last. @module */
 import { cardOf } from '../../shared/card.js';
 import { h, keptOf, keyed, setText } from '../../shared/dom.js';
-import { pathOf, slotOf } from './story.js';
+import { pathOf, slotOf } from './timeline.js';
 import { takenOf } from './taken.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts'
- *  @import { Placed, Story } from './story.js'
+ *  @import { Placed, Timeline } from './timeline.js'
  *  @import { Card } from '../../shared/card.js' */
 
 /** How many owners, and machines of each, are shown at once. */
@@ -16,10 +16,10 @@ const most = { owners: 12, machines: 24 };
 const headHeight = 32;
 
 /** Makes the groups.
- *  @param {Story} story
+ *  @param {Timeline} timeline
  *  @param {ReadonlyMap<string, MachineSheet>} sheets
  *  @param {{ readonly choose: (owner: string) => void }} options */
-export function castOf(story, sheets, { choose }) {
+export function castOf(timeline, sheets, { choose }) {
   const groups = h('div.groups', {});
   const note = h('p.hint', {});
   const element = h('section.cast', { 'aria-label': 'Machines at this step' }, h('h2', {}, 'All machines after this step'), note, groups);
@@ -27,7 +27,7 @@ export function castOf(story, sheets, { choose }) {
 
   /** @param {string} owner */
   function groupOf(owner) {
-    const name = story.nameOf(owner);
+    const name = timeline.nameOf(owner);
     const cards = h('div.cards', {});
     const over = h('small', {});
     const group = h('section.group', { 'aria-label': name },
@@ -61,11 +61,11 @@ export function castOf(story, sheets, { choose }) {
      *  @param {number} number
      *  @param {string} only nobody in particular when empty */
     show(number, only) {
-      const all = [...story.owners.keys()];
+      const all = [...timeline.owners.keys()];
       const isCrowd = all.length > most.owners;
-      const movers = isCrowd ? story.lastMovers(number, most.owners) : new Set(all);
+      const movers = isCrowd ? timeline.lastMovers(number, most.owners) : new Set(all);
       const wanted = only !== '' ? [only] : isCrowd ? all.filter((owner) => movers.has(owner)) : all;
-      const present = wanted.map((owner) => ({ owner, placed: story.placedAt(owner, number, isFinal) })).filter(({ placed }) => placed.length > 0);
+      const present = wanted.map((owner) => ({ owner, placed: timeline.placedAt(owner, number, isFinal) })).filter(({ placed }) => placed.length > 0);
       setText(note, present.length === 0 ? 'No machine has started yet.' : only !== '' ? 'Only the machines of the chosen owner.' : isCrowd ? `The ${most.owners} owners that changed last, of ${all.length} in the trace.` : '');
       keyed(groups, present, ({ owner }) => owner, ({ owner }) => groupOf(owner));
       flash(number);
@@ -86,8 +86,8 @@ export function castOf(story, sheets, { choose }) {
   /** @param {number} number */
   function flash(number) {
     if (number < 1) return;
-    story.step(number).transitions.forEach(({ machine, event, from, to, ignored }, index) => {
-      const group = keptOf(groups, story.moved[number - 1]?.[index] ?? '');
+    timeline.step(number).transitions.forEach(({ machine, event, from, to, ignored }, index) => {
+      const group = keptOf(groups, timeline.moved[number - 1]?.[index] ?? '');
       const card = /** @type {Card | undefined} */ (group && keptOf(/** @type {Element} */ (group.lastElementChild), machine));
       const taken = ignored ? undefined : takenOf(sheets.get(machine), { event: event.type, from: pathOf(from), to: pathOf(to) });
       if (taken !== undefined) card?.taken([taken.id]);

@@ -10,7 +10,7 @@ import { addressOf, comparisonOf, examples, keep, read, titleOf } from './trace-
 
 /** @import { MachineSheet } from '../../../data/sheets.ts'
  *  @import { Pair } from './align.js'
- *  @import { Story } from './story.js' */
+ *  @import { Timeline } from './timeline.js' */
 
 /** More differences are not listed, and more equal steps not unfolded at once. */
 const most = 300;
@@ -89,21 +89,21 @@ function choice(side, id, next) {
   );
 }
 
-/** @param {readonly [Story, Story]} stories
+/** @param {readonly [Timeline, Timeline]} timelines
  *  @param {readonly [string, string]} ids
  *  @param {ReadonlyMap<string, MachineSheet>} sheets */
-function differences(stories, ids, sheets) {
-  const pairs = align(...bothOf(stories, (story) => story.texts.map(without)));
+function differences(timelines, ids, sheets) {
+  const pairs = align(...bothOf(timelines, (timeline) => timeline.texts.map(without)));
   const runs = runsOf(pairs);
   const different = pairs.filter(({ isSame }) => !isSame);
   const [first] = different;
   const list = h('ol.pairs', {});
   let differing = 0;
   for (const run of runs) {
-    if (run[0]?.isSame === true) list.append(equalItem(run, stories));
+    if (run[0]?.isSame === true) list.append(equalItem(run, timelines));
     else
       for (const pair of run.slice(0, most - differing))
-        list.append(differentItem(pair, stories, ids, sheets, pair === first));
+        list.append(differentItem(pair, timelines, ids, sheets, pair === first));
     if (run[0]?.isSame !== true) differing += run.length;
     if (differing >= most) break;
   }
@@ -123,8 +123,8 @@ function differences(stories, ids, sheets) {
 }
 
 /** @template T
- *  @param {readonly [Story, Story]} stories
- *  @param {(story: Story) => T}  make
+ *  @param {readonly [Timeline, Timeline]} timelines
+ *  @param {(timeline: Timeline) => T}  make
  *  @returns {[T, T]} */
 const bothOf = ([left, right], make) => [make(left), make(right)];
 
@@ -142,15 +142,19 @@ function runsOf(pairs) {
 }
 
 /** @param {readonly Pair[]} run
- *  @param {readonly [Story, Story]} stories */
-function equalItem(run, stories) {
+ *  @param {readonly [Timeline, Timeline]} timelines */
+function equalItem(run, timelines) {
   const folded = h(
     'details',
     {
       toggle: () =>
         folded.childElementCount === 1
         && folded.append(
-          h('ol', {}, ...run.slice(0, most).map((pair) => h('li', {}, h('div.sides', {}, ...labelsOf(pair, stories))))),
+          h(
+            'ol',
+            {},
+            ...run.slice(0, most).map((pair) => h('li', {}, h('div.sides', {}, ...labelsOf(pair, timelines)))),
+          ),
           run.length > most ? h('p.hint', {}, `${run.length - most} more`) : '',
         ),
     },
@@ -160,24 +164,24 @@ function equalItem(run, stories) {
 }
 
 /** @param {Pair} pair
- *  @param {readonly [Story, Story]} stories */
-const labelsOf = ({ left, right }, stories) =>
+ *  @param {readonly [Timeline, Timeline]} timelines */
+const labelsOf = ({ left, right }, timelines) =>
   [left, right].map((step, side) =>
     h(
       'span',
       { class: step === 0 ? 'none' : '' },
       ...(step === 0
         ? ['no such step']
-        : [h('small', {}, step), ' ', h('span.label', {}, stories[side]?.labels[step - 1])]),
+        : [h('small', {}, step), ' ', h('span.label', {}, timelines[side]?.labels[step - 1])]),
     ),
   );
 
 /** @param {Pair} pair
- *  @param {readonly [Story, Story]} stories
+ *  @param {readonly [Timeline, Timeline]} timelines
  *  @param {readonly [string, string]} ids
  *  @param {ReadonlyMap<string, MachineSheet>} sheets
  *  @param {boolean} isFirst */
-function differentItem(pair, stories, ids, sheets, isFirst) {
+function differentItem(pair, timelines, ids, sheets, isFirst) {
   const fill = () => {
     if (!folded.open || folded.childElementCount > 1) return;
     // The step's title is shown above already.
@@ -187,7 +191,7 @@ function differentItem(pair, stories, ids, sheets, isFirst) {
         {},
         ...(step === 0
           ? []
-          : momentOf(/** @type {Story} */ (stories[side]), step, sheets)
+          : momentOf(/** @type {Timeline} */ (timelines[side]), step, sheets)
               .slice(1)
               .filter((part) => part !== false && part !== undefined)),
         step > 0 && h('p', {}, h('a', { href: `${addressOf(ids[side] ?? '')}/${step}` }, 'View this step')),
@@ -196,7 +200,7 @@ function differentItem(pair, stories, ids, sheets, isFirst) {
     mark(sides, '.done, .out, .queue, .breach');
     folded.append(h('div.sides', {}, ...sides));
   };
-  const labels = labelsOf(pair, stories);
+  const labels = labelsOf(pair, timelines);
   const folded = h(
     'details',
     { open: isFirst, toggle: fill },

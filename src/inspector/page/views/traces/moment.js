@@ -3,30 +3,30 @@
 import { cites, h, hueOf } from '../../shared/dom.js';
 import { titled } from '../../shared/names.js';
 import { eventName } from '../../shared/sheets.js';
-import { pathOf } from './story.js';
+import { pathOf } from './timeline.js';
 import { timeText } from './steplist.js';
 import { takenOf } from './taken.js';
 
 /** @import { TraceQueue, TraceStep } from '../../../../core/traces/trace.ts'
  *  @import { MachineSheet } from '../../../data/sheets.ts'
- *  @import { Story } from './story.js' */
+ *  @import { Timeline } from './timeline.js' */
 
 /** No more of one text, and no more lines of one kind, than anybody reads. */
 const most = { text: 4000, lines: 200 };
 
 /** Shows a step.
- *  @param {Story} story
+ *  @param {Timeline} timeline
  *  @param {number} number
  *  @param {ReadonlyMap<string, MachineSheet>} sheets */
-export function momentOf(story, number, sheets) {
-  const step = story.step(number);
+export function momentOf(timeline, number, sheets) {
+  const step = timeline.step(number);
   const { label, note, at, transitions, shown, input, broken = [] } = step;
-  const before = story.queuesAt(number - 1);
-  const queues = story.queuesAt(number);
+  const before = timeline.queuesAt(number - 1);
+  const queues = timeline.queuesAt(number);
   return [
-    h('header', {}, h('p.hint', {}, `Step ${number}`, at !== undefined && ` · ${timeText(at, story.times[0] ?? at)}${at > 1e12 && at < 8e15 ? ` after the first · ${new Date(at).toISOString().replace('T', ' ')}` : ''}`), h('h2.happens', {}, label)),
+    h('header', {}, h('p.hint', {}, `Step ${number}`, at !== undefined && ` · ${timeText(at, timeline.times[0] ?? at)}${at > 1e12 && at < 8e15 ? ` after the first · ${new Date(at).toISOString().replace('T', ' ')}` : ''}`), h('h2.happens', {}, label)),
     note !== undefined && h('p.note', { role: 'note' }, noted(note)),
-    ...broken.map((name) => breach(story, name, number)),
+    ...broken.map((name) => breach(timeline, name, number)),
     ...part('Machines', transitions, (each) => doneBy(each, sheets), 'No machine changes in this step.'),
     ...part('Output', shown, ({ to, what }) => h('li.out', {}, h('span.jid', {}, to), h('code.xml', {}, cut(what)))),
     ...(queues.length > 0 || before.length > 0 ? part('Waiting', queuesOf(queues, before), queueItem) : []),
@@ -42,7 +42,7 @@ function noted(note) {
 }
 
 /** A theorem that the step breaks, in its words where the trace has them.
- *  @param {Story} story
+ *  @param {Timeline} timeline
  *  @param {string} name
  *  @param {number} number */
 function breach({ header }, name, number) {

@@ -2,41 +2,41 @@
 import { resourceDiagrams, resourceMachines } from '../../resource/diagrams.js';
 import { routeMovedByPresence } from '../../resource/fired.js';
 import { h, setText } from '../../shared/dom.js';
-import { moveOf } from './story.js';
+import { moveOf } from './timeline.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
-/** @import { Story } from './story.js' */
+/** @import { Timeline } from './timeline.js' */
 
 /** Among so many owners that have moved last, a resource is looked for. */
 const MOST_OWNERS = 50;
 
-/** @param {Story} story
+/** @param {Timeline} timeline
  *  @param {ReadonlyMap<string, MachineSheet>} sheets */
-export function resourceOf(story, sheets) {
+export function resourceOf(timeline, sheets) {
   const diagrams = resourceDiagrams(sheets);
   const title = h('h2', {});
   const isResource = (/** @type {string} */ owner) =>
-    resourceMachines.some((name) => story.owners.get(owner)?.has(name));
-  const first = [...story.owners.keys()].find(isResource);
+    resourceMachines.some((name) => timeline.owners.get(owner)?.has(name));
+  const first = [...timeline.owners.keys()].find(isResource);
   return {
     element: h('section.trace-resource', { hidden: first === undefined }, title, diagrams.element),
     /** Shows the chosen owner if it is a resource, and else the resource that has moved last.
      *  @param {number} number
      *  @param {string} chosen */
     show(number, chosen) {
-      const owner = [chosen, ...story.lastMovers(number, MOST_OWNERS)].find(isResource) ?? first;
+      const owner = [chosen, ...timeline.lastMovers(number, MOST_OWNERS)].find(isResource) ?? first;
       if (owner === undefined || number < 1) return;
-      const placed = story.placedAt(owner, number, () => false);
+      const placed = timeline.placedAt(owner, number, () => false);
       const movesIn = (/** @type {number} */ step) =>
-        story
+        timeline
           .step(step)
-          .transitions.filter((_, index) => story.moved[step - 1]?.[index] === owner)
+          .transitions.filter((_, index) => timeline.moved[step - 1]?.[index] === owner)
           .map(moveOf);
       const states = Object.fromEntries(placed.map(({ line, state }) => [line.machine, state]));
       const since = placed.find(({ line }) => line.machine === 'route')?.since ?? number;
       // A trace may be of a wrong server, so it can show a tie, but never that there is none.
       const isTied = routeMovedByPresence(movesIn(since), sheets) === undefined ? undefined : true;
-      setText(title, story.nameOf(owner));
+      setText(title, timeline.nameOf(owner));
       diagrams.show({ states, moves: movesIn(number), isTied });
     },
   };

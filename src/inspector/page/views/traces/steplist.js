@@ -1,7 +1,7 @@
 /** The steps of a trace as a list of which only what is visible exists, and what it leaves out. Each is a link. @module */
 import { h, keyed } from '../../shared/dom.js';
 
-/** @import { Story } from './story.js' */
+/** @import { Timeline } from './timeline.js' */
 
 /** The height of a row, as traces.css has it. */
 const rowHeight = 34;
@@ -10,15 +10,15 @@ const beyond = 8;
 const mostNames = 300;
 
 /** Makes the list.
- *  @param {Story} story
+ *  @param {Timeline} timeline
  *  @param {{ readonly linkOf: (step: number) => string, readonly filtered: () => void }} options */
-export function stepList(story, { linkOf, filtered }) {
+export function stepList(timeline, { linkOf, filtered }) {
   /** The steps that are listed; undefined: all. @type {readonly number[] | undefined} */
   let found;
   let current = 0;
   const text = h('input', { type: 'search', placeholder: 'Search the steps', 'aria-label': 'Search the steps', maxlength: 200, spellcheck: 'false', input: soon });
-  const machine = choice('Machine', 'all machines', [...story.machines].sort().map((name) => [name, name]));
-  const owner = choice('Owner', 'all owners', [...story.owners.keys()].slice(0, mostNames).map((key) => [key, story.nameOf(key)]));
+  const machine = choice('Machine', 'all machines', [...timeline.machines].sort().map((name) => [name, name]));
+  const owner = choice('Owner', 'all owners', [...timeline.owners.keys()].slice(0, mostNames).map((key) => [key, timeline.nameOf(key)]));
   const note = h('p.hint', { role: 'status' });
   const rows = h('ol.steps', {});
   const room = h('div.steps-room', {}, rows);
@@ -43,13 +43,13 @@ export function stepList(story, { linkOf, filtered }) {
   }
 
   function filter() {
-    found = story.find({ text: text.value, machine: machine.value, owner: owner.value });
-    note.textContent = found === undefined ? '' : found.length === 0 ? 'No matching steps.' : `${found.length} of ${story.length} steps`;
+    found = timeline.find({ text: text.value, machine: machine.value, owner: owner.value });
+    note.textContent = found === undefined ? '' : found.length === 0 ? 'No matching steps.' : `${found.length} of ${timeline.length} steps`;
     reveal(true);
     filtered();
   }
 
-  const count = () => found?.length ?? story.length;
+  const count = () => found?.length ?? timeline.length;
   /** @param {number} index */
   const stepAt = (index) => (found === undefined ? index + 1 : found[index] ?? 0);
 
@@ -71,9 +71,9 @@ export function stepList(story, { linkOf, filtered }) {
   /** @param {number} index */
   function rowOf(index) {
     const number = stepAt(index);
-    const at = story.times[number - 1];
-    const link = h('a', { href: linkOf(number), title: story.labels[number - 1] }, h('span.number', {}, number), h('span.label', {}, story.labels[number - 1]), at !== undefined && h('time', {}, timeText(at, story.times[0] ?? at)));
-    const row = h('li', { 'aria-posinset': index + 1, 'aria-setsize': count(), class: story.broken.includes(number) ? 'is-broken' : '' }, link);
+    const at = timeline.times[number - 1];
+    const link = h('a', { href: linkOf(number), title: timeline.labels[number - 1] }, h('span.number', {}, number), h('span.label', {}, timeline.labels[number - 1]), at !== undefined && h('time', {}, timeText(at, timeline.times[0] ?? at)));
+    const row = h('li', { 'aria-posinset': index + 1, 'aria-setsize': count(), class: timeline.broken.includes(number) ? 'is-broken' : '' }, link);
     return Object.assign(row, {
       update: () => (number === current ? link.setAttribute('aria-current', 'step') : link.removeAttribute('aria-current')),
     });
@@ -114,7 +114,7 @@ export function stepList(story, { linkOf, filtered }) {
     choose(name) {
       const wanted = owner.value === name ? '' : name;
       // Of a crowd not everybody is in the list from the start.
-      if (![...owner.options].some(({ value }) => value === wanted)) owner.append(h('option', { value: wanted }, story.nameOf(wanted)));
+      if (![...owner.options].some(({ value }) => value === wanted)) owner.append(h('option', { value: wanted }, timeline.nameOf(wanted)));
       owner.value = wanted;
       filter();
     },

@@ -1,7 +1,7 @@
 /** Where the page has a trace from, by its id: the server, or a file that was opened on the page. Not here: reading it
  *  (trace.js). @module */
 import { ask } from '../../shared/answers.js';
-import { storyOf } from './story.js';
+import { timelineOf } from './timeline.js';
 import { TraceFault } from './trace.js';
 
 /** The example traces. */
@@ -53,7 +53,7 @@ export const titleOf = (id) => fileNameOf(id) ?? examples.find((each) => each.id
  *  @throws {TraceFault} when no trace has that id, or the text is no trace */
 export async function read(id, told) {
   const { stream, size } = await sourceOf(id);
-  return storyOf(stream, (bytes) =>
+  return timelineOf(stream, (bytes) =>
     told(`reading: ${size > 0 ? `${Math.round((100 * bytes) / size)} %` : `${Math.round(bytes / 1e6)} MB`}`),
   );
 }

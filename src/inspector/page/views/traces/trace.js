@@ -140,3 +140,22 @@ function check(line, fields, number) {
     if (value === undefined ? mayMiss !== true : !is(value)) throw new TraceFault(`line ${number}: ${name} must be ${what}`);
   }
 }
+
+/** @type {(fields: Readonly<Record<string, Is>>) => Is} */
+const has = (fields) => (value) => isObject(value) && Object.entries(fields).every(([name, is]) => is(value[name]));
+const isMove = has({ machine: isText, event: isNamed, from: isText, to: isText, effects: isListOf(isNamed) });
+const isStoryStep = has({
+  label: isText,
+  until: Number.isInteger,
+  read: isListOf(hasTexts('by', 'text', 'xml')),
+  machines: isListOf(has({ of: isText, states: isObject, moves: isListOf(isMove) })),
+});
+const isStory = has({
+  clients: isListOf(has({ name: isText, jid: isText, traits: isListOf(isText) })),
+  steps: isListOf(isStoryStep),
+  ending: isText,
+});
+
+/** The story of a trace. A field of that name with another form is unknown, and is ignored as such fields are.
+ *  @param {TraceHeader | undefined} header */
+export const storyIn = (header) => (isStory(header?.story) && header?.story?.steps[0] ? header.story : undefined);

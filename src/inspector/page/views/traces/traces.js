@@ -1,21 +1,25 @@
 /** The view of traces: three to try, or a file of one's own, and the one that is open, or two side by side. The id and the step are in the
- *  address, so that a step is a link. Not here: the viewer (viewer.js), the reader (trace.js). @module */
+ *  address, so that a step is a link. A trace with a story opens as that: `#/traces/ID/story/2`. Not here: the story
+ *  (../guarantees/failure.js), the viewer of all steps (viewer.js), the reader (trace.js). @module */
 import { comparePage } from './compare.js';
 import { h } from '../../shared/dom.js';
+import { canShare, shareButton } from '../../shared/share.js';
 import { machines } from '../../shared/sheets.js';
-import { TraceFault } from './trace.js';
+import { TraceFault, storyIn } from './trace.js';
 import { addressOf, comparisonOf, examples, fileNameOf, keep, read } from './trace-source.js';
 import { viewerOf } from './viewer.js';
 
+/** @import { Timeline } from './timeline.js' */
 /** @import { Tell } from '../../shared/view.js' */
 
 /** @param {HTMLElement} main
  *  @param {string} _part
  *  @param {Tell} tell */
 export function showTraces(main, _part, tell) {
-  /** @type {ReturnType<typeof viewerOf> | undefined} */
+  /** @type {{ element: Element, isStory?: true, go(step: number): void, leave(): void } | undefined} */
   let viewer;
   let id = '';
+  let hasStory = false;
   /** Counts what was asked for: what comes late is not shown. */
   let turn = 0;
   const view = h('div.traces', { dragover: (/** @type {DragEvent} */ event) => event.preventDefault(), drop: dropped });
@@ -27,13 +31,15 @@ export function showTraces(main, _part, tell) {
   function follow() {
     const [, , segment = '', step = '', other = ''] = location.hash.split('/');
     const wanted = decoded(segment);
-    const number = /^\d{1,9}$/.test(step) ? Number(step) : 1;
-    if (viewer !== undefined && wanted === id && wanted !== '') return viewer.go(number);
+    const [number, action] = [step, other].map((text) => (/^\d{1,9}$/.test(text) ? Number(text) : undefined));
+    const isStory = hasStory && number === undefined;
+    if (viewer !== undefined && wanted === id && isStory === (viewer.isStory ?? false))
+      return viewer.go(isStory ? (action ?? Infinity) : (number ?? 1));
     close();
     id = wanted;
     if (id === 'compare') compare(decoded(step), decoded(other));
     else if (id === '') list();
-    else open(number);
+    else open(number, action);
   }
 
   function close() {
@@ -89,22 +95,27 @@ export function showTraces(main, _part, tell) {
     close();
     id = 'file';
     history.pushState(null, '', addressOf('file'));
-    open(1);
+    open();
   }
 
-  /** @param {number} number the step to begin at */
-  async function open(number) {
+  /** @param {number} [number] the step of the trace to begin at; without it, a story is shown if there is one
+   *  @param {number} [action] the step of the story */
+  async function open(number, action = Infinity) {
     const mine = turn;
     view.replaceChildren(h('p.hint', {}, 'Reading…'));
     try {
-      const [story, sheets] = await Promise.all([read(id, (progress) => mine === turn && tell(progress)), machines()]);
+      const [timeline, sheets] = await Promise.all([read(id, (progress) => mine === turn && tell(progress)), machines()]);
       if (mine !== turn) return;
+      hasStory = storyIn(timeline.header) !== undefined;
+      const told = number === undefined ? await storyPage(timeline, id) : undefined;
+      if (mine !== turn) return told?.leave();
       tell('');
-      viewer = viewerOf(story, { sheets, linkOf: (step) => `${addressOf(id)}/${step}`, compare: comparisonOf(id, '') });
+      const linkOf = (/** @type {number | 'story'} */ step) => `${addressOf(id)}/${step}`;
+      viewer = told ?? viewerOf(timeline, { sheets, linkOf, compare: comparisonOf(id, '') });
       view.replaceChildren(viewer.element);
-      document.title = `${story.header?.title ?? 'Trace'} · Waystate inspector`;
+      document.title = `${timeline.header?.title ?? 'Trace'} · Waystate inspector`;
       if (fileNameOf(id) !== undefined) view.prepend(h('p.hint', {}, `${fileNameOf(id)} is a local file: its address works until you reload the page.`));
-      viewer.go(number);
+      viewer.go(told === undefined ? (number ?? 1) : action);
     } catch (error) {
       if (mine !== turn) return;
       tell('');
@@ -112,6 +123,27 @@ export function showTraces(main, _part, tell) {
       list(fileNameOf(id) === undefined ? error.message : `${fileNameOf(id)}: ${error.message}`);
     }
   }
+}
+
+/** The story of a trace under a heading; undefined if it has none.
+ *  @param {Timeline} timeline
+ *  @param {string} id */
+async function storyPage(timeline, id) {
+  const story = storyIn(timeline.header);
+  if (story === undefined) return undefined;
+  const [{ storyView }, sheets] = await Promise.all([import('../guarantees/failure.js'), machines()]);
+  const leaving = new AbortController();
+  const moved = (/** @type {number} */ at) => history.replaceState(null, '', `${addressOf(id)}/story/${at}`);
+  const { element, go } = storyView(story, timeline, { id, sheets, signal: leaving.signal, moved });
+  const { title = '', again } = timeline.header ?? {};
+  const share = shareButton({ text: () => timeline.text, name: () => title });
+  const actions = story.steps.length === 2 ? 'one step' : `${story.steps.length - 1} steps`;
+  const heading = h('h1', { tabindex: '-1' }, `A failure in ${actions}`);
+  const whole = h('a', { href: `${addressOf(id)}/1` }, 'The whole trace');
+  const head = h('header.story-head', {}, heading, whole, canShare() && share.button, share.told);
+  const replay = again && h('p.hint', {}, 'Replay: ', h('code', {}, again));
+  const isStory = /** @type {const} */ (true);
+  return { element: h('div', {}, head, element, replay), isStory, go, leave: () => leaving.abort() };
 }
 
 /** What is no encoding stands for itself. @param {string} segment */

@@ -7,31 +7,32 @@ import { momentOf } from './moment.js';
 import { resourceOf } from './resource.js';
 import { canShare, shareButton } from '../../shared/share.js';
 import { stepList } from './steplist.js';
+import { storyIn } from './trace.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts'
- *  @import { Story } from './story.js' */
+ *  @import { Timeline } from './timeline.js' */
 
 /** Steps in a second. */
 const speeds = [0.5, 1, 2, 5, 20];
 
 /** Shows a trace.
- *  @param {Story} story
- *  @param {{ readonly sheets: ReadonlyMap<string, MachineSheet>, readonly linkOf: (step: number) => string, readonly compare: string }} options
+ *  @param {Timeline} timeline
+ *  @param {{ readonly sheets: ReadonlyMap<string, MachineSheet>, readonly linkOf: (step: number | 'story') => string, readonly compare: string }} options
  *    `linkOf`: the address of a step; `compare`: that of this trace beside another */
-export function viewerOf(story, { sheets, linkOf, compare }) {
+export function viewerOf(timeline, { sheets, linkOf, compare }) {
   let current = 0;
   /** @type {ReturnType<typeof setInterval> | undefined} */
   let playing;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let addressing;
-  const failure = story.broken.at(-1);
+  const failure = timeline.broken.at(-1);
 
-  const list = stepList(story, { linkOf, filtered: showMachines });
-  const resource = resourceOf(story, sheets);
-  const cast = castOf(story, sheets, { choose: (owner) => list.choose(owner) });
+  const list = stepList(timeline, { linkOf, filtered: showMachines });
+  const resource = resourceOf(timeline, sheets);
+  const cast = castOf(timeline, sheets, { choose: (owner) => list.choose(owner) });
   const moment = h('section.moment', { 'aria-label': 'This step' });
-  const sequence = sequenceOf(story, sheets);
-  const scrub = h('input.scrub', { type: 'range', min: 1, max: Math.max(1, story.length), value: 1, 'aria-label': 'Step', input: () => go(Number(scrub.value)) });
+  const sequence = sequenceOf(timeline, sheets);
+  const scrub = h('input.scrub', { type: 'range', min: 1, max: Math.max(1, timeline.length), value: 1, 'aria-label': 'Step', input: () => go(Number(scrub.value)) });
   const play = h('button.play', { type: 'button', title: 'Space', click: () => setPlaying(playing === undefined) }, 'Play');
   const speed = h('select', { 'aria-label': 'Speed', change: () => playing !== undefined && setPlaying(true) }, ...speeds.map((each) => h('option', { value: each, selected: each === 1 }, `${each} a second`)));
   const where = h('output.where', {});
@@ -49,12 +50,13 @@ export function viewerOf(story, { sheets, linkOf, compare }) {
   }
 
   function heading() {
-    const { kind = '', title = '', theorem, fault, again } = story.header ?? {};
-    const share = shareButton({ text: () => story.text, name: () => title });
+    const { kind = '', title = '', theorem, fault, again } = timeline.header ?? {};
+    const share = shareButton({ text: () => timeline.text, name: () => title });
     return h('header.trace-head', {},
-      h('p.hint', {}, h('a', { href: '#/traces' }, 'Traces'), ` · ${kindNames[kind] ?? kind} · ${story.length} steps`),
+      h('p.hint', {}, h('a', { href: '#/traces' }, 'Traces'), ` · ${kindNames[kind] ?? kind} · ${timeline.length} steps`),
       h('h1', { tabindex: '-1' }, title),
-      h('p.take.tools', {}, canShare() && share.button, h('a.button', { href: compare }, 'Compare with another trace'), share.told),
+      h('p.take.tools', {}, canShare() && share.button, h('a.button', { href: compare }, 'Compare with another trace'),
+        storyIn(timeline.header) && h('a.button', { href: linkOf('story') }, 'Read it as a story'), share.told),
       theorem && h('div.failure', {},
         h('p', {}, h('b', {}, `${titled(theorem.name)} fails`), ' ',
           failure !== undefined && h('a.jump', { href: linkOf(failure) }, `Go to step ${failure}`)),
@@ -66,13 +68,13 @@ export function viewerOf(story, { sheets, linkOf, compare }) {
 
   /** @param {number} [wanted] */
   function go(wanted) {
-    const number = Math.min(Math.max(1, wanted ?? current), story.length);
-    if (number === current || story.length === 0) return;
+    const number = Math.min(Math.max(1, wanted ?? current), timeline.length);
+    if (number === current || timeline.length === 0) return;
     current = number;
     scrub.value = String(number);
-    scrub.setAttribute('aria-valuetext', `step ${number}: ${story.labels[number - 1]}`);
-    setText(where, `${number} of ${story.length}`);
-    moment.replaceChildren(...momentOf(story, number, sheets).filter((each) => each !== false && each !== undefined));
+    scrub.setAttribute('aria-valuetext', `step ${number}: ${timeline.labels[number - 1]}`);
+    setText(where, `${number} of ${timeline.length}`);
+    moment.replaceChildren(...momentOf(timeline, number, sheets).filter((each) => each !== false && each !== undefined));
     list.go(number);
     showMachines();
     sequence.show(number);
@@ -134,9 +136,9 @@ export function viewerOf(story, { sheets, linkOf, compare }) {
 const mostTurns = 100;
 
 /** What led to a step, as a sequence diagram; loaded when it is unfolded.
- *  @param {Story} story
+ *  @param {Timeline} timeline
  *  @param {ReadonlyMap<string, MachineSheet>} sheets */
-function sequenceOf(story, sheets) {
+function sequenceOf(timeline, sheets) {
   let current = 0;
   /** @type {((number: number) => void) | undefined} */
   let draw;
@@ -159,7 +161,7 @@ function sequenceOf(story, sheets) {
       draw = (number) => {
         const first = Math.max(1, number - mostTurns + 1);
         view.clear();
-        view.show(arrowsOfTrace(Array.from({ length: number - first + 1 }, (_, index) => story.step(first + index)), { sheets }));
+        view.show(arrowsOfTrace(Array.from({ length: number - first + 1 }, (_, index) => timeline.step(first + index)), { sheets }));
       };
     }
     draw(current);

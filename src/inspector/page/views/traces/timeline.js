@@ -14,7 +14,7 @@ import { readTrace, stepIn } from './trace.js';
 /** How many steps are looked back through for those that have moved. */
 const farthest = 5000;
 
-export class Story {
+export class Timeline {
   /** @type {TraceHeader | undefined} */
   header;
   /** What each step says, for a search, in lower case. @type {string[]} */
@@ -159,13 +159,13 @@ export class Story {
   }
 }
 
-/** Reads a trace into a story.
+/** Reads a trace into a timeline.
  *  @param {ReadableStream<Uint8Array>} stream
  *  @param {(bytes: number) => void} [told] */
-export async function storyOf(stream, told) {
-  const story = new Story();
-  await readTrace(stream, { header: (header) => story.begin(header), step: (step, line) => story.add(step, line), ...(told && { told }) });
-  return story;
+export async function timelineOf(stream, told) {
+  const timeline = new Timeline();
+  await readTrace(stream, { header: (header) => timeline.begin(header), step: (step, line) => timeline.add(step, line), ...(told && { told }) });
+  return timeline;
 }
 
 /** @param {string} machine

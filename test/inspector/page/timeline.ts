@@ -1,8 +1,8 @@
 /** The page's own reader of traces, which is plain JavaScript, as tests use it. @module */
 import type { TraceHeader, TraceQueue, TraceStep } from '../../../src/core/traces/trace.ts';
 
-/** As src/inspector/page/views/traces/story.js has it. */
-export interface Story {
+/** As src/inspector/page/views/traces/timeline.js has it. */
+export interface Timeline {
   readonly header: TraceHeader;
   readonly length: number;
   readonly broken: readonly number[];
@@ -14,8 +14,8 @@ export interface Story {
   find(wanted: { readonly text: string; readonly machine: string; readonly owner: string }): readonly number[] | undefined;
 }
 
-const module: string = '../../../src/inspector/page/views/traces/story.js';
-export const { storyOf } = (await import(module)) as { readonly storyOf: (stream: ReadableStream<Uint8Array>) => Promise<Story> };
+const module: string = '../../../src/inspector/page/views/traces/timeline.js';
+export const { timelineOf } = (await import(module)) as { readonly timelineOf: (stream: ReadableStream<Uint8Array>) => Promise<Timeline> };
 
 /** A text as it comes from a disk or a server: in pieces.
  *  @param size bytes of each */

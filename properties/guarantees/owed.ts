@@ -1,0 +1,105 @@
+/** The obligations of the two guarantees as data, and the sentence with which the story of each one's failure ends.
+ *  @module */
+import { roomOf } from '../../src/core/traces/stanza-words.ts';
+import { bareOf } from '../../src/judges/presence.ts';
+import type { Ending } from '../story/narrator.ts';
+
+/** What an obligation is about. */
+export interface Subject {
+  /** To whom it is owed: a client, a user, or one session of a client. */
+  readonly to: string | { readonly client: string; readonly nick: string };
+  /** The id of a message. */
+  readonly id?: string;
+  /** The sender of a presence, and which of its presences is meant, from 1. */
+  readonly from?: string;
+  readonly number?: number;
+}
+
+interface Facts extends Omit<Subject, 'to'> {
+  /** The name of whom it is owed, and what the judge has found. */
+  readonly who: string;
+  readonly actual: unknown;
+}
+
+interface Words {
+  readonly sentence: (facts: Facts) => string;
+  /** What the client should have read. */
+  readonly missed?: (facts: Facts) => string;
+}
+
+/** A stanza that has not come, at least not in its place. */
+const never = (what: (facts: Facts) => string, missed: NonNullable<Words['missed']>): Words => ({
+  sentence(facts) {
+    const end = typeof facts.actual === 'string' ? `read “${facts.actual}” in its place` : 'it never came';
+    return `${facts.who} was owed ${what(facts)}, and ${end}.`;
+  },
+  missed,
+});
+
+const roomIn = ({ from, actual }: Facts): string => roomOf(from ?? String((actual as string[])[0]));
+const goodbye = never(
+  (facts) => `the goodbye of ${roomIn(facts)}`,
+  (facts) => `You have left ${roomIn(facts)}`,
+);
+
+const words = {
+  arrivals: never(
+    ({ id }) => `message ${id}`,
+    ({ id }) => `Message ${id}`,
+  ),
+  unchanged: { sentence: ({ who, id }) => `${who} was owed only what was sent, and message ${id} is not that.` },
+  once: { sentence: ({ who, id, actual }) => `${who} was owed message ${id} once, and read it ${actual} times.` },
+  'in order': { sentence: ({ who, id }) => `${who} was owed messages in order, and read ${id} behind a later one.` },
+  independent: {
+    sentence: ({ who, id, actual }) =>
+      `${who} was owed the same with presence as without, and got message ${id} only `
+      + `${(actual as string[]).length > 0 ? 'here, without' : 'in the same history with'} presence.`,
+  },
+  welcomes: never(
+    (facts) => `the welcome of ${roomIn(facts)}`,
+    (facts) => `You are in ${roomIn(facts)}`,
+  ),
+  'goodbyes of rooms': goodbye,
+  'rooms without a goodbye': goodbye,
+  echoes: never(
+    () => 'the echo of becoming available',
+    () => 'You are available',
+  ),
+  'own goodbyes': never(
+    () => 'the echo of becoming unavailable',
+    () => 'You are unavailable',
+  ),
+  'closing tags': never(
+    () => 'the server’s closing tag',
+    () => 'The stream is closed',
+  ),
+  'more presence': {
+    sentence: ({ who, from, actual }) =>
+      `${who} was owed no more presence from ${from}, and read “${(actual as string[]).join('”, “')}”.`,
+  },
+} satisfies Record<string, Words>;
+
+export type Kind = keyof typeof words;
+
+/** An obligation, with what the judge has found. */
+export interface Owed {
+  readonly kind: Kind;
+  readonly subject: Subject;
+  readonly actual: unknown;
+}
+
+/** Tells an obligation from all others in one play of a history. */
+export const nameOf = (kind: Kind, { to, id, from, number }: Subject): string =>
+  [`${kind}:`, id, number, from && `from ${from}`, 'at', typeof to === 'string' ? to : to.nick]
+    .filter((word) => word !== undefined)
+    .join(' ');
+
+export function endingOf({ kind, subject: { to, ...rest }, actual }: Owed): Ending {
+  const about = typeof to === 'string' ? to : to.client;
+  const { sentence, missed }: Words = words[kind];
+  return {
+    sentence: (name) => sentence({ ...rest, who: name(about), actual }),
+    about,
+    missed: missed?.({ ...rest, who: bareOf(about), actual }),
+  };
+}

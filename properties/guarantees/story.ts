@@ -1,0 +1,92 @@
+/** Tells the counterexample of a property on {@link startServers} as a story, and saves it as a trace. @module */
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect } from 'vitest';
+import { saveTrace } from '../simulator/finding.ts';
+import type { Ending, Telling } from '../story/narrator.ts';
+import { storyText } from '../story/text.ts';
+import { recordLast } from './servers.ts';
+
+/** `fc.assert` for a property that calls `startServers`, inside a test. A failure is told as a story, and saved in
+ *  `traces/` under the test's name.
+ *  @throws (rejects) Error with the story of the shrunk counterexample, and the command that opens it
+ *  @example
+ *  test('each message arrives once', () => assertProperty(arrivesOnce, { seed: 1, numRuns: 10 })); */
+export async function assertProperty<Values>(
+  property: fc.IAsyncProperty<Values>,
+  parameters: fc.Parameters<Values> = {},
+): Promise<void> {
+  const details = await fc.check(property, parameters);
+  if (!details.failed) return;
+  const { counterexample, errorInstance: cause, seed } = details;
+  const name = expect.getState().currentTestName ?? 'a property';
+  const file = `${name.toLowerCase().replaceAll(/\W+/g, '-').slice(0, 80)}-${seed}`;
+  const story = counterexample && (await tell(property, counterexample, { name, file, endingOf: endingOfAssertion }));
+  throw new Error(story ? `${titleOf(details)}\n${story}` : fc.defaultReportMessage(details), { cause });
+}
+
+type Counts = Readonly<Record<'numRuns' | 'seed' | 'numShrinks', number>>;
+
+export const titleOf = ({ numRuns, seed, numShrinks }: Counts): string =>
+  `History ${numRuns} of seed ${seed} fails. Shrunk ${numShrinks} times:`;
+
+interface TellOptions {
+  /** Of the property, and of its trace file without the ending. */
+  readonly name: string;
+  readonly file: string;
+  readonly endingOf: (error: unknown) => Ending;
+  readonly hasPart?: (client: string, ending: Ending) => boolean;
+}
+
+const situation: Telling['situation'] = (names, count) =>
+  `${names} ${count === 1 ? 'is' : 'are'} logged in, without presence`;
+
+/** Plays a counterexample again, and saves its trace in `WAYSTATE_TRACES`, or else in `traces`.
+ *  @returns the story and the command that opens it; undefined if the property starts no servers, or holds this time */
+export async function tell<Values>(
+  property: fc.IAsyncProperty<Values>,
+  counterexample: Values,
+  { name, file, endingOf, hasPart = () => true }: TellOptions,
+): Promise<string | undefined> {
+  const values = (counterexample as unknown[]).map(fc.cloneIfNeeded) as Values;
+  await property.runBeforeEach();
+  const { result, recording } = await recordLast(() => property.run(values));
+  await property.runAfterEach();
+  if (recording === undefined || result === null || !('error' in result)) return undefined;
+  const ending = endingOf(result.error);
+  const story = recording.narrator.finish({ situation, ending, hasPart: (client) => hasPart(client, ending) });
+  const theorem = { name, statement: name };
+  const trace = recording.finish((counterexample as unknown[]).map(fc.stringify), {
+    theorem,
+    fault: messageOf(result.error),
+    story,
+  });
+  return `${storyText(story)}\n${saveTrace(join(process.env['WAYSTATE_TRACES'] || 'traces', `${file}.jsonl`), trace)}`;
+}
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** An assertion that compares two lists says what is missing or too much; any other error has its own words. */
+export function endingOfAssertion(error: unknown): Ending {
+  const { actual, expected, operator } = Object(error) as Record<string, unknown>;
+  const isComparison = operator === 'deepStrictEqual' && Array.isArray(actual) && Array.isArray(expected);
+  const sentence = (isComparison ? differenceOf(expected, actual) : undefined) ?? messageOf(error);
+  return { sentence: () => sentence };
+}
+
+/** @returns undefined if the lists print alike */
+function differenceOf(expected: readonly unknown[], actual: readonly unknown[]): string | undefined {
+  const [owed = [], came = []] = [expected, actual].map((items) =>
+    items.map((item) => (typeof item === 'string' ? `“${item}”` : fc.stringify(item))),
+  );
+  const count = (items: readonly string[], item: string): number => items.filter((each) => each === item).length;
+  const times = (number: number): string => ['never', 'once', 'twice'][number] ?? `${number} times`;
+  const odd = [...owed, ...came].find((item) => count(owed, item) !== count(came, item));
+  if (odd === undefined) {
+    const place = owed.findIndex((item, index) => item !== came[index]);
+    return place < 0 ? undefined : `${owed[place]} was owed before ${came[place]}, and came behind it.`;
+  }
+  if (!came.includes(odd)) return `${odd} was owed, and never came.`;
+  const due = owed.includes(odd) ? `owed ${times(count(owed, odd))}` : 'not owed';
+  return `${odd} was ${due}, and came ${times(count(came, odd))}.`;
+}

@@ -1,0 +1,159 @@
+/** The story of a failure, in the parts of the first screen: the users' actions as steps, the three machines, and what
+ *  each client has read. Not here: who tells the story (properties/story), all steps of a trace (../traces). @module */
+import { resourceDiagrams } from '../../resource/diagrams.js';
+import { routeMovedByPresence } from '../../resource/fired.js';
+import { cites, h, setText } from '../../shared/dom.js';
+import { titled } from '../../shared/names.js';
+import { machines } from '../../shared/sheets.js';
+import { momentOf } from '../traces/moment.js';
+import { addressOf, read } from '../traces/trace-source.js';
+import { TraceFault, storyIn } from '../traces/trace.js';
+import { choice, stepBar } from './controls.js';
+import { readingCard, readingHeader } from './reading.js';
+
+/** @import { Story, StoryStep } from '../../../../core/traces/story.ts' */
+/** @import { MachineSheet } from '../../../data/sheets.ts' */
+/** @import { Timeline } from '../traces/timeline.js' */
+
+/** Of the internal steps of one action, so many are listed. */
+const MOST_INTERNAL = 200;
+/** The row of steps may cut off a label of more characters. */
+const LONGEST_LABEL = 70;
+
+/** Reads a trace, and shows its story at the last step.
+ *  @param {string} id
+ *  @param {AbortSignal} signal ends the listening for keys
+ *  @throws {TraceFault} if there is no such trace, or it has no story */
+export async function failureOf(id, signal) {
+  const [timeline, sheets] = await Promise.all([read(id, () => {}), machines()]);
+  const story = storyIn(timeline.header);
+  if (story === undefined) throw new TraceFault(`The trace ${id} has no story.`);
+  const view = storyView(story, timeline, { id, sheets, signal });
+  view.go(Infinity);
+  return view.element;
+}
+
+/** @param {Story} story
+ *  @param {Timeline} timeline its trace
+ *  @param {{ readonly id: string, readonly sheets: ReadonlyMap<string, MachineSheet>, readonly signal: AbortSignal,
+ *    readonly moved?: (at: number) => void }} options `moved` is told of each step that the reader chooses */
+export function storyView(story, timeline, { id, sheets, signal, moved }) {
+  const last = story.steps.length - 1;
+  const owners = story.clients.filter(({ name }) => story.steps.some((step) => machinesIn(step, name)));
+  const view = { at: 0, whose: story.about ?? owners[0]?.name ?? '' };
+  const steps = stepBar((at) => (go(at), moved?.(at)), signal);
+  const tabs = choice(
+    'Whose machines',
+    owners.map(({ name }) => [name, owners.length > 3 ? name : `${name}’s machines`]),
+    (whose) => ((view.whose = whose), show()),
+  );
+  const diagrams = resourceDiagrams(sheets);
+  const { xml, header } = readingHeader(show);
+  const cards = story.clients.map(({ name, jid, traits }) => ({
+    name,
+    ...readingCard(name, [jid, ...traits].join(', ')),
+  }));
+  const ending = h('p.story-ending', {}, story.ending);
+  const wholeLabel = h('p.hint', {});
+  const internal = internalSteps(timeline, sheets, id);
+  const left =
+    owners.length > 0
+      ? h('section', { 'aria-label': 'Machines' }, h('header', {}, tabs.element), diagrams.element)
+      : h('p.hint', {}, 'This server was checked from outside. Its session, presence and route are not known.');
+  const users = h('div.guarantees-users', {}, header, ...cards.map(({ element }) => element));
+  const stage = h(owners.length > 0 ? 'div.guarantees-stage' : 'div.guarantees-stage.is-outside', {}, left, users);
+  const { name = '', statement = '', spec } = timeline.header?.theorem ?? {};
+  const claim = h('p.story-claim', {}, h('b', {}, '✕ Broken: '), titled(name), ' ', cites(spec));
+  const verdict = h('div.story-verdict', {}, claim, statement !== name && h('p.hint', {}, statement), ending);
+  const element = h('div.guarantees.story', {}, steps.element, wholeLabel, verdict, stage);
+  if (owners.length > 0) element.append(internal.element);
+  return { element, go };
+
+  /** @param {number} wanted */
+  function go(wanted) {
+    view.at = Math.min(last, wanted);
+    const { by } = /** @type {StoryStep} */ (story.steps[view.at]);
+    const concerned = view.at === last ? (story.about ?? by) : by;
+    if (owners.some((each) => each.name === concerned)) view.whose = concerned ?? '';
+    show();
+  }
+
+  function show() {
+    const { at, whose } = view;
+    const past = story.steps.slice(0, at + 1);
+    const step = /** @type {StoryStep} */ (past.at(-1));
+    steps.show(
+      story.steps.map(({ label, isRacing }, index) => ({
+        label: isRacing ? `${label} (at once)` : label,
+        mark: index === last ? 'fault found' : '',
+      })),
+      at,
+    );
+    setText(wholeLabel, `Step ${at}: ${step.label}`);
+    wholeLabel.hidden = story.steps.every(({ label }) => label.length <= LONGEST_LABEL);
+    ending.classList.toggle('is-ahead', at < last);
+    tabs.show(whose);
+    const own = past.flatMap((each) => machinesIn(each, whose) ?? []);
+    // A trace may be of a wrong server, so it can show a tie, but never that there is none.
+    const isTied = own.some(({ moves }) => routeMovedByPresence(moves, sheets)) || undefined;
+    const [states, moves] = [own.at(-1)?.states ?? {}, machinesIn(step, whose)?.moves ?? []];
+    diagrams.show({ states, moves, earlier: own.flatMap((each) => each.moves), isTied });
+    for (const card of cards) {
+      const items = past.flatMap((each) =>
+        each.read.filter(({ by }) => by === card.name).map((item) => ({ ...item, isNew: each === step && at > 0 })),
+      );
+      const isOwed = at === last && card.name === story.about && story.missed !== undefined;
+      card.show(isOwed ? [...items, { text: story.missed ?? '', fate: 'Never came' }] : items, xml.checked);
+    }
+    internal.show((past.at(-2)?.until ?? 0) + 1, Math.min(step.until, timeline.length));
+  }
+}
+
+/** @param {StoryStep} step
+ *  @param {string} name */
+function machinesIn(step, name) {
+  const own = step.machines.find(({ of }) => of === name);
+  return own && { states: own.states, moves: own.moves.map((move) => ({ ...move, ignored: false })) };
+}
+
+/** The steps of the trace behind one action. They are made when they are unfolded.
+ *  @param {Timeline} timeline
+ *  @param {ReadonlyMap<string, MachineSheet>} sheets
+ *  @param {string} id */
+function internalSteps(timeline, sheets, id) {
+  let [first, count] = [1, 0];
+  const summary = h('summary', {});
+  const list = h('ol', {});
+  const link = h('a', {}, 'Open them in the whole trace');
+  const element = h('details.story-internal', { toggle: fill }, summary, list, h('p', {}, link));
+  return {
+    element,
+    /** @param {number} from
+     *  @param {number} until */
+    show(from, until) {
+      [first, count] = [from, Math.max(0, until - from + 1)];
+      element.hidden = count === 0;
+      setText(summary, count === 1 ? '1 internal step' : `${count} internal steps`);
+      link.href = `${addressOf(id)}/${from}`;
+      fill();
+    },
+  };
+
+  function fill() {
+    const length = element.open ? Math.min(count, MOST_INTERNAL) : 0;
+    list.replaceChildren(...Array.from({ length }, (_, index) => itemOf(first + index)));
+  }
+
+  /** @param {number} number */
+  function itemOf(number) {
+    const moment = h('section.moment', {});
+    const toggle = () =>
+      moment.replaceChildren(
+        ...momentOf(timeline, number, sheets)
+          .slice(1)
+          .flatMap((each) => each || []),
+      );
+    const title = h('summary', {}, h('small', {}, number), ' ', timeline.labels[number - 1]);
+    return h('li', {}, h('details', { toggle }, title, moment));
+  }
+}
