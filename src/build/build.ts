@@ -8,6 +8,7 @@ import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
 import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/processes/built.ts';
 import { updateGenerated, writeGenerated } from './generated.js';
+import { writeNodeEntries } from './node-entries.ts';
 
 export { dist, isBuilt };
 
@@ -47,6 +48,7 @@ export function build(out = dist): void {
   const play = execFileSync(process.execPath, [join(import.meta.dirname, 'play.ts')], { maxBuffer: 2 ** 24 });
   writeFileSync(join(out, 'src/inspector/play/bundle.json'), play);
   execFileSync(process.execPath, [join(import.meta.dirname, 'bundle.ts'), out]);
+  writeNodeEntries(out);
   writeFileSync(join(out, mark), made);
 }
 

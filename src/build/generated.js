@@ -41,7 +41,13 @@ export function writeGenerated(root = checkout) {
 
 /** Writes the files if they were never written, or are older than their inputs, as after `git pull`.
  *  @throws as `writeGenerated` does */
-export function updateGenerated(root = checkout) {
+export function updateGenerated(root = checkout, sources = inputs) {
   const writtenAt = modifiedAt(join(root, stamp));
-  if (inputs.some((input) => modifiedAt(join(root, input)) > writtenAt)) writeGenerated(root);
+  if (sources.some((input) => modifiedAt(join(root, input)) > writtenAt)) writeGenerated(root);
+}
+
+/** The same before an inspector starts. Its examples are played by the core and the checker, so these count too.
+ *  @throws as `writeGenerated` does */
+export function updateForInspector(root = checkout) {
+  updateGenerated(root, [...inputs, 'src/core', 'properties/checker']);
 }

@@ -2,11 +2,13 @@
 /** Where the command begins: with a Node that is new enough, and for a server with the heap that suits it. Not here: what it can
  *  do (program.ts). @module */
 import { nodeFault } from '../node-version.ts';
-import { servingFor } from '../server/processes/built.ts';
+import { servingFor, warnIfOutdated } from '../server/processes/built.ts';
 import { boundYoungGeneration, resetFlags } from '../server/processes/young-generation.ts';
 
 const fault = nodeFault(process.versions.node);
 if (fault === undefined) {
+  // Whatever else starts the built code, such as `npm start`, has compared it with the sources.
+  if (/(\bwaystate|cli[\\/]main\.js)$/.test(process.argv[1] ?? '')) warnIfOutdated('npm run waystate --');
   if (process.argv[2] === 'serve') boundYoungGeneration(() => servingFor(import.meta.filename));
   if (process.argv[2] === 'import') boundYoungGeneration(() => import.meta.filename);
   resetFlags();

@@ -3,13 +3,14 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-const isSource = import.meta.filename.endsWith('.ts');
+/** Whether this code runs from the sources of a checkout. */
+export const isSource = import.meta.filename.endsWith('.ts');
 
 /** The top folder of a checkout, or of the built package. */
 const top = join(import.meta.dirname, '..', '..', '..');
 
 /** The checkout, where there is one. */
-const root = isSource ? top : join(top, '..');
+export const root = isSource ? top : join(top, '..');
 
 /** The package as `npm run build` leaves it. */
 export const dist = isSource ? join(root, 'dist') : top;
@@ -23,6 +24,14 @@ export const mark = 'sources.sha256';
 /** Whether a folder has the package as the sources are. */
 export const isBuilt = (out = dist): boolean =>
   existsSync(join(out, mark)) && readFileSync(join(out, mark), 'utf8') === digest();
+
+/** Says on standard error that the built code of a checkout is running, if the sources have changed since.
+ *  @param instead a command that runs the sources */
+export function warnIfOutdated(instead: string): void {
+  if (isSource || !existsSync(join(root, 'src', 'build', 'build.ts')) || isBuilt()) return;
+  const ways = `Build it again with "npm run build", or run the sources with "${instead}".`;
+  process.stderr.write(`waystate: This runs an old build: the sources have changed since dist/ was built.\n${ways}\n`);
+}
 
 export const filesIn = (names: readonly string[]): readonly string[] =>
   names.flatMap((folder) => filesBelow(folder).sort());
