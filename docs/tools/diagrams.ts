@@ -3,11 +3,13 @@
 import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { catalogue } from '../../machines/catalogue.ts';
+import { digests } from '../../src/inspector/data/drawn.ts';
 import { draw } from '../../src/machine-formats/diagram/draw.ts';
 import { layoutOf } from '../../src/machine-formats/diagram/layout.ts';
 import { modelOf } from '../../src/machine-formats/model.ts';
 
 const directory = join(import.meta.dirname, '..', '..', 'src', 'inspector', 'page', 'machines');
+const digestFile = join(directory, '..', '..', 'data', 'drawn.json');
 
 /** Every drawing, by file name. */
 export async function drawings(): Promise<ReadonlyMap<string, string>> {
@@ -33,4 +35,5 @@ export async function writeDrawings(): Promise<void> {
   const fresh = await drawings();
   for (const name of keptDrawings()) rmSync(join(directory, name));
   for (const [name, text] of fresh) writeFileSync(join(directory, name), text);
+  writeFileSync(digestFile, `${JSON.stringify(digests(), null, 2)}\n`);
 }

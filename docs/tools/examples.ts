@@ -20,14 +20,24 @@ const leavingARoom = [
   'a1: unavailable', "room 1 takes a1's unavailable", "server takes room 1's goodbye to a1",
 ];
 
+const traces: Readonly<Record<string, () => Trace | Promise<Trace>>> = {
+  article: articleTrace,
+  'openfire-no-route': () => controlTrace('openfire-route-on-initial-presence',
+    'A server that makes the route only when presence comes: a message to somebody who is connected is put away'),
+  'openfire-route-removed': () => controlTrace('openfire-4.6.0-route-removed-on-unavailable, in a room',
+    'A server that removes the route when presence goes: the goodbye of a remote room never arrives', leavingARoom),
+};
+
+/** What makes the text of each example, by its name. `waystate inspect` calls these after a save. */
+export const exampleMakers: ReadonlyMap<string, () => Promise<string>> = new Map(
+  Object.entries(traces).map(([name, make]) => [name, async () => encodeTrace(await make())]),
+);
+
 /** Every example, by file name. */
 export async function examples(): Promise<ReadonlyMap<string, string>> {
-  return new Map([
-    ['article.jsonl', encodeTrace(await articleTrace())],
-    ['openfire-no-route.jsonl', encodeTrace(controlTrace('openfire-route-on-initial-presence', 'A server that makes the route only when presence comes: a message to somebody who is connected is put away'))],
-    ['openfire-route-removed.jsonl', encodeTrace(controlTrace('openfire-4.6.0-route-removed-on-unavailable, in a room',
-      'A server that removes the route when presence goes: the goodbye of a remote room never arrives', leavingARoom))],
-  ]);
+  const texts = new Map<string, string>();
+  for (const [name, make] of exampleMakers) texts.set(`${name}.jsonl`, await make());
+  return texts;
 }
 
 /** A way in which a wrong server is found out; the shortest unless one is given. */

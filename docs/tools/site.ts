@@ -3,6 +3,7 @@
 import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join, relative, sep } from 'node:path';
 import { updateGenerated } from '../../src/build/generated.js';
+import { changedMachines } from '../../src/inspector/data/drawn.ts';
 import { bundleForSite } from '../../src/inspector/http/bundle.ts';
 import { entriesOf, entriesOfExports, exportsIn } from './site/entries.ts';
 import { escape, highlight } from './site/highlight.ts';
@@ -19,10 +20,12 @@ const apiAddress = 'reference/api';
  *  @param out the folder that it goes to; what is there is removed
  *  @param api what TypeDoc has written, if it has; it goes with the site
  *  @returns the addresses of the pages, API pages apart
- *  @throws Error when a page links to something that is not there
+ *  @throws Error when a page links to something that is not there, or a machine has changed since it was drawn
  *  @example
  *  await buildSite('dist-site'); // ['index.html', 'start.html', …] */
 export async function buildSite(out: string, api = join(root, 'docs/reference/api')): Promise<readonly string[]> {
+  const changed = changedMachines().join(', ');
+  if (changed !== '') throw new Error(`The drawings and pages of ${changed} are old. Run: node docs/tools/generate.ts`);
   const all = sources();
   const hasApi = existsSync(join(api, listOfExports));
   const write = (address: string, text: string): void => {

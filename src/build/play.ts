@@ -1,7 +1,9 @@
 /** Bundles the code that the inspector's view Play runs in the browser, and writes it to standard output: JSON with the
- *  text of each module by its name. Not here: who serves it (src/inspector/http/code.ts). @module */
+ *  text of each module by its name. As a fork, it answers each message with a new bundle instead.
+ *  Not here: who serves it (src/inspector/http/code.ts). @module */
 import { join } from 'node:path';
 import { build } from 'vite';
+import type { InlineConfig } from 'vite';
 
 const root = join(import.meta.dirname, '..', '..');
 /** The modules that the page loads by name. */
@@ -9,7 +11,7 @@ const entries = ['src/inspector/play/machines', 'src/inspector/play/server', 'sr
 
 // Otherwise the bundle would have XState's development build when a test asks for it.
 process.env['NODE_ENV'] = 'production';
-const built = await build({
+const options: InlineConfig = {
   root,
   configFile: false,
   logLevel: 'error',
@@ -18,6 +20,8 @@ const built = await build({
   build: {
     write: false,
     target: 'esnext',
+    // A page that follows a checkout waits for each bundle, and gets it over loopback.
+    minify: process.send === undefined,
     modulePreload: false,
     copyPublicDir: false,
     reportCompressedSize: false,
@@ -27,7 +31,18 @@ const built = await build({
       output: { entryFileNames: '[name].js', chunkFileNames: '[name].js', keepNames: true },
     },
   },
-});
-const files = [built].flat().flatMap((result) => ('output' in result ? result.output : []));
-const modules = files.flatMap((file) => (file.type === 'chunk' ? [[file.fileName, file.code]] : []));
-process.stdout.write(JSON.stringify(Object.fromEntries(modules)));
+};
+
+async function bundle(): Promise<Readonly<Record<string, string>>> {
+  const files = [await build(options)].flat().flatMap((result) => ('output' in result ? result.output : []));
+  return Object.fromEntries(files.flatMap((file) => (file.type === 'chunk' ? [[file.fileName, file.code]] : [])));
+}
+
+if (process.send === undefined) process.stdout.write(JSON.stringify(await bundle()));
+else
+  process.on('message', () => {
+    bundle().then(
+      (modules) => process.send?.({ modules }),
+      ({ message }: Error) => process.send?.({ error: message }),
+    );
+  });

@@ -16,7 +16,7 @@ import type { Inspector, SharedInspector } from './http/port.ts';
 import { Recorder } from './record/recorder.ts';
 import { Reported } from './record/reported.ts';
 import { Site } from './http/site.ts';
-import type { Monitored } from './http/site.ts';
+import type { Monitored, WatchedSources } from './http/site.ts';
 import type { Source } from './record/source.ts';
 import { Stately } from './http/stately.ts';
 import type { TraceSources } from './views/traces.ts';
@@ -47,6 +47,9 @@ export interface SharedInspectorOptions {
   /** The machines of a file, for `waystate inspect FILE.ts`.
    *  @internal */
   readonly module?: MachineSource;
+  /** The checkout that `waystate inspect` watches.
+   *  @internal */
+  readonly watched?: WatchedSources;
   /** Who may look, where your program knows: by its own session cookie, say. Then nobody needs the token, and the inspector is there for
    *  other machines too. Who rejects lets nobody in. Unless given: whoever has the token, on this machine.
    *  @example
@@ -90,7 +93,7 @@ export function inspectorBehind(gate: Gate, options: SharedInspectorOptions): Sh
   const recorder = recorderOf(options);
   const { actors } = options;
   const live = recorder && { ...liveOf(recorder, clock, lingerMs), ...(actors instanceof Reported && { reported: actors }) };
-  const site = new Site(recorder, traces, sourcesOf(options), kindOf(options), options.monitors);
+  const site = new Site(recorder, traces, sourcesOf(options), kindOf(options), options.monitors, options.watched);
   const door = new Door(gate, site, live, path, mayLook);
   return {
     path: mayLook === undefined ? `${path}?token=${gate.token}` : path,

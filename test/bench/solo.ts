@@ -22,6 +22,7 @@ const solo: Readonly<Record<string, string>> = {
   monitors: '',
   nodes: '',
   page: '[--seconds S]',
+  save: '[--saves N]',
   soak: '[--minutes N] [--sessions N] [--rate N] [--seed N]',
   stores: '[MESSAGES]',
   unacknowledged: '[--checkout DIR] [--messages N] [--resume] [--desktop]',

@@ -5,9 +5,11 @@ import { importedBy, isPictureStale } from '../../docs/tools/architecture.ts';
 import { pages, stalePages } from '../../docs/tools/generate.ts';
 import { isStale } from '../../docs/tools/theorems.ts';
 import { catalogue } from '../../machines/catalogue.ts';
+import { changedMachines } from '../../src/inspector/data/drawn.ts';
 
 test('docs: the pages of the machines are up to date; if not, run node docs/tools/generate.ts', () => {
   expect(stalePages()).toEqual([]);
+  expect(changedMachines()).toEqual([]);
 });
 
 test.each(catalogue)('docs: the page of $name has each of its states and each of its transitions', ({ name, step }) => {

@@ -90,6 +90,8 @@ describe.runIf(isInstalled)(
           + 'going unavailable closes the route.',
       ]);
       expect(await inSight(page.locator('.resource text'))).toHaveLength(17);
+      // An installed package watches nothing.
+      expect(await page.evaluate("'watched' in document.documentElement.dataset")).toBe(false);
       await picture(page, 'guarantees');
     });
 

@@ -8,6 +8,8 @@ import { bundleOf } from '../../inspector/http/bundle.ts';
 import { Reported } from '../../inspector/record/reported.ts';
 import { startInspector } from '../../inspector/server.ts';
 import { counterexamples } from '../../counterexamples/sources.ts';
+import { isSource } from '../../server/processes/built.ts';
+import { Checkout } from '../checkout/checkout.ts';
 import { ModuleFile } from '../modules/module-file.ts';
 import { isModuleFile } from '../modules/source-files.ts';
 import { readingOf, writeDiagrams } from './inspect-module.ts';
@@ -70,15 +72,19 @@ async function inspectModule(file: string, context: InspectContext): Promise<Out
 
 async function show(file: string | undefined, context: InspectContext, module?: ModuleFile): Promise<Outcome> {
   const { port, listen = false, print, signals } = context;
+  const host = '127.0.0.1';
   const ending = Promise.withResolvers<void>();
   signals.on('SIGINT', ending.resolve).on('SIGTERM', ending.resolve);
+  // Whoever looks at machines of their own is not editing Waystate's.
+  const watched = isSource && !listen && !module ? new Checkout((text) => print(printableLines(text))) : undefined;
   try {
     const given = file === undefined ? {} : { given: async () => traceTextOf(file) };
-    const traces = { ...counterexamples(), ...given };
+    const traces = { ...counterexamples(), ...watched?.traces, ...given };
     const sources = { ...(listen && { actors: new Reported() }), ...(module && { module }) };
-    const inspector = await startInspector({ host: '127.0.0.1', port, traces, ...sources });
+    const inspector = await startInspector({ host, port, traces, ...sources, ...(watched && { watched }) });
     const view = file !== undefined ? '#/traces/given' : module !== undefined ? '#/machines' : '';
     print(`${inspector.address}${view}\nOpen this address in a browser on this machine. Press Ctrl-C to stop.`);
+    if (watched) print('While the page is open, each save in machines/ redraws it and checks the two guarantees.');
     if (listen) print(howToReport(new URL(inspector.address).port));
     if (module !== undefined) follow(module, print);
     await ending.promise;
@@ -89,9 +95,12 @@ async function show(file: string | undefined, context: InspectContext, module?: 
     if (code === undefined) throw error;
     return failed(`can't listen on port ${port} (${code}). Use --port 0 for any free port.`);
   } finally {
+    watched?.stop();
     signals.off('SIGINT', ending.resolve).off('SIGTERM', ending.resolve);
   }
 }
+
+const printableLines = (text: string): string => text.split('\n').map(printable).join('\n');
 
 /** Prints what was read of a module, now and after each change. */
 function follow(module: ModuleFile, print: InspectContext['print']): void {

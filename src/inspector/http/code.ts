@@ -11,13 +11,14 @@ let loading: Promise<ReadonlyMap<string, PageFile>> | undefined;
 
 /** The modules by the path under which each is served, such as `/code/src/inspector/play/machines.js`. */
 export function playCode(): Promise<ReadonlyMap<string, PageFile>> {
-  loading ??= packed().then((bytes) => {
-    const modules = JSON.parse(bytes.toString()) as Readonly<Record<string, string>>;
-    return new Map(Object.entries(modules).map(([name, text]) => [`/code/${name}`, { type, body: Buffer.from(text) }]));
-  });
+  loading ??= packed().then((bytes) => codeFiles(JSON.parse(bytes.toString()) as Readonly<Record<string, string>>));
   loading.catch(() => (loading = undefined));
   return loading;
 }
+
+/** The same of a bundle's texts, by their names. */
+export const codeFiles = (modules: Readonly<Record<string, string>>): ReadonlyMap<string, PageFile> =>
+  new Map(Object.entries(modules).map(([name, text]) => [`/code/${name}`, { type, body: Buffer.from(text) }]));
 
 async function packed(): Promise<Buffer> {
   if (!import.meta.filename.endsWith('.ts')) return readFile(join(import.meta.dirname, '..', 'play', 'bundle.json'));

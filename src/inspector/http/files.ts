@@ -2,6 +2,7 @@
  *  what a browser asks for. @module */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
+import { changedMachines } from '../data/drawn.ts';
 import { sheets } from '../data/sheets.ts';
 
 /** One file. */
@@ -22,14 +23,32 @@ const types: Readonly<Record<string, string>> = {
  *  or nothing that lives. */
 export type LiveKind = 'server' | 'cluster' | 'actors' | 'reports' | 'none';
 
-/** Reads the folder of the page, and the sources of the machines.
+interface PageKind {
+  readonly live: LiveKind;
+  readonly hasOwn?: boolean;
+  readonly isWatched?: boolean;
+}
+
+const outdated = `The machine has changed since this page was written, and only its diagram follows. To renew the
+tables, run \`node docs/tools/generate.ts\`.\n\n`;
+
+/** Reads the folder of the page, and the sources of the machines. A machine that has changed since it was drawn has no
+ *  drawing here, and its page of the documentation says so.
  *  @param live what is looked at: the page knows it from its first line
  *  @param hasOwn whether there are machines of the user, or may be later; the page then asks for them
+ *  @param isWatched whether the page is to follow a checkout
  *  @returns by the path under which each is served, such as `/app.js` or `/machines/route.svg` */
-export function pageFiles({ live, hasOwn = false }: { readonly live: LiveKind; readonly hasOwn?: boolean }): ReadonlyMap<string, PageFile> {
+export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind): ReadonlyMap<string, PageFile> {
   const files = new Map([...filesIn(join(import.meta.dirname, '..', 'page')), ...machineTexts()]);
+  files.set('/machines.json', { type: 'application/json', body: Buffer.from(JSON.stringify([...sheets.values()])) });
+  for (const name of changedMachines()) {
+    files.delete(`/machines/${name}.svg`);
+    const page = files.get(`/machines/${name}.md`);
+    if (page) files.set(`/machines/${name}.md`, { ...page, body: Buffer.from(`${outdated}${page.body.toString()}`) });
+  }
   const first = files.get('/');
-  const known = `${live === 'server' ? '' : `data-live="${live}" `}${hasOwn ? 'data-own ' : ''}`;
+  const marks = [live !== 'server' && `data-live="${live}" `, hasOwn && 'data-own ', isWatched && 'data-watched '];
+  const known = marks.filter(Boolean).join('');
   if (first !== undefined && known !== '') files.set('/', { ...first, body: Buffer.from(first.body.toString().replace('<html ', `<html ${known}`)) });
   return files;
 }

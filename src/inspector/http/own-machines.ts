@@ -1,10 +1,10 @@
 /** What the page asks about the user's machines, and for drawings that are made while the inspector runs. @module */
 import type { AnyStateMachine } from 'xstate';
-import { catalogue } from '../../../machines/catalogue.ts';
 import { collapse } from '../../machine-formats/diagram/collapse.ts';
 import { DiagramError, Renderer } from '../../machine-formats/diagram/renderer.ts';
-import { modelOf, rootId } from '../../machine-formats/model.ts';
+import { rootId } from '../../machine-formats/model.ts';
 import type { MachineModel } from '../../machine-formats/model.ts';
+import { digestOf } from '../data/drawn.ts';
 import { definitionOf, outlineOf } from '../own/definition.ts';
 import { machineName } from '../own/registry.ts';
 import { ownMachine, sheetOf } from '../own/shown.ts';
@@ -28,12 +28,13 @@ export function givenMachines(given: Readonly<Record<string, AnyStateMachine>>):
 
 export class OwnMachines {
   readonly #sources: readonly MachineSource[];
-  readonly #renderer = new Renderer();
+  readonly #renderer: Renderer;
   readonly #drawings = new Map<string, Promise<string>>();
 
   /** @param sources of two different machines with one name, that of the earlier source keeps it */
-  constructor(sources: readonly MachineSource[]) {
+  constructor(sources: readonly MachineSource[], renderer = new Renderer()) {
     this.#sources = sources;
+    this.#renderer = renderer;
   }
 
   list(): OwnList {
@@ -58,9 +59,10 @@ export class OwnMachines {
   /** Draws a machine.
    *  @param address the name of a machine of Waystate, or `own/` and that of the user's
    *  @param params `collapse`: ids of states
+   *  @param house the machine of Waystate at this address, if it is one
    *  @throws (rejects) DiagramError if there is no such machine, or it can't be drawn */
-  async drawing(address: string, params: URLSearchParams): Promise<string> {
-    const [model, version] = this.#modelAt(address);
+  async drawing(address: string, params: URLSearchParams, house?: MachineModel): Promise<string> {
+    const [model, version] = house === undefined ? this.#modelAt(address) : [house, digestOf(house)];
     const collapsed = params.getAll('collapse').sort();
     const key = JSON.stringify([address, version, collapsed]);
     const drawing = this.#drawings.get(key) ?? this.#renderer.svgOf(collapse(model, new Set(collapsed)));
@@ -73,8 +75,6 @@ export class OwnMachines {
   }
 
   #modelAt(address: string): readonly [MachineModel, string] {
-    const entry = catalogue.find(({ name }) => name === address);
-    if (entry !== undefined) return [modelOf(entry), ''];
     const { model, outline, version = '' } = this.#all().get(address.replace(/^own\//, '')) ?? {};
     if (model !== undefined) return [model, version];
     throw new DiagramError(outline && 'problem' in outline ? outline.problem : 'The inspector has no such machine.');

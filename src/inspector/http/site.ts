@@ -2,6 +2,10 @@
  *  looked at. It reads and drives nothing. Not here: sockets, who may look (server.ts, gate.ts). @module */
 import { TraceError } from '../../core/traces/trace.ts';
 import { DiagramError } from '../../machine-formats/diagram/renderer.ts';
+import type { Renderer } from '../../machine-formats/diagram/renderer.ts';
+import type { MachineModel } from '../../machine-formats/model.ts';
+import type { CheckoutStatus } from '../data/checkout.ts';
+import { models } from '../data/drawn.ts';
 import { bundleWithout } from './bundle.ts';
 import { playCode } from './code.ts';
 import { pageFiles } from './files.ts';
@@ -11,7 +15,6 @@ import type { MachineSource } from '../own/listing.ts';
 import { peopleLike, seenBy, watchersOf } from '../views/people.ts';
 import type { Recorder } from '../record/recorder.ts';
 import { scenarioOf } from '../views/scenario.ts';
-import { sheets } from '../data/sheets.ts';
 import { exampleTrace, textOfTrace } from '../views/traces.ts';
 import type { TraceSource, TraceSources } from '../views/traces.ts';
 import { watchedTrace } from '../views/watched.ts';
@@ -38,8 +41,29 @@ export interface Monitored {
 /** By path; what takes a while is a promise. */
 type Answer = (params: URLSearchParams) => Found;
 
+/** All that the page gets of one version of Waystate's machines. */
+export interface Sources {
+  readonly files: ReadonlyMap<string, PageFile>;
+  readonly models: ReadonlyMap<string, MachineModel>;
+  code(): Promise<ReadonlyMap<string, PageFile>>;
+  /** The text of a machine's table, where that among the files may be older. */
+  matrix?(name: string): Promise<string | undefined>;
+  /** The page as one file, without a trace. */
+  sharedPage(): Promise<string | undefined>;
+}
+
+/** Sources that change while the inspector runs (src/cli/checkout). */
+export interface WatchedSources {
+  readonly renderer: Renderer;
+  /** The last version that has loaded, if any has. */
+  sources(): Promise<Sources | undefined>;
+  status(): CheckoutStatus;
+}
+
 export class Site {
-  readonly #files: ReadonlyMap<string, PageFile>;
+  /** Those that this process runs. */
+  readonly #sources: Sources;
+  readonly #watched: WatchedSources | undefined;
   readonly #own: OwnMachines;
   readonly #answers: ReadonlyMap<string, Answer>;
   readonly #traces: TraceSources;
@@ -47,17 +71,24 @@ export class Site {
   /** @param recorder of the server that is looked at, if there is one
    *  @param traces where traces come from, beside the examples and the sessions that are looked at
    *  @param machines where the user's machines come from
-   *  @param monitors of the theorems that are held against the server */
+   *  @param monitors of the theorems that are held against the server
+   *  @param watched takes the place of the machines that this process runs */
   constructor(recorder: Recorder | undefined, traces: TraceSources = {}, machines: readonly MachineSource[] = [],
-    live: LiveKind = recorder === undefined ? 'none' : 'server', monitors?: Monitored) {
-    this.#own = new OwnMachines(machines);
-    this.#files = pageFiles({ live, hasOwn: machines.length > 0 });
+    live: LiveKind = recorder === undefined ? 'none' : 'server', monitors?: Monitored, watched?: WatchedSources) {
+    this.#own = new OwnMachines(machines, watched?.renderer);
+    this.#watched = watched;
+    this.#sources = {
+      files: pageFiles({ live, hasOwn: machines.length > 0, isWatched: watched !== undefined }),
+      models,
+      code: playCode,
+      sharedPage: async () => bundleWithout(),
+    };
     const session: TraceSource = async (key) => {
       const subject = recorder?.roll.get(key);
       return subject && watchedTrace(subject);
     };
     this.#traces = { example: exampleTrace, session, ...traces };
-    this.#answers = new Map([['/machines.json', () => houseMachines], ['/shared.html', shared],
+    this.#answers = new Map([
       ...(recorder === undefined ? [] : answersOf(recorder)), ...(monitors === undefined ? [] : [['/monitors',
         () => found(JSON.stringify({ lights: monitors.lights(), violations: monitors.violations }), json)] as const])]);
   }
@@ -65,24 +96,36 @@ export class Site {
   /** @param path as it was asked for; no path of a file is ever made of it */
   find(path: string, params: URLSearchParams): Found | Promise<Found> {
     if (path.startsWith('/traces/')) return this.#trace(path.slice('/traces/'.length));
-    if (path.startsWith('/code/')) return this.#code(path);
-    if (path === '/diagram.svg') return this.#drawing(params);
     if (path === '/own-machines.json') return found(JSON.stringify(this.#own.list()), json);
     if (path === '/own-machine.json') return found(JSON.stringify(this.#own.details(params.get('name') ?? '')), json);
-    return this.#answers.get(path)?.(params) ?? this.#files.get(path) ?? nothing;
+    const watched = this.#watched;
+    if (watched === undefined) return this.#answers.get(path)?.(params) ?? this.#findIn(this.#sources, path, params);
+    return watched.sources().then((sources = this.#sources) =>
+      path === '/checkout.json' ? found(JSON.stringify(watched.status()), json) : this.#findIn(sources, path, params));
   }
 
-  async #code(path: string): Promise<Found> {
+  #findIn(sources: Sources, path: string, params: URLSearchParams): Found | Promise<Found> {
+    if (path.startsWith('/code/')) return this.#code(sources, path.replace(/^\/code\/\d+\//, '/code/'));
+    if (path === '/diagram.svg') return this.#drawing(sources, params.get('machine') ?? '', params);
+    // A page reads it and puts a trace in; as a page of this address it would have another's rights.
+    if (path === '/shared.html') return foundLater(sources.sharedPage(), 'text/plain; charset=utf-8');
+    const [, name = '', kind] = /^\/machines\/(.+)\.(svg|json)$/.exec(path) ?? [];
+    if (kind === 'json' && sources.matrix) return foundLater(sources.matrix(name), json);
+    const isDrawable = kind === 'svg' && sources.models.has(name);
+    return sources.files.get(path) ?? (isDrawable ? this.#drawing(sources, name, params) : nothing);
+  }
+
+  async #code(sources: Sources, path: string): Promise<Found> {
     try {
-      return (await playCode()).get(path) ?? nothing;
+      return (await sources.code()).get(path) ?? nothing;
     } catch {
       return { status: 500, sentence: "The server can't bundle the code of Play." };
     }
   }
 
-  async #drawing(params: URLSearchParams): Promise<Found> {
+  async #drawing(sources: Sources, machine: string, params: URLSearchParams): Promise<Found> {
     try {
-      return found(await this.#own.drawing(params.get('machine') ?? '', params), 'image/svg+xml');
+      return found(await this.#own.drawing(machine, params, sources.models.get(machine)), 'image/svg+xml');
     } catch (error) {
       return { status: 422, sentence: error instanceof DiagramError ? error.message : "The server can't draw this." };
     }
@@ -99,10 +142,8 @@ export class Site {
   }
 }
 
-const houseMachines = found(JSON.stringify([...sheets.values()]), json);
-
-/** A page reads it and puts a trace in; as a page of this address it would have another's rights. */
-const shared = (): Found => found(bundleWithout(), 'text/plain; charset=utf-8');
+const foundLater = (text: Promise<string | undefined>, type: string): Promise<Found> =>
+  text.then((each) => found(each, type), ({ message }: Error) => ({ status: 503, sentence: message }));
 
 /** What can be asked of a server that is looked at. */
 function answersOf(recorder: Recorder): readonly (readonly [string, Answer])[] {

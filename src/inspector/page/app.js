@@ -70,4 +70,9 @@ addEventListener('cite', async (event) => (await import('./shared/sections.js'))
 addEventListener('error', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.message}`)));
 addEventListener('unhandledrejection', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.reason}`)));
 if (hasOwn) import('./shared/own.js').then(({ ownList }) => ownList());
+addEventListener('machineschange', () => {
+  name = '';
+  show();
+});
+if ('watched' in document.documentElement.dataset) await (await import('./shared/checkout.js')).followCheckout();
 show();

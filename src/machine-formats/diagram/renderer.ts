@@ -18,6 +18,12 @@ export class Renderer {
   #thread: Worker | undefined;
   #last: Promise<unknown> = Promise.resolve();
   #idle: NodeJS.Timeout | undefined;
+  readonly #staysAlive: boolean;
+
+  /** @param options `staysAlive`: an idle thread waits until `stop` */
+  constructor({ staysAlive = false } = {}) {
+    this.#staysAlive = staysAlive;
+  }
 
   /** @returns a whole SVG file
    *  @throws (rejects) DiagramError if the layout fails or exceeds its limits */
@@ -37,10 +43,10 @@ export class Renderer {
     try {
       thread.postMessage(model);
       const [svg] = (await once(thread, 'message', { signal })) as [string];
-      this.#idle = setTimeout(() => this.#stop(), times.idleMs).unref();
+      if (!this.#staysAlive) this.#idle = setTimeout(() => this.stop(), times.idleMs).unref();
       return svg;
     } catch (error) {
-      this.#stop();
+      this.stop();
       const cause = signal.aborted ? `it took more than ${times.layoutMs / 1_000} s` : String(error).slice(0, 200);
       throw new DiagramError(`The layout of ${model.name} failed: ${cause}.`);
     } finally {
@@ -48,7 +54,8 @@ export class Renderer {
     }
   }
 
-  #stop(): void {
+  /** Ends the thread. The next drawing starts another. */
+  stop(): void {
     void this.#thread?.terminate();
     this.#thread = undefined;
   }

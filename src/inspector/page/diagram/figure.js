@@ -16,6 +16,12 @@ import { walkable } from './walkable.js';
 const pans = { ArrowLeft: [-80, 0], ArrowRight: [80, 0], ArrowUp: [0, -80], ArrowDown: [0, 80] };
 const help = 'Select a state or an arrow, or zoom in, for events, guards and actions.';
 
+/** The machines whose details were open when a save had the view shown anew. @type {Set<string | null>} */
+let reopened = new Set();
+globalThis.addEventListener?.('machineschange', () => {
+  reopened = new Set([...document.querySelectorAll('[data-details]')].map((each) => each.getAttribute('data-details')));
+});
+
 /** Makes the figure.
  *  @param {string} machine the name of one of Waystate's, or `own/` and that of the user's
  *  @param {(id: string, merged: readonly string[]) => void} [choose] told of the state or transition that was clicked,
@@ -25,7 +31,7 @@ const help = 'Select a state or an arrow, or zoom in, for events, guards and act
 export function diagramFigure(machine, choose = () => {}, { isMain = false } = {}) {
   /** Whether a state is open, for those that the user has decided. @type {Map<string, boolean>} */
   const choices = new Map();
-  let isDetailed = false;
+  let isDetailed = reopened.delete(machine);
   /** @type {MachineSheet | undefined} */
   let sheet;
   /** @type {{ file: () => string, svg: SVGElement, walk: ReturnType<typeof walkable> } | undefined} */
@@ -124,6 +130,8 @@ export function diagramFigure(machine, choose = () => {}, { isMain = false } = {
   /** @param {string} [anchor] the state that is to stay in view */
   async function load(anchor) {
     const mine = (turn += 1);
+    if (isDetailed) element.setAttribute('data-details', machine);
+    else element.removeAttribute('data-details');
     const next = await draw().catch((/** @type {Error} */ error) => error);
     if (mine !== turn) return;
     if (next instanceof Error) {

@@ -34,7 +34,8 @@ export const sizes = { height: 250, column: 205, box: 76, line: 12, padding: 11,
  *  @returns {{ boxes: ReadonlyMap<string, Box>, edges: readonly Edge[], groupHeight: number | undefined }}
  *  `groupHeight`: of a border around the states that have one arrow in common */
 export function layoutOf({ name, states, transitions }, width) {
-  const isColumn = width < sizes.column;
+  // A state that was just added to a machine has no place, and would lie on another.
+  const isColumn = width < sizes.column || states.some(({ path }) => places[name]?.[path] === undefined);
   const boxes = new Map(
     states.map(({ path }, index) => {
       const [across, down] = (isColumn ? undefined : places[name]?.[path]) ?? [0.5, index / (states.length - 1)];
@@ -73,7 +74,7 @@ export function layoutOf({ name, states, transitions }, width) {
 export function pathBetween(from, to, boxes, width) {
   const between = [...boxes.values()].filter(({ x, y }) => x === from.x && x === to.x && (y - from.y) * (y - to.y) < 0);
   if (between.length === 0) return line(borderOf(from, to), borderOf(to, from));
-  const side = Math.sign(width < sizes.column ? to.y - from.y : from.x - width / 2);
+  const side = Math.sign(from.x === width / 2 || width < sizes.column ? to.y - from.y : from.x - width / 2);
   const x = from.x + side * (from.width / 2 + 1);
   const room = (side > 0 ? width - x : x) - 3;
   const outer = x + side * Math.min(room, 9 + 5 * between.length);

@@ -18,8 +18,14 @@ async function loadMachines() {
   return new Map(list.map((sheet) => [sheet.name, sheet]));
 }
 
-/** The drawings of Waystate's machines, which never change. @type {Map<string, Promise<string>>} */
+/** The drawings of Waystate's machines. @type {Map<string, Promise<string>>} */
 const drawings = new Map();
+
+// In a checkout, a save changes the machines (checkout.js). Tests load this module without a window.
+globalThis.addEventListener?.('machineschange', () => {
+  loading = undefined;
+  drawings.clear();
+});
 
 /** The drawing of a machine, as the text of an SVG file.
  *  @param {string} machine the name of one of Waystate's, or `own/` and that of the user's

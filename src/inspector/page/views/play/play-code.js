@@ -8,8 +8,14 @@ const load = (path) =>
   import(
     import.meta.url.startsWith('data:')
       ? `page/code/${path}.js`
-      : new URL(`../../code/${path}.js`, import.meta.url).href
+      : new URL(`../../code/${revision()}${path}.js`, import.meta.url).href
   );
+
+/** A browser loads each address once, so in a checkout each revision has a folder of its own. */
+function revision() {
+  const number = document.documentElement.dataset['revision'];
+  return number === undefined ? '' : `${number}/`;
+}
 
 /** Machines to play with. */
 export const machinesCode = () =>

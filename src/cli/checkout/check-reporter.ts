@@ -1,0 +1,27 @@
+/** A reporter of vitest that sends the result of each guarantee to the process that has started it (check.ts).
+ *  @module */
+
+/** The result of a test, or why the file of the tests has failed as a whole. */
+export type Reported =
+  { readonly statement: string; readonly isHolding: boolean; readonly message: string } | { readonly fault: string };
+
+type Errors = readonly { readonly message: string }[];
+
+interface TestCase {
+  readonly name: string;
+  result(): { readonly state: string; readonly errors?: Errors };
+}
+
+const send = (reported: Reported): Promise<unknown> => new Promise((sent) => process.send?.(reported, sent));
+
+export default class CheckReporter {
+  onTestCaseResult(test: TestCase): Promise<unknown> {
+    const { state, errors } = test.result();
+    return send({ statement: test.name, isHolding: state === 'passed', message: errors?.[0]?.message ?? '' });
+  }
+
+  async onTestRunEnd(files: readonly { errors(): Errors }[], unhandled: Errors): Promise<void> {
+    const [error] = [...files.flatMap((file) => file.errors()), ...unhandled];
+    if (error !== undefined) await send({ fault: error.message });
+  }
+}

@@ -1,0 +1,134 @@
+/** The checkout behind `waystate inspect`: after each save it loads the machines anew, bundles the page's code, and
+ *  checks the two guarantees. The page gets the last version that has loaded. Nothing starts before a page asks.
+ *  Not here: how the page follows (src/inspector/page/shared/checkout.js). @module */
+import { TraceError } from '../../core/traces/trace.ts';
+import type { CheckStatus, CheckoutStatus, LoadFault } from '../../inspector/data/checkout.ts';
+import type { PageFile } from '../../inspector/http/files.ts';
+import type { Sources, WatchedSources } from '../../inspector/http/site.ts';
+import type { TraceSources } from '../../inspector/views/traces.ts';
+import { Renderer } from '../../machine-formats/diagram/renderer.ts';
+import { Bundler } from './bundler.ts';
+import { onChange } from './changes.ts';
+import { Check } from './check.ts';
+import { faultOf, faultText } from './load-fault.ts';
+import { LoadError, Revision } from './revision.ts';
+import type { Loaded, Question } from './revision-thread.ts';
+
+/** The guarantees wait so long, to leave the processor to the page that draws the change. */
+const CHECK_AFTER_MS = 1_000;
+
+export class Checkout implements WatchedSources {
+  /** The thread stays, because its first layout takes several times as long as a later one. */
+  readonly renderer = new Renderer({ staysAlive: true });
+  readonly #print: (text: string) => void;
+  readonly #bundler = new Bundler();
+  readonly #stopped = new AbortController();
+  /** Aborted by the next save. */
+  #saved = new AbortController();
+  #first: Promise<void> | undefined;
+  /** Waits for the next save. */
+  #spare: Revision | undefined;
+  #shown: { readonly revision: Revision; readonly sources: Sources } | undefined;
+  #revisions = 0;
+  #fault: LoadFault | undefined;
+  #check: Check | undefined;
+
+  /** @param print takes each fault and verdict */
+  constructor(print: (text: string) => void) {
+    this.#print = print;
+  }
+
+  /** The examples as today's machines play them, and the counterexamples of the last check. */
+  readonly traces: TraceSources = {
+    example: (name) => this.#text({ for: 'example', name }),
+    guarantee: async (number) => this.#check?.traces.get(number),
+  };
+
+  async sources(): Promise<Sources | undefined> {
+    await (this.#first ??= this.#begin());
+    return this.#shown?.sources;
+  }
+
+  status(): CheckoutStatus {
+    const [fault, check] = [this.#fault, this.#check?.status];
+    return { revision: this.#revisions, ...(fault && { fault }), ...(check && { check }) };
+  }
+
+  stop(): void {
+    for (const each of [this.#stopped, this.#saved]) each.abort();
+    for (const each of [this.#check, this.#bundler, this.#spare, this.#shown?.revision, this.renderer]) each?.stop();
+  }
+
+  async #begin(): Promise<void> {
+    if (this.#stopped.signal.aborted) return;
+    let loading = this.#load();
+    onChange(() => void (loading = this.#load()), this.#stopped.signal);
+    for (let awaited; awaited !== loading;) await (awaited = loading);
+    const [model] = this.#shown?.sources.models.values() ?? [];
+    if (model !== undefined && !this.#stopped.signal.aborted) this.renderer.svgOf(model).catch(() => {});
+  }
+
+  async #load(): Promise<void> {
+    this.#saved.abort();
+    this.#check?.stop();
+    this.#check = this.#fault = undefined;
+    const { signal } = (this.#saved = new AbortController());
+    const revision = this.#spare ?? new Revision();
+    this.#spare = undefined;
+    signal.addEventListener('abort', () => revision !== this.#shown?.revision && revision.stop());
+    const bundled = this.#bundler.bundle(signal);
+    bundled.catch(() => {});
+    try {
+      // Node's error comes first: it has the better place.
+      const sources = this.#sourcesOf(await revision.load(), await bundled);
+      if (signal.aborted) return;
+      this.#shown?.revision.stop();
+      this.#shown = { revision, sources };
+      this.#revisions += 1;
+    } catch (error) {
+      if (signal.aborted) return;
+      revision.stop();
+      this.#fault = error instanceof LoadError ? error.fault : faultOf(error);
+      this.#print(faultText(this.#fault));
+    }
+    const later = setTimeout(() => this.#afterLoad(), CHECK_AFTER_MS);
+    signal.addEventListener('abort', () => clearTimeout(later));
+  }
+
+  #afterLoad(): void {
+    this.#spare = new Revision();
+    if (this.#fault !== undefined) return;
+    const check: Check = new Check(() => this.#print(checkText(check.status)));
+    this.#check = check;
+    // The thread can read its modules only until the next save, which may break them.
+    this.#text({ for: 'example', name: '' }).catch(() => {});
+  }
+
+  #sourcesOf({ files, models }: Loaded, code: ReadonlyMap<string, PageFile>): Sources {
+    return {
+      files: new Map([...files].map(([path, { type, body }]) => [path, { type, body: Buffer.from(body) }])),
+      models,
+      code: async () => code,
+      matrix: (name) => this.#text({ for: 'matrix', name }),
+      sharedPage: () => this.#text({ for: 'shared page' }),
+    };
+  }
+
+  async #text(question: Question): Promise<string | undefined> {
+    await this.sources();
+    if (this.#shown === undefined) throw new TraceError('The machines do not load.');
+    return this.#shown.revision.text(question).catch(({ message }: Error) => {
+      throw new TraceError(`This can't be made with the machines as they are: ${message}`);
+    });
+  }
+}
+
+function checkText({ verdicts, fault, histories, seed }: CheckStatus): string {
+  const broken = verdicts.filter(({ isHolding }) => !isHolding);
+  if (broken.length === 0 && fault === undefined) return `Both guarantees hold in ${histories} histories each.`;
+  return [
+    ...broken.map(({ statement, reason, trace }) => `${trace ? 'Broken' : 'Not judged'}: ${statement}.\n  ${reason}`),
+    ...(fault === undefined ? [] : [`The guarantees could not be checked: ${fault}`]),
+    `To repeat it: npm run guarantees -- --seed ${seed} --runs ${histories}`,
+  ].join('\n');
+}

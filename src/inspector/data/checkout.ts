@@ -1,0 +1,40 @@
+/** What a page is told about a checkout that `waystate inspect` watches. Not here: the watching (src/cli/checkout).
+ *  @module */
+
+/** Why the sources don't load. */
+export interface LoadFault {
+  /** `FILE:LINE` within the checkout, as far as the error tells. */
+  readonly place?: string;
+  readonly message: string;
+}
+
+/** The result of one guarantee. One that fails without a trace could not be judged. */
+export interface Verdict {
+  readonly statement: string;
+  readonly isHolding: boolean;
+  /** What was owed and never came, or why the guarantee could not be judged. */
+  readonly reason?: string;
+  /** The id of the counterexample's trace. */
+  readonly trace?: string;
+}
+
+/** A run of the two guarantees. */
+export interface CheckStatus {
+  readonly seed: number;
+  /** For each guarantee. */
+  readonly histories: number;
+  readonly isRunning: boolean;
+  /** Those that are known so far. */
+  readonly verdicts: readonly Verdict[];
+  /** Why the run has ended without all verdicts. */
+  readonly fault?: string;
+}
+
+/** The answer at `/checkout.json`. */
+export interface CheckoutStatus {
+  /** Counts the versions of the sources that have loaded. The page shows the last. */
+  readonly revision: number;
+  /** Of the sources as they are saved now; each is absent while these load. */
+  readonly fault?: LoadFault;
+  readonly check?: CheckStatus;
+}

@@ -1,0 +1,42 @@
+/** `npm run bench -- --only save`: the time from saving a machine until the inspector's page shows the change, in a
+ *  copy of the checkout. Each save comes while the guarantees of the one before are running. @module */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { launch } from '../inspector/browser/chromium.ts';
+import { median } from '../inspector/browser/page-watch.ts';
+import { inspectCopy } from '../inspector/checkout.ts';
+import { table } from './report.ts';
+
+const { values } = parseArgs({ options: { saves: { type: 'string', default: '5' } } });
+const BETWEEN_SAVES_MS = 4_000;
+
+/** Each view, its address, and where it draws the name of a state. */
+const views = [
+  ['first screen', '#/guarantees', '.resource svg'],
+  ['Machines', '#/machines/route', '.diagram svg.overview'],
+  ['Details', '#/machines/route', '.diagram svg:not(.overview)'],
+  ['an example trace', '#/traces/example%3Aarticle', '.resource svg'],
+] as const;
+
+await using copy = await inspectCopy();
+await using browser = await launch();
+const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
+await page.goto(copy.address);
+const rows: string[][] = [];
+let saves = 0;
+for (const [view, hash, drawing] of views) {
+  await page.goto(new URL(hash, page.url()).href);
+  if (view === 'Details') await page.getByRole('button', { name: 'Details', exact: true }).click();
+  await page.locator(drawing).first().waitFor();
+  const times: number[] = [];
+  while (times.length < Number(values.saves)) {
+    await sleep(BETWEEN_SAVES_MS);
+    const [state, begun] = [`added${(saves += 1)}`, performance.now()];
+    copy.save('machines/route.ts', ['\n  states: {\n', `\n  states: {\n    ${state}: {},\n`]);
+    const isDrawn = `[...document.querySelectorAll('${drawing}')].some((svg) => svg.textContent.includes('${state}'))`;
+    while (!(await page.evaluate(isDrawn))) await sleep(20);
+    times.push(performance.now() - begun);
+  }
+  rows.push([view, median(times).toFixed(0), Math.max(...times).toFixed(0)]);
+}
+process.stdout.write(`${table(['shown', 'ms, median', 'ms, most'], [...rows, ['mark', '', '< 2000']])}\n`);
