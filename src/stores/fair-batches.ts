@@ -24,6 +24,9 @@ export function ownersOf(request: AnyRequest): readonly string[] | undefined {
       return [request.record.room, roomList];
     case 'room.remove':
       return [request.room, roomList];
+    case 'archive.expire':
+      // It may come a little earlier or later. As a barrier it would pull all that waits into its batch.
+      return ['expiry'];
     case 'account.remove':
       // It also changes what the nodes of others say of the account.
       return undefined;

@@ -1,5 +1,6 @@
 /** How often the embedded store commits. A commit costs more processor time than all else that a message needs, so a
  *  stream of writes shares its commits. @module */
+import { pauseAfter } from '../core/retention.ts';
 
 /** So many writes make the commit's share of their cost small. */
 const enoughWrites = 32;
@@ -13,3 +14,7 @@ export function commitIntervalMs(writes: number): number {
   if (writes === 0) return 0;
   return writes < 3 || writes >= enoughWrites ? 2 : 8;
 }
+
+/** The pause before a store clears the next batch of what a removed account or room has left, in milliseconds.
+ *  @internal */
+export const clearingPauseMs = (lastBatchMs: number): number => Math.max(100, pauseAfter(lastBatchMs));

@@ -113,6 +113,14 @@ test("fair batches: nothing overtakes the removal of an account, which changes o
   expect(batches.take().slice(6_400)).toEqual(last);
 });
 
+test('fair batches: an expiry pulls no flood in front of a quiet user', () => {
+  const batches = flooded();
+  const quiet = chat('quiet', 'friend');
+  for (const request of [{ op: 'archive.expire', before: 1, limit: 250 } as const, quiet]) batches.add(request);
+  const batch = batches.take();
+  expect([batch.length, batch.at(-1)]).toEqual([batchSize, quiet]);
+});
+
 test('fair batches: each request comes once, and behind all earlier ones that may be about the same data', () => {
   const random = new Random(5222);
   let overtaken = 0;

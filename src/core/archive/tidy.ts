@@ -1,14 +1,15 @@
-/** Removes from the archives what is older than it may be, a little at a time, so that nobody waits for it. Spec:
+/** Removes from the archives what is older than it may be, in batches with pauses that leave the store to users. Spec:
  *  XEP-0313 §3.2. @module */
 import type { CoreConfig } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { forever } from '../retention.ts';
+import { forever, pauseAfter } from '../retention.ts';
 import { PRE_AUTH } from '../shards.ts';
 import { isWaiting } from '../stanzas/time.ts';
 
 /** Milliseconds between two times that it is looked for. */
 const PAUSE = 600_000;
 const MONTH = 2_592_000_000;
+const TIMER = 'expiry';
 
 /** For how many milliseconds messages are kept. */
 export const retentionOf = ({ archive }: CoreConfig): number => archive?.time ?? MONTH;
@@ -22,13 +23,22 @@ export function tidy(kernel: Kernel): void {
   } = kernel;
   if (archive === undefined || isWaiting(at, kernel.tidyAt, PAUSE) || home?.shard === PRE_AUTH) return;
   kernel.tidyAt = at + PAUSE;
-  if (archive.time === forever) return;
-  const before = at - retentionOf(kernel.config);
-  const bite = (): void =>
-    kernel.ask(
-      { op: 'archive.expire', before, limit: kernel.sizes.sweepBatch },
-      (removed) => void (removed >= kernel.sizes.sweepBatch && bite()),
-      () => {},
-    );
-  bite();
+  kernel.cancelTimer(TIMER);
+  if (archive.time !== forever) expire(kernel, at - retentionOf(kernel.config));
+}
+
+/** Goes on until nothing is left, a later expiry takes over, or the core stops: the next core finds the rest. */
+function expire(kernel: Kernel, before: number): void {
+  const { at: askedAt, tidyAt } = kernel;
+  const limit = kernel.sizes.sweepBatch;
+  const goesOn = (): boolean => kernel.tidyAt === tidyAt && kernel.shutdown.matches('serving');
+  const next = (): void => void (goesOn() && expire(kernel, before));
+  const replied = (removed: number): void => {
+    if (removed < limit || !goesOn()) return;
+    // All homes of a cluster expire the same table, so each takes its share of the time.
+    const pauseMs = pauseAfter(kernel.at - askedAt) * (kernel.config.home?.shards ?? 1);
+    if (pauseMs > 0) kernel.startTimer(TIMER, '', next, pauseMs);
+    else next();
+  };
+  kernel.ask({ op: 'archive.expire', before, limit }, replied, () => {});
 }

@@ -7,6 +7,7 @@ import type { KeptDomain } from '../sqlite/domains.ts';
 import { activityOf, ownersOf } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
+import { clearingPauseMs } from '../pace.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { joined } from './appends.ts';
 import type { Sendable } from './appends.ts';
@@ -211,13 +212,14 @@ export class GroupedStore implements FullStore {
 
   /** Clears the archives and items of deleted accounts in batches. What fails here is done by the next expiry, or after
    *  the next start. */
-  #clearSoon(): void {
+  #clearSoon(lastBatchMs = 0): void {
     this.#clearing ??= setTimeout(() => {
       this.#clearing = undefined;
+      const begunAt = performance.now();
       this.perform({ op: 'archive.expire', before: 0, limit: removalBatchSize }).then(
-        (count) => count === removalBatchSize && this.#clearSoon(),
+        (count) => count === removalBatchSize && this.#clearSoon(performance.now() - begunAt),
         () => {},
       );
-    }, 100).unref();
+    }, clearingPauseMs(lastBatchMs)).unref();
   }
 }

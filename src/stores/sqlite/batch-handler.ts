@@ -5,13 +5,13 @@ import type { DatabaseSync } from 'node:sqlite';
 import type { AnyRequest } from '../../core/store/operations.ts';
 import { packOutcome, unpackRequest } from '../packed.ts';
 import type { Outcome, PackedOutcome, PackedRequest } from '../packed.ts';
+import { clearingPauseMs } from '../pace.ts';
 import { removalBatchSize } from './sqlite-archive.ts';
 import type { BatchRunner } from './sqlite-batch.ts';
 
-/** The pause before each step of clearing. */
-const clearingPauseMs = 100;
-
 interface Timers<Timeout> {
+  /** Milliseconds since an arbitrary moment; the system's unless given. */
+  now?(): number;
   setTimeout(run: () => void, delayMs: number): Timeout;
   clearTimeout(timeout: Timeout | undefined): void;
 }
@@ -48,12 +48,15 @@ export class BatchHandler<Timeout> {
   }
 
   /** A big archive of somebody who is gone, and many items, go little by little, so that nobody waits for long. */
-  clearSoon(): void {
+  clearSoon(lastBatchMs = 0): void {
+    const now = (): number => this.#timers.now?.() ?? performance.now();
     this.#clearing ??= this.#timers.setTimeout(() => {
       this.#clearing = undefined;
+      const begunAt = now();
       const [outcome] = this.#run([{ op: 'archive.expire', before: 0, limit: removalBatchSize }]);
-      if (outcome !== undefined && 'reply' in outcome && outcome.reply === removalBatchSize) this.clearSoon();
-    }, clearingPauseMs);
+      const hasMore = outcome !== undefined && 'reply' in outcome && outcome.reply === removalBatchSize;
+      if (hasMore) this.clearSoon(now() - begunAt);
+    }, clearingPauseMs(lastBatchMs));
   }
 
   stop(): void {
