@@ -4,6 +4,7 @@ import type { StatsFs } from 'node:fs';
 import { appendFile, mkdir, open, opendir, readdir, readFile, rename, rm, rmdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { Removals, unlessMissing } from './removals.ts';
 import type { FileStorage, KeptFile, NewFile } from './storage.ts';
 
 /** Where files are kept, and how much of the disk they leave to others. */
@@ -41,12 +42,14 @@ class DiskFiles implements FileStorage {
   readonly #directory: string;
   readonly #reserveBytes: number | undefined;
   readonly #unfinished: string;
+  readonly #removals: Removals;
   #ready: Promise<void> | undefined;
   #attempts = 0;
 
   constructor({ directory, reserveBytes, writer = '' }: DiskFilesOptions) {
     this.#unfinished = join(directory, unfinished, writer);
     this.#directory = directory;
+    this.#removals = new Removals(directory);
     this.#reserveBytes = reserveBytes;
   }
 
@@ -70,6 +73,7 @@ class DiskFiles implements FileStorage {
   }
 
   async find(id: string, day: number): Promise<KeptFile | undefined> {
+    if (await this.#removals.has(`${day}/${id}`)) return undefined;
     const path = join(this.#folderOf(day), id);
     try {
       const { size } = await stat(path);
@@ -80,25 +84,29 @@ class DiskFiles implements FileStorage {
     }
   }
 
-  async forget(account: BareJid): Promise<void> {
+  async forget(account: BareJid, stop?: AbortSignal): Promise<void> {
+    const paths: string[] = [];
+    const ending = ` ${account}\n`;
     for (const day of await this.#days()) {
-      const folder = this.#folderOf(day);
-      const owners = await readFile(join(folder, ownersFile), 'utf8').catch((error: unknown) => {
-        if (isMissing(error)) return '';
-        throw error;
-      });
-      for (const line of owners.split('\n'))
-        if (line.slice(line.indexOf(' ') + 1) === account)
-          await rm(join(folder, line.slice(0, line.indexOf(' '))), { force: true });
+      const owners = await unlessMissing(readFile(join(this.#folderOf(day), ownersFile), 'utf8'), '');
+      for (let at = owners.indexOf(ending); at >= 0; at = owners.indexOf(ending, at + 1))
+        paths.push(`${day}/${owners.slice(owners.lastIndexOf('\n', at) + 1, at)}`);
     }
+    await this.#removals.remove(paths, stop);
   }
 
   /** Removes files one at a time: the removal of a large file keeps a thread busy, and the store needs some, too. */
-  async tidy(day: number): Promise<void> {
+  async tidy(day: number, stop?: AbortSignal): Promise<void> {
+    await this.#removals.resume(stop);
     for (const old of (await this.#days()).filter((each) => each <= day)) {
       const folder = this.#folderOf(old);
       try {
-        for await (const { name } of await opendir(folder)) await rm(join(folder, name), { force: true });
+        for await (const { name } of await opendir(folder)) {
+          if (stop?.aborted === true) return;
+          // The list goes last: an account that is removed meanwhile needs it.
+          if (name !== ownersFile) await rm(join(folder, name), { force: true });
+        }
+        await rm(join(folder, ownersFile), { force: true });
         await rmdir(folder);
       } catch (error) {
         // Another process that shares the directory was quicker.
@@ -128,10 +136,7 @@ class DiskFiles implements FileStorage {
   }
 
   async #days(): Promise<readonly number[]> {
-    const names = await readdir(this.#directory).catch((error: unknown) => {
-      if (isMissing(error)) return [];
-      throw error;
-    });
+    const names = await unlessMissing(readdir(this.#directory), []);
     return names
       .filter((name) => /^\d+$/.test(name))
       .map(Number)

@@ -49,7 +49,7 @@ export class FileHandler {
   readonly #uploads: Uploads;
   readonly #forgetting = new Set<Promise<void>>();
   readonly #timer: NodeJS.Timeout;
-  #isStopping = false;
+  readonly #stop = new AbortController();
 
   constructor({ storage, secret, path = '/files', ...limits }: FilesOptions, dependencies: Dependencies) {
     this.#storage = storage;
@@ -96,7 +96,7 @@ export class FileHandler {
     return day === undefined || name === undefined || more.length > 0 ? undefined : { id, day };
   }
 
-  /** Removes the files of an account, and its uploads in progress. A stop waits for that. */
+  /** Removes the files of an account, and its uploads in progress. A stop waits until nobody can find them. */
   forget(account: BareJid): Promise<void> {
     const work = this.#forget(account).finally(() => this.#forgetting.delete(work));
     this.#forgetting.add(work);
@@ -105,20 +105,23 @@ export class FileHandler {
 
   async #forget(account: BareJid): Promise<void> {
     await this.#uploads.breakOff(account);
-    await this.#attempt(() => this.#storage.forget(account), 'the files of a removed account could not be removed');
+    await this.#attempt(
+      () => this.#storage.forget(account, this.#stop.signal),
+      'the files of a removed account could not be removed',
+    );
   }
 
   /** Removes the files that have expired. */
   tidy(): Promise<void> {
     return this.#attempt(
-      () => this.#storage.tidy(lastGoneDay(this.#clock(), this.#allowance.time)),
+      () => this.#storage.tidy(lastGoneDay(this.#clock(), this.#allowance.time), this.#stop.signal),
       'old files could not be removed',
     );
   }
 
   /** Aborts the transfers in progress, and accepts no more. */
   async stop(): Promise<void> {
-    this.#isStopping = true;
+    this.#stop.abort();
     clearInterval(this.#timer);
     await Promise.all([this.#uploads.breakOff(), ...this.#forgetting]);
   }
@@ -129,7 +132,7 @@ export class FileHandler {
     file: FileKey,
     proceed?: () => void,
   ): Promise<void> {
-    if (this.#isStopping)
+    if (this.#stop.signal.aborted)
       return refuse(request, response, 503, 'The server is stopping. Try again later.', proceed === undefined);
     switch (request.method) {
       case 'OPTIONS':

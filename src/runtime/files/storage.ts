@@ -40,10 +40,12 @@ export interface FileStorage {
   write(file: NewFile, content: AsyncIterable<Uint8Array>): Promise<void>;
   /** @returns undefined when there is no such file */
   find(id: string, day: number): Promise<KeptFile | undefined>;
-  /** Removes all files of an account. */
-  forget(account: BareJid): Promise<void>;
-  /** Removes the files of a day and of those before it, without keeping others from their work. */
-  tidy(day: number): Promise<void>;
+  /** Removes all files of an account.
+   *  @param stop once it is aborted, the storage may leave files that nobody can find to its next `tidy` */
+  forget(account: BareJid, stop?: AbortSignal): Promise<void>;
+  /** Removes the files of a day and of those before it, without keeping others from their work.
+   *  @param stop once it is aborted, the storage should leave the rest to the next call */
+  tidy(day: number, stop?: AbortSignal): Promise<void>;
   /** The free space in bytes. Without this method, space is not checked before an upload. */
   room?(): Promise<number>;
 }
