@@ -6,6 +6,7 @@ import type { StatementSync } from 'node:sqlite';
 import type { HubOwnership, HubRoomLogs } from '../../../machines/hub/storage/capabilities.ts';
 import type { HubStore } from '../../../machines/hub/store.ts';
 import { thisProcess } from '../postgres/ownership.ts';
+import { LogEraser, overwriteDeleted, rewrite } from '../sqlite/erasure.ts';
 import { tryLock } from '../sqlite/lock.ts';
 import type { Lock } from '../sqlite/lock.ts';
 import { createPrivately, defaultPatienceMs, useWriteAheadLog, wait } from '../sqlite/sqlite-database.ts';
@@ -76,10 +77,13 @@ export function sqliteHubStore(file: string): SqliteHubStore {
   const connection = new DatabaseSync(file);
   try {
     migrate(connection);
-    const database = databaseOf(connection, file === ':memory:' ? undefined : `${realpathSync(file)}-lock`);
+    eraseEarlierDeletions(connection, file);
+    const eraser = file === ':memory:' ? undefined : new LogEraser(connection);
+    const database = databaseOf(connection, eraser && `${realpathSync(file)}-lock`, eraser);
     return sqlStore(database, (flush) => {
       void flush();
       void database.release();
+      eraser?.stop();
       connection.close();
     });
   } catch (cause) {
@@ -91,6 +95,7 @@ export function sqliteHubStore(file: string): SqliteHubStore {
 function migrate(connection: DatabaseSync): void {
   wait(connection, defaultPatienceMs);
   useWriteAheadLog(connection, defaultPatienceMs);
+  overwriteDeleted(connection);
   connection.exec(`PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; ${FIRST_SCHEMA}`);
   const version = (): number => Number(connection.prepare(STATEMENTS.state).get(reserved.version)?.['value'] ?? 1);
   checkVersion(version());
@@ -104,8 +109,15 @@ function migrate(connection: DatabaseSync): void {
   connection.exec('COMMIT');
 }
 
+/** Earlier releases have left deleted text in the file. They ignore `user_version`, so they can still open it. */
+function eraseEarlierDeletions(connection: DatabaseSync, file: string): void {
+  if (connection.prepare('PRAGMA user_version').get()?.['user_version'] !== 0) return;
+  rewrite(connection, file);
+  connection.exec('PRAGMA user_version = 1');
+}
+
 /** The lock keeps a second owner out. Its file can be deleted, so each transaction also checks the epoch. */
-function databaseOf(connection: DatabaseSync, lockFile: string | undefined): Database {
+function databaseOf(connection: DatabaseSync, lockFile: string | undefined, eraser?: LogEraser): Database {
   const entries = Object.entries(STATEMENTS).map(([kind, sql]) => [kind, connection.prepare(sql)]);
   const prepared = Object.fromEntries(entries) as Record<Statement[0], StatementSync>;
   const owner = (): { readonly epoch?: string; readonly holder?: string } =>
@@ -115,7 +127,9 @@ function databaseOf(connection: DatabaseSync, lockFile: string | undefined): Dat
     takesLogEntries: true,
     transact(statements, epoch) {
       try {
-        connection.exec(statements.some(isWrite) ? 'BEGIN IMMEDIATE' : 'BEGIN');
+        const writes = statements.some(isWrite);
+        if (writes) eraser?.noteWrite();
+        connection.exec(writes ? 'BEGIN IMMEDIATE' : 'BEGIN');
         if (epoch !== undefined && epoch !== owner().epoch) throw new FencedOut();
         const answers = statements.map(([kind, ...values]): Row[] => prepared[kind].all(...values));
         connection.exec('COMMIT');

@@ -4,9 +4,10 @@ import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { giveToOwnerOfParent, makeDirectory } from '../directory.ts';
+import { overwriteDeleted, rewrite } from './erasure.ts';
 import { reach, synchronousFor } from './journal.ts';
 import { isBeingReplaced } from './replacement.ts';
-import { migrate } from './schema.ts';
+import { migrate, versionOf } from './schema.ts';
 
 /** How the embedded store is kept.
  *  @public */
@@ -26,6 +27,9 @@ export interface SqliteStoreOptions {
 /** Messages of many accounts change many pages of the indexes of archives. Of these 8 MB stay in memory, in place of 2, and the log grows to 4000 pages before it
  *  is written back, in place of 1000: a page that changes again and again is written back once. Together that saves a quarter of the processor time. */
 const memory = 'PRAGMA cache_size = -8000; PRAGMA wal_autocheckpoint = 4000';
+
+/** The releases with an earlier schema have left deleted text in the file. */
+const firstErasingSchema = 13;
 
 /** How long another process is waited for.
  *  @internal */
@@ -51,6 +55,10 @@ export function openDatabase(options: SqliteStoreOptions): DatabaseSync {
     database = new DatabaseSync(file);
     wait(database, busyTimeoutMs);
     reach(database);
+    overwriteDeleted(database);
+    // Before the migration, so that a start that is killed does it again.
+    const version = versionOf(database);
+    if (version > 0 && version < firstErasingSchema) rewrite(database, file);
     migrate(database);
     useWriteAheadLog(database, busyTimeoutMs);
     reach(database);

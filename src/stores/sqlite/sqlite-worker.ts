@@ -1,9 +1,11 @@
 /** The thread of the SQLite store: takes batches, carries them out, answers when they are durable.
  *  Started by sqlite.ts only; the other end of its port is batched-store.ts. @module */
 import { parentPort, workerData } from 'node:worker_threads';
+import { isWrite } from '../operations.ts';
 import type { PackedRequest } from '../packed.ts';
 import { BatchHandler, hasRemains } from './batch-handler.ts';
-import { batchRunner } from './sqlite-batch.ts';
+import { LogEraser } from './erasure.ts';
+import { batchRunner, type BatchRunner } from './sqlite-batch.ts';
 import { own } from './owner.ts';
 import { openDatabase } from './sqlite-database.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
@@ -28,7 +30,12 @@ const options = workerData as SqliteStoreOptions;
 // Before the file is opened, which may bring it up to date.
 const letGo = options.exclusive ? own(options) : () => {};
 const database = openDatabase(options);
-const run = batchRunner(database, sqliteOperations(database));
+const commit = batchRunner(database, sqliteOperations(database));
+const eraser = new LogEraser(database);
+const run: BatchRunner = (batch) => {
+  if (batch.some(({ op }) => isWrite[op])) eraser.noteWrite();
+  return commit(batch);
+};
 const watch = new WriteWatch(options.directory, (problem) => port.postMessage({ problem } satisfies WriteReport));
 const handler = new BatchHandler(run, { setTimeout, clearTimeout }, (outcomes) => watch.note(outcomes));
 port.on('message', (message: ToThread) => (message === null ? close() : port.postMessage(handler.answer(message))));
@@ -40,7 +47,8 @@ port.postMessage(null);
 function close(): void {
   handler.stop();
   watch.stop();
-  database.exec('PRAGMA wal_checkpoint');
+  eraser.stop();
+  database.exec('PRAGMA busy_timeout = 0; PRAGMA wal_checkpoint(TRUNCATE)');
   database.close();
   letGo();
   port.close();
