@@ -12,16 +12,52 @@ export type Groups = Readonly<Record<string, readonly string[]>>;
 /** The names under which members appear in each other's rosters, by their accounts. */
 export type DisplayNames = Readonly<Record<string, string>>;
 
+/** A change of a few groups, names or accounts. All else stays as it is. */
+export interface GroupsEdit {
+  /** All members of each group that has changed; none for a group that is gone. */
+  readonly groups?: Groups;
+  /** The names that have changed; an empty one is removed. */
+  readonly names?: DisplayNames;
+  /** An account that has just been created. */
+  readonly added?: BareJid;
+}
+
+/** Groups and names that their holder may change. */
+export interface WantedGroups {
+  wanted: Groups;
+  wantedNames: Record<string, string> | undefined;
+}
+
+/** Writes an edit into groups and names. The names change in place, since there may be one for each account. */
+export function applyEdit(target: WantedGroups, { groups, names = {} }: GroupsEdit): void {
+  if (groups !== undefined) {
+    const all = Object.entries({ ...target.wanted, ...groups });
+    target.wanted = Object.fromEntries(all.filter(([, members]) => members.length > 0));
+  }
+  for (const [account, name] of Object.entries(names)) {
+    target.wantedNames ??= {};
+    if (name === '') Reflect.deleteProperty(target.wantedNames, account);
+    else target.wantedNames[account] = name;
+  }
+}
+
+const hashOf = (content: unknown): string => bytesToHex(sha256(utf8ToBytes(JSON.stringify(content)))).slice(0, 16);
+
 const everybody = '@all';
 const none: readonly string[] = [];
 
+const membersIn = (groups: Groups, group: string): readonly string[] =>
+  (Object.hasOwn(groups, group) ? groups[group] : undefined) ?? none;
+
 /** The groups of a server. */
-export class SharedGroups {
+export class SharedGroups implements WantedGroups {
   /** The groups as configured, including accounts that don't exist. */
   wanted: Groups = {};
   /** The names that came with `wanted`. */
-  wantedNames: DisplayNames | undefined;
-  /** A hash of the members and their names, for roster versions. */
+  wantedNames: Record<string, string> | undefined;
+  /** Whether the groups were filled since all of them, or the accounts, have last changed. */
+  isFilled = true;
+  /** A hash of the members and their names, or of that and the edits since, for roster versions. */
   version = '';
   /** The groups of each account, in their order; equal lists are one object. */
   #groupsOf = new Map<BareJid, readonly string[]>();
@@ -58,11 +94,61 @@ export class SharedGroups {
       this.#groupsOf.set(account, lists.get(key) ?? list);
       for (const name of list) members.get(name)?.push(account);
     }
-    const content = JSON.stringify([...members, ...Object.entries(this.#names ?? {})]);
-    this.version = bytesToHex(sha256(utf8ToBytes(content))).slice(0, 16);
+    this.version = hashOf([...members, ...Object.entries(this.#names ?? {})]);
     const hasChanged = (account: BareJid): boolean =>
       !isSame(before.get(account), this.#groupsOf.get(account)) || namesBefore?.[account] !== this.#names?.[account];
     return new Set([...before.keys(), ...accounts].filter(hasChanged));
+  }
+
+  /** Makes an edit, in a time that grows only with the groups that it concerns.
+   *  @returns the accounts that are in other groups than before, or have another name; undefined if the groups have to
+   *    be filled, since it is not known which accounts there are */
+  edit(edit: GroupsEdit): ReadonlySet<BareJid> | undefined {
+    const { groups = {}, names = {}, added } = edit;
+    const needsFilling = !this.isFilled || Object.entries(groups).some((group) => this.#getsUnknown(...group));
+    // A filling finds the changed names by comparing them with those that rosters have.
+    if (needsFilling && this.wantedNames === this.#names) this.wantedNames &&= { ...this.wantedNames };
+    applyEdit(this, edit);
+    if (needsFilling) return undefined;
+    this.#names = this.wantedNames;
+    const concerned = Object.keys(groups);
+    if (added !== undefined && this.lacks(added)) {
+      this.#groupsOf.set(added, none);
+      for (const [group, members] of Object.entries(this.wanted))
+        if (members.includes(added) || members.includes(everybody)) concerned.push(group);
+    }
+    const renamed = (Object.keys(names) as BareJid[]).filter((account) => this.#groupsOf.get(account)?.length);
+    const changed = new Set([...renamed, ...concerned.flatMap((group) => this.#refill(group))]);
+    if (changed.size > 0) this.#records.clear();
+    this.version = hashOf([this.version, names, concerned.map((group) => [group, this.#members.get(group)])]);
+    return changed;
+  }
+
+  /** Whether a group gets a member of which it is not known that it has an account. */
+  #getsUnknown(group: string, members: readonly string[]): boolean {
+    const former = new Set(membersIn(this.wanted, group));
+    const newcomers = members.filter((member) => !former.has(member));
+    // Without groups, nobody keeps the list of accounts up to date.
+    const hadGroups = Object.keys(this.wanted).length > 0;
+    return newcomers.some((member) => !hadGroups || !this.#groupsOf.has(member as BareJid));
+  }
+
+  /** Fills one group anew.
+   *  @returns the accounts that have joined or left it */
+  #refill(group: string): readonly BareJid[] {
+    const named = membersIn(this.wanted, group) as readonly BareJid[];
+    const exists = (account: BareJid): boolean => this.#groupsOf.has(account);
+    const members = new Set(named.includes(everybody as BareJid) ? this.accounts : named.filter(exists));
+    const former = new Set(this.#members.get(group));
+    this.#members.set(group, [...members].sort());
+    const moved = [...former, ...members].filter((account) => former.has(account) !== members.has(account));
+    const order = Object.keys(this.wanted);
+    for (const account of moved) {
+      const own = this.#groupsOf.get(account) ?? none;
+      const isIn = (each: string): boolean => (each === group ? members.has(account) : own.includes(each));
+      this.#groupsOf.set(account, order.filter(isIn));
+    }
+    return moved;
   }
 
   /** The roster items that an account has because of its groups. */

@@ -18,7 +18,7 @@ export type { MessageEventData, RoomEventData, SessionEventData } from './chat-e
 export type { OfferedOperation } from './operation.ts';
 export type { CallAnswer, EnteringMessage, LinkFailureReport } from './kernel/observer.ts';
 export type { LinkCause } from './kernel/link-cause.ts';
-export type { DisplayNames, Groups } from './groups.ts';
+export type { DisplayNames, Groups, GroupsEdit } from './groups.ts';
 export type { Channel, ConnectFailure, Input, LoginToken, Order, PeerKind, StreamHeader, StreamId } from './input.ts';
 export type { SubscriptionRequest } from './kernel/feature.ts';
 export type { AnyOrder, CertificateFault, ConnectCause, UpgradeStep } from './input.ts';

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid, SaslFailureCondition, StreamErrorCondition } from '../../machines/vocabulary.ts';
 import type { Call } from './call.ts';
 import type { ReloadableConfig } from './config.ts';
-import type { DisplayNames, Groups } from './groups.ts';
+import type { DisplayNames, Groups, GroupsEdit } from './groups.ts';
 import type { Credentials, StoreReply } from './store/store.ts';
 
 /** The name of one connection, given by the runtime or, for a connection that the core has asked for, by the
@@ -164,8 +164,14 @@ export type AnyOrder =
    *  in, and the sessions are told that. */
   | { readonly type: 'password.changed'; readonly account: BareJid; readonly isDisabled?: boolean }
   /** Other accounts are to see each other without asking; without `groups` there are other accounts than before.
-   *  `names` come with `groups`, and are shown unless a user has given the contact a name. */
-  | { readonly type: 'groups.changed'; readonly groups?: Groups; readonly names?: DisplayNames }
+   *  `names` come with `groups`, and are shown unless a user has given the contact a name. `edit` comes alone, and
+   *  says all that has changed. */
+  | {
+    readonly type: 'groups.changed';
+    readonly groups?: Groups;
+    readonly names?: DisplayNames;
+    readonly edit?: GroupsEdit;
+  }
   /** These keys of the configuration have other values from now on. */
   | { readonly type: 'config.changed'; readonly config: ReloadableConfig }
   /** These domains and their subdomains are blocked from now on, beside `federation.deny`, and no others. */

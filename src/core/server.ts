@@ -22,7 +22,7 @@ import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';
 import type { Observer, Place } from './kernel/observer.ts';
-import { regroupLater } from './presence/groups.ts';
+import { editGroups, regroupLater } from './presence/groups.ts';
 import { changePrivacy } from './presence/privacy-change.ts';
 import { enqueue, whenIdle } from './streams/queue.ts';
 import { askPeer } from './streams/silence.ts';
@@ -309,7 +309,7 @@ function dispatch(
     case 'password.changed':
       return revokeSessions(kernel, input.account, undefined, input.isDisabled);
     case 'groups.changed':
-      return regroupLater(kernel, input.groups, input.names);
+      return input.edit ? editGroups(kernel, input.edit) : regroupLater(kernel, input.groups, input.names);
     case 'domains.blocked':
       return federation.block(input.domains);
     case 'call.made':

@@ -136,6 +136,26 @@ export interface ServerAdmin {
       /** The workers or nodes that have not answered, and whose part is missing. */
       readonly silent: readonly string[];
     }>;
+    /** Creates up to 1,000 accounts, or none if an entry is invalid. An account that exists keeps its
+     *  password, and gets the display name only if it has none, so a call can be repeated. */
+    readonly addMany: (input: {
+      /** The accounts, each as \{"account", "password", "name"\}. */
+      readonly accounts: readonly {
+        /** The account, as juliet or juliet\@example.org. */
+        readonly account: string;
+        /** The password. Without one, only a JWT or a directory can open the account. */
+        readonly password?: string | undefined;
+        /** Its display name. */
+        readonly name?: string | undefined;
+      }[];
+    }) => Promise<{
+      /** The accounts that this call has created. */
+      readonly created: readonly string[];
+      /** The accounts that existed already. */
+      readonly existing: readonly string[];
+      /** Why accounts can't log in, or no password opens them. */
+      readonly warnings?: readonly string[] | undefined;
+    }>;
     /** Makes a link with which the user sets a new password, once. It replaces an earlier link. The old
      *  password works until the link is used. */
     readonly passwordLink: (input: {
@@ -1263,6 +1283,7 @@ export const verbsBySubject = {
     'enable',
     'setPassword',
     'setName',
+    'addMany',
     'passwordLink',
     'passwordLinks',
     'revokePasswordLink',

@@ -9,6 +9,7 @@ import type { Outcome } from '../../src/cli/terminal/outcome.ts';
 import { parseConfig } from '../../src/config/config.ts';
 import { BackendError, type EmbeddedServer } from '../../src/index.ts';
 import { operationsByName } from '../../src/server/operations/all.ts';
+import { hasForm } from '../../src/server/operations/members.ts';
 import type { Client } from '../console/client.ts';
 import { step, submitted } from '../core/features/commanding.ts';
 import type { Connection } from '../world/connection.ts';
@@ -22,7 +23,7 @@ export interface Adapter {
   /** What audit records call its user. */
   readonly by: string;
   /** @returns whether the change is reported as made; undefined where this interface doesn't offer it */
-  make(name: string, input: Input): Promise<boolean> | undefined;
+  make(name: string, input: Input): Promise<boolean | undefined> | undefined;
 }
 
 /** The context of a command that knows only the data directory, with a password on its standard input. */
@@ -71,8 +72,10 @@ function byMethod({ accounts, rooms }: EmbeddedServer, name: string, input: Inpu
 }
 
 /** Runs the core's own command where there is one, and fills in the fields that its form has. */
-async function byAdHocCommand(connection: Connection, name: string, input: Input): Promise<boolean> {
-  const { node } = operationsByName.get(name)!;
+async function byAdHocCommand(connection: Connection, name: string, input: Input): Promise<boolean | undefined> {
+  const operation = operationsByName.get(name)!;
+  if (!hasForm(operation)) return undefined;
+  const { node } = operation;
   if (node === undefined) return (await command(connection, name, input)).status === 'completed';
   const { account, session, password, room, name: username, text } = input;
   const known = {

@@ -8,7 +8,7 @@ import { temporaryFolder } from '../embedded/embedded.ts';
 import { fakeDirectory } from '../logins/fake-directory.ts';
 import { visit } from '../pages/visiting.ts';
 import type { Connection } from '../world/connection.ts';
-import { adaptersOf } from './adapters.ts';
+import { adaptersOf, type Input } from './adapters.ts';
 import { rows, untouched } from './changes.ts';
 import { logInDevice, performOn } from './live-server.ts';
 
@@ -77,7 +77,7 @@ test('each change has the same results through every interface', async () => {
     for (const step of before) words['ID'] = (await perform(...filled(step)))['id'];
     const earlier = records().length;
 
-    const isMade = await adapter.make(...filled(change));
+    const isMade = await adapter.make(change[0], filled(change[1]) as Input);
     if (isMade !== undefined) {
       const session = await stateOf(client);
       const returned = await logIn(NAME, token);

@@ -13,7 +13,7 @@ export const untouched = {
 
 export interface Row {
   /** The operation and its input. NAME is the user, DEVICE her device, and ID the `id` that `before` has given. */
-  readonly change: readonly [name: string, input: Input];
+  readonly change: readonly [name: string, input: Input | { readonly accounts: readonly Input[] }];
   readonly before?: readonly (readonly [name: string, input: Input])[];
   /** The action, the targets and the details; absent for a change that is refused. */
   readonly record?: string;
@@ -36,6 +36,20 @@ export const rows: readonly Row[] = [
     shows: ['accounts.list', { search: nobody }, 'has', nobody],
   },
   { change: ['accounts.add', { account, password }] },
+  {
+    change: [
+      'accounts.addMany',
+      {
+        accounts: [
+          { account, password },
+          { account: nobody, password },
+        ],
+      },
+    ],
+    record: `add-user ${nobody}`,
+    shows: ['accounts.list', { search: nobody }, 'has', nobody],
+  },
+  { change: ['accounts.addMany', { accounts: [{ account: nobody, password }, { account: nobody }] }] },
   {
     change: ['accounts.setPassword', { account, password }],
     record: `change-user-password ${account}`,

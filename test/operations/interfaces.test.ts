@@ -45,8 +45,9 @@ test('every operation is offered by all three, once, and to no ordinary user', a
 
     const nodes = [operationNodePrefix + name, operation.node];
     const offered = menu.filter(({ node }) => nodes.includes(node)).map(({ node }) => node ?? '');
-    expect(offered, name).toHaveLength(operation.scope === undefined ? 1 : 0);
-    if (operation.scope !== undefined) continue;
+    const hasForm = operation.scope === undefined && name !== 'accounts.addMany';
+    expect(offered, name).toHaveLength(hasForm ? 1 : 0);
+    if (!hasForm) continue;
     expect((await step(clientAt(prince, ''), offered[0]!, '')).status, name).toMatch(/^(executing|completed)$/);
     expect((await step(clientAt(juliet, ''), offered[0]!, 'action="complete"')).status, name).toBe('forbidden');
   }

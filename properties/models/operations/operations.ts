@@ -114,6 +114,15 @@ const setGroupMember: Step = async (state, name) => {
 /** By the name of the operation, or `control.` and the name of the call. A test compares the names with the source. */
 export const steps: Readonly<Record<string, Step>> = {
   'accounts.add': setPassword,
+  async 'accounts.addMany'(state, name) {
+    await state.operate(name, {
+      accounts: [
+        { account, password: PASSWORD },
+        { account: 'romeo', password: 'other' },
+      ],
+    });
+    state.account ??= { isDisabled: false, isPasswordKnown: true };
+  },
   'accounts.setPassword': setPassword,
   'accounts.disable': setDisabled,
   'accounts.enable': setDisabled,

@@ -47,9 +47,7 @@ export function operatedOf({ config, core, driver, throttle, store, log, loop, e
   const engine: Partial<Engine> = { driven: { core }, listings: core };
   const parts = { runtime: runtime as RunningServer, engine: engine as Engine, store, feed, deriveCredentials };
   const blockList = BlockList.of(store, config.domain);
-  const groups = new GroupRegistry(StoredGroups.of(store, config.domain), log, (all, names = {}) =>
-    feed({ type: 'groups.changed', groups: all, names }),
-  );
+  const groups = new GroupRegistry(StoredGroups.of(store, config.domain), log, feed);
   const askNodes = openQueries({
     ...parts,
     certificates: {} as Certificates,

@@ -3,9 +3,11 @@
 import { printable } from '../../printable.ts';
 import { performAt } from '../../server/control/control.ts';
 import { BackendError } from '../../server/calls/backend-error.ts';
-import { entriesOf, labelOf, textOf, wordsOf, type Member } from '../../server/operations/members.ts';
+import { entriesOf, isEntryList, labelOf, membersOf, textOf, wordsOf } from '../../server/operations/members.ts';
+import type { Member } from '../../server/operations/members.ts';
 import type { Operation } from '../../server/operations/operation.ts';
 import { complaintAbout } from '../../server/operations/perform.ts';
+import { readEntries } from '../terminal/entries.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { choosePassword, type PasswordOptions } from '../terminal/password.ts';
 import { ask } from '../terminal/prompt.ts';
@@ -37,7 +39,14 @@ export function runOperation(context: AccountContext, request: Request, options:
     const chosen = isWanted ? await choosePassword(options, context.sources, printable(subject)) : undefined;
     if (chosen !== undefined && 'complaint' in chosen) return misused(chosen.complaint);
     const secrets = secret && chosen ? { [secret.name]: chosen.password } : {};
-    const input = { ...given, ...secrets };
+    const input: Record<string, unknown> = { ...given, ...secrets };
+    for (const { name: member } of membersOf(operation.input).filter(isEntryList)) {
+      const file = given[member];
+      if (typeof file !== 'string') continue;
+      const read = await readEntries(file, member, context.sources.stdin);
+      if ('complaint' in read) return misused(read.complaint);
+      input[member] = read.entries;
+    }
     const complaint = complaintAbout(input, operation);
     if (complaint !== undefined) return misused(complaint);
     if (operation.isDestructive === true && options.yes === undefined) {

@@ -5,7 +5,7 @@ import { Argument, Option, type Command } from 'commander';
 import { loadConfig } from '../../config/config.ts';
 import { addConfigOptions, configArguments } from '../../config/options.ts';
 import { operations } from '../../server/operations/all.ts';
-import { membersOf, valueOf, type Member } from '../../server/operations/members.ts';
+import { isEntryList, membersOf, valueOf, type Member } from '../../server/operations/members.ts';
 import type { Operation } from '../../server/operations/operation.ts';
 import { runOperation, type AdminOptions } from '../commands/admin.ts';
 import { report, warn } from '../terminal/output.ts';
@@ -54,6 +54,8 @@ function helpOf({ schema: { description = '', enum: values, default: preset } }:
 
 function argumentOf(member: Member): Argument {
   const { name, schema } = member;
+  if (isEntryList(member))
+    return new Argument(`<${dashed(name)}-file>`, `${helpOf(member)} A JSON file with the list; - is standard input.`);
   if (schema.type === 'array') return new Argument(`<${dashed(name)}...>`, helpOf(member));
   return new Argument(`<${dashed(name)}>`, helpOf(member)).argParser((text) => valueOf(text, schema));
 }

@@ -5,6 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ReloadableConfig } from '../../core/config.ts';
 import type { Effect } from '../../core/effect.ts';
 import type { LinkStatus } from '../../core/federation/link-status.ts';
+import { applyEdit, type WantedGroups } from '../../core/groups.ts';
 import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Observer, Place } from '../../core/kernel/observer.ts';
 import type { WaitingMessage } from '../../core/kernel/wait.ts';
@@ -64,7 +65,7 @@ export class Node implements Core {
   /** Each observer, with the function that detaches it from each core. */
   readonly #observers = new Map<Observer, WeakMap<Core, () => void>>();
   /** The last order that named groups, which new homes are given. */
-  #groups: AnyOrder | undefined;
+  #groups: WantedGroups | undefined;
   /** The last order that blocked domains; likewise. */
   #blocked: AnyOrder | undefined;
   /** The keys that have changed since the start, which new homes are given too. */
@@ -231,7 +232,8 @@ export class Node implements Core {
       case 'server.stopping':
         return this.#edge.evict();
       case 'groups.changed':
-        if (told.groups !== undefined) this.#groups = told;
+        if (told.edit !== undefined) applyEdit((this.#groups ??= { wanted: {}, wantedNames: undefined }), told.edit);
+        else if (told.groups) this.#groups = { wanted: told.groups, wantedNames: told.names && { ...told.names } };
         return this.#hosted.forEach((hosted) => hosted.feed(told));
       case 'domains.blocked':
         this.#blocked = told;
@@ -303,7 +305,10 @@ export class Node implements Core {
     for (const [observer, stops] of this.#observers) stops.set(hosted.core, hosted.core.observe(observer));
     if (shard !== PRE_AUTH) this.#dispatcher.sendToAll(['taken', shard, epoch]);
     if (this.#config !== undefined) hosted.feed({ type: 'config.changed', config: this.#config });
-    if (this.#groups !== undefined) hosted.feed(this.#groups);
+    if (this.#groups !== undefined) {
+      const { wanted: groups, wantedNames: names } = this.#groups;
+      hosted.feed({ type: 'groups.changed', groups, ...(names && { names: { ...names } }) });
+    }
     if (this.#blocked !== undefined) hosted.feed(this.#blocked);
     hosted.open();
   }

@@ -25,8 +25,8 @@ export interface ChangeHost {
   spellingOf?(account: BareJid): string;
   /** Whether the directory has an enabled entry for an account; undefined if it doesn't say. A core can't ask. */
   hasEntry?(account: BareJid): Task<boolean | undefined>;
-  /** Fills the shared groups again. */
-  regroup(): Task | undefined;
+  /** Puts a new account into its shared groups. */
+  regroup(added: BareJid): Task | undefined;
   /** Ends the sessions and push notifications of an account, but those of the session that asks. */
   revokeSessions(account: BareJid, lockout: Lockout): Task;
   /** @returns false when there is no such account */
@@ -61,6 +61,13 @@ export const noSuchAccount = (account: string): StanzaError =>
 export const passwordRefusal = ({ hasExternalPasswords }: PasswordPolicy): StanzaError | undefined =>
   hasExternalPasswords === true ? externalPasswords : undefined;
 
+/** Why no new account can have this address. */
+export function spellingRefusal(host: ChangeHost, account: BareJid): StanzaError | undefined {
+  const spelling = host.spellingOf?.(account) ?? account;
+  if (spelling === account) return undefined;
+  return new StanzaError('not-acceptable', `With the key nodeprep, ${account} means ${spelling}. Add that instead.`);
+}
+
 /** @param hasPassword whether the credentials are of a password that somebody has chosen */
 export function* addAccount(
   host: ChangeHost,
@@ -68,13 +75,12 @@ export function* addAccount(
   credentials: Credentials,
   { hasPassword = true } = {},
 ): Change {
-  const spelling = host.spellingOf?.(account) ?? account;
-  if (spelling !== account && !(yield* ask({ op: 'account.read', account })).exists)
-    return new StanzaError('not-acceptable', `With the key nodeprep, ${account} means ${spelling}. Add that instead.`);
+  const misspelt = spellingRefusal(host, account);
+  if (misspelt !== undefined && !(yield* ask({ op: 'account.read', account })).exists) return misspelt;
   if (!(yield* ask({ op: 'account.create', account, credentials })))
     return new StanzaError('conflict', `The account ${account} already exists.`);
   host.audit({ action: 'add-user', targets: [account] });
-  yield* host.regroup() ?? [];
+  yield* host.regroup(account) ?? [];
   const refusal = passwordRefusal(host.policy);
   if (refusal === undefined) return {};
   const hasEntry = host.hasEntry && (yield* host.hasEntry(account));

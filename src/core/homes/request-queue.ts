@@ -90,7 +90,7 @@ export class RequestQueue {
       );
     } else if (input.type === 'password.changed')
       kernel.run(home.ask(shardOf(input.account, shards), { ...input, type: 'account.bar' }));
-    else if (input.type === 'groups.changed' && input.groups === undefined) regroupAll(kernel);
+    else if (input.type === 'groups.changed' && (input.groups ?? input.edit) === undefined) regroupAll(kernel);
     else if (input.type === 'stanza.submitted') {
       const from = parseJid(input.element.attrs.from ?? '');
       kernel.run(

@@ -4,7 +4,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, pushContact, shareContact, staysSubscriber } from '../accounts/contacts.ts';
 import { isSameItem } from '../groups.ts';
-import type { DisplayNames, Groups } from '../groups.ts';
+import type { DisplayNames, Groups, GroupsEdit } from '../groups.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Account } from '../state/resources.ts';
 import type { Roster } from '../state/presence-records.ts';
@@ -15,13 +15,24 @@ import { sendPresence } from './subscriptions.ts';
 /** Puts the accounts that there are into groups.
  *  @param groups those that there are already, with their names, unless given */
 export function* regroup(kernel: Kernel, groups?: Groups, names?: DisplayNames): Task {
-  if (groups !== undefined) [kernel.groups.wanted, kernel.groups.wantedNames] = [groups, names];
+  if (groups !== undefined) [kernel.groups.wanted, kernel.groups.wantedNames] = [groups, names && { ...names }];
+  kernel.groups.isFilled = false;
   const hasGroups = Object.keys(kernel.groups.wanted).length > 0;
   const accounts = hasGroups ? yield* ask({ op: 'account.list', domain: kernel.config.domain }) : [];
   fill(
     kernel,
     accounts.filter((account) => kernel.accounts.get(account)?.isLeaving !== true),
   );
+  kernel.groups.isFilled = true;
+}
+
+/** Changes a few groups or names, if possible without a look at the others. */
+export function editGroups(kernel: Kernel, edit: GroupsEdit): void {
+  const isLeaving = edit.added !== undefined && kernel.accounts.get(edit.added)?.isLeaving === true;
+  if (isLeaving) kernel.groups.isFilled = false;
+  const changed = kernel.groups.edit(edit);
+  if (changed === undefined) regroupLater(kernel);
+  else shareAll(kernel, changed);
 }
 
 /** Runs {@link regroup} in the background. After a failure, the next change of groups or accounts tries again. */
@@ -68,7 +79,10 @@ export function underFormerGroups(kernel: Kernel, former: FilledGroups | undefin
 }
 
 function fill(kernel: Kernel, accounts: readonly BareJid[]): void {
-  const changed = kernel.groups.fill(accounts);
+  shareAll(kernel, kernel.groups.fill(accounts));
+}
+
+function shareAll(kernel: Kernel, changed: ReadonlySet<BareJid>): void {
   if (changed.size > 0)
     for (const account of [...kernel.accounts.values()])
       if (account.roster !== undefined) share(kernel, account, account.roster, changed);

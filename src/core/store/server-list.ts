@@ -36,6 +36,12 @@ export class ServerList {
     return (await this.#store.perform({ op: 'item.read', ...this.#place, ...range, skipsCount: true }))?.items ?? [];
   }
 
+  /** The newest item, and how many there are. One of them is another after each change. */
+  async newest(): Promise<{ readonly item: ItemRecord | undefined; readonly count: number }> {
+    const page = await this.#store.perform({ op: 'item.read', ...this.#place, isLast: true, limit: 1, maxLength: 1 });
+    return { item: page?.items[0], count: page?.count ?? 0 };
+  }
+
   /** Adds an item, or replaces the one with its id. */
   async write(item: Omit<ItemRecord, 'publisher'>): Promise<void> {
     const target = { ...this.#place, most: this.#most };

@@ -152,7 +152,10 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'stanza.submitted': ({ element }) => `the program sends ${sentBy(element)}`,
   'account.removing': ({ account }) => `the operator removes ${account}`,
   'errand.arrived': ({ errand }) => `an errand arrives: ${errand.type}`,
-  'groups.changed': ({ groups }) => (groups === undefined ? 'accounts are looked up for the groups' : `the groups are ${Object.keys(groups).join(', ') || 'none'}`),
+  'groups.changed': ({ groups, edit }) => {
+    if (groups !== undefined) return `the groups are ${Object.keys(groups).join(', ') || 'none'}`;
+    return edit === undefined ? 'accounts are looked up for the groups' : 'a group, a name or an account changes';
+  },
   'call.made': ({ call }) => `the program calls ${call.type} for ${call.address}`,
   'domains.blocked': ({ domains }) => `the operator has blocked ${domains.length} domains`,
   'config.changed': () => 'the operator reloads the configuration',

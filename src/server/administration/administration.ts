@@ -64,9 +64,7 @@ export class Administration {
     const blockList = config.s2s.enabled ? BlockList.of(store, config.domain) : undefined;
     this.countLogin = parts.countLogin ?? throttle;
     this.blocked = new BlockedDomains(blockList, (domains) => order({ type: 'domains.blocked', domains }));
-    this.groups = new GroupRegistry(StoredGroups.of(store, config.domain), log, (groups, names) =>
-      order({ type: 'groups.changed', groups, ...(names && { names }) }),
-    );
+    this.groups = new GroupRegistry(StoredGroups.of(store, config.domain), log, order);
     this.#parts = parts;
     this.#config = config;
     this.#machine = parts.machine ?? { warnings: () => log.warnings.list(), clearLoginDelay: throttle.clear };

@@ -8,6 +8,7 @@ import { StanzaError } from '../../core/stanzas/error.ts';
 import { credentialsFrom } from '../../core/store/keys.ts';
 import { awaiting, runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
+import type { Driver } from '../../runtime/driver/driver.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { succeeds } from '../calls/calls.ts';
@@ -20,6 +21,7 @@ import type { AuditTrail } from './audit.ts';
 export interface ChangedServer {
   readonly store: Store;
   readonly runtime: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>;
+  readonly feed?: Driver['feed'];
   readonly engine: Pick<Engine, 'homes'>;
   readonly audit: Pick<AuditTrail, 'record'>;
   readonly ldap?: { hasEntry(account: BareJid): Promise<boolean | undefined> } | undefined;
@@ -38,7 +40,7 @@ export const backendErrorOf = ({ condition, text = condition }: StanzaError): Ba
 
 /** @param caller undefined for what the server does by itself, which is not audited */
 export function changeHostOf(server: ChangedServer, caller: Caller | undefined): ChangeHost {
-  const { runtime, engine, audit, ldap } = server;
+  const { runtime, engine, audit, ldap, feed } = server;
   const { homes } = engine;
   return {
     policy: passwordPolicyOf(server.config()),
@@ -47,7 +49,11 @@ export function changeHostOf(server: ChangedServer, caller: Caller | undefined):
     spellingOf: (account) => storedSpellingOf(server.config(), account),
     // What the server adds by itself, the directory has just let in.
     ...(ldap && caller && { hasEntry: (account: BareJid) => awaiting(ldap.hasEntry(account)) }),
-    regroup: () => (homes === undefined ? void runtime.setGroups() : awaiting(homes.regroup())),
+    *regroup(added) {
+      if (homes !== undefined) yield* awaiting(homes.regroup(added));
+      else if (feed !== undefined) feed({ type: 'groups.changed', edit: { added } });
+      else runtime.setGroups();
+    },
     *revokeSessions(account, lockout) {
       runtime.endSessions(account, lockout === 'disabled' ? lockout : undefined);
       if (homes === undefined || caller === undefined) return;

@@ -28,7 +28,7 @@ type Calls = Accounts & { status?(): Promise<Status>; perform?(name: string, inp
 type Answer = { readonly result: unknown } | { readonly error: string; readonly condition?: StanzaErrorCondition };
 
 /** The limits on a call: its length in characters, and the silence before it is complete. */
-const mostCharacters = 65_536;
+const mostCharacters = 1_048_576;
 const mostSilenceMs = 10_000;
 /** The longest path of a socket on macOS; Linux takes four bytes more. Some releases of Node cut a longer path short,
  *  and so would open the socket outside its private folder. */

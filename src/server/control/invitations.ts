@@ -28,7 +28,7 @@ export function invitationsOf({ store, audit, config }: ChangedServer, caller: C
       // The command that has drafted it may have read another configuration than the server's.
       if (config().invitations?.enabled !== true) throw new BackendError('not-allowed', invitationsOff);
       const { group } = invitation;
-      if (group !== undefined && (await StoredGroups.of(store, domain)?.read())?.groups.has(group) !== true)
+      if (group !== undefined && (await StoredGroups.of(store, domain)?.readGroup(group)) === undefined)
         throw new BackendError('item-not-found', `There is no group ${group} that an administrator has created.`);
       const refusal = await runTask(store, issue(domain, invitation));
       if (refusal !== undefined) throw backendErrorOf(refusal);

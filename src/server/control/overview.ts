@@ -15,7 +15,7 @@ interface Questions {
   report(given: null): Report;
   metrics(given: null): readonly Metric[];
   /** There is a new account. */
-  regroup(given: null): null;
+  regroup(added: BareJid | null): null;
 }
 
 /** The member that answers. */
@@ -43,8 +43,8 @@ export class Overview {
       {
         report: () => this.#report(),
         metrics: () => own.metrics?.values() ?? [],
-        regroup: () => {
-          this.driver?.feed({ type: 'groups.changed' });
+        regroup: (added) => {
+          this.driver?.feed({ type: 'groups.changed', ...(added && { edit: { added } }) });
           return null;
         },
       },
@@ -62,8 +62,8 @@ export class Overview {
     return clusterMetrics(status, answers);
   }
 
-  async regroup(): Promise<void> {
-    await this.#ask('regroup', null);
+  async regroup(added?: BareJid): Promise<void> {
+    await this.#ask('regroup', added ?? null);
   }
 
   async requireHome(account: BareJid, otherwise: string): Promise<void> {

@@ -59,7 +59,7 @@ export interface Engine {
   /** The homes of all processes, where there are several. */
   readonly homes?: {
     /** Has them fill their groups again. */
-    regroup(): Promise<void>;
+    regroup(added?: BareJid): Promise<void>;
     /** @throws (rejects) BackendError, which begins with `otherwise`, when no process serves the account */
     requireHome(account: BareJid, otherwise: string): Promise<void>;
   };

@@ -13,6 +13,7 @@ import type { Certificates } from '../network/certificates.ts';
 import type { Engine } from '../engine/engine.ts';
 import { cutPage, type Page } from '../operations/page.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
+import type { Subject } from '../shared-groups/stored.ts';
 import type { RunningLdap } from '../ldap/start-ldap.ts';
 import { readLastBackup, type LastBackup } from './last-backup.ts';
 import type { Warning } from './warnings.ts';
@@ -44,8 +45,8 @@ export interface NodeQueries {
   'links.list'(given: null): readonly LinkStatus[];
   /** Answered once the node enforces the stored list of blocked domains. */
   'links.readBlocked'(given: null): Promise<null>;
-  /** Answered once the node uses the stored groups and display names. */
-  'groups.read'(given: null): Promise<null>;
+  /** Answered once the node uses the stored groups and display names. A subject says all that has changed. */
+  'groups.read'(subject: Subject | null): Promise<null>;
   'server.health'(given: null): Promise<NodeHealth>;
   'server.warnings'(given: null): Promise<readonly Warning[]>;
   /** Whether the node had failed logins from this network. */
@@ -89,7 +90,7 @@ function answerersOf({ engine, runtime, certificates, blocked, groups, ldap, mac
     'sessions.connections': (streams) => streams.map((stream) => runtime.connectionOf(stream) ?? null),
     'links.list': () => [...(engine.listings.links?.() ?? [])],
     'links.readBlocked': () => blocked.read().then(() => null),
-    'groups.read': () => groups.read().then(() => null),
+    'groups.read': (subject) => groups.read(subject ?? undefined).then(() => null),
     'server.health': async () => ({
       syncProblem: ldap?.sync?.problem,
       certificateExpires: certificates.expires,

@@ -20,6 +20,13 @@ const address = text('The address of the account.');
 const named = object({ account: accountName });
 const changed = object({ account: address });
 
+export const newPassword = text('The password. Without one, only a JWT or a directory can open the account.', {
+  writeOnly: true,
+});
+
+/** Whether an account without a password is of no use. */
+export const needsPasswords = ({ ldap, jwt }: Context): boolean => ldap === undefined && jwt === undefined;
+
 const listed = object(
   {
     account: address,
@@ -73,14 +80,7 @@ export const accountOperations = {
   add: operation({
     title: 'Add an account',
     description: 'Creates an account.',
-    input: object(
-      { account: accountName },
-      {
-        password: text('The password. Without one, only a JWT or a directory can open the account.', {
-          writeOnly: true,
-        }),
-      },
-    ),
+    input: object({ account: accountName }, { password: newPassword }),
     output: object({ account: address }, { warning: text("Why the account can't log in, or no password opens it.") }),
     ...sameAs('add-user'),
     async run(context, { account: name, password }) {
@@ -88,7 +88,7 @@ export const accountOperations = {
       const credentials = await credentialsOf(context, password ?? randomBytes(32).toString('base64url'));
       const hasPassword = password !== undefined;
       const added = await makeChange(context, context, addAccount, account, credentials, { hasPassword });
-      const needsPassword = !hasPassword && context.ldap === undefined && context.jwt === undefined;
+      const needsPassword = !hasPassword && needsPasswords(context);
       return { account, ...added, ...(needsPassword && { warning: 'The account has no password yet.' }) };
     },
   }),
@@ -154,8 +154,7 @@ export const accountOperations = {
     },
     async run(context, input) {
       const [account, name] = [await existingAccountIn(context, input.account), nameIn(input.name ?? '')];
-      await setDisplayName(context, account, name);
-      return { account, name, ...(await publish(context)) };
+      return { account, name, ...(await publish(context, { account }, setDisplayName(context, account, name))) };
     },
   }),
 };
@@ -198,7 +197,8 @@ async function describe(context: Context, account: BareJid, isAdmitted?: boolean
   };
 }
 
-async function credentialsOf({ deriveCredentials }: Context, password: string): Promise<Credentials> {
+/** @throws (rejects) BackendError for a password that nobody could log in with */
+export async function credentialsOf({ deriveCredentials }: Context, password: string): Promise<Credentials> {
   try {
     return await deriveCredentials(password);
   } catch (error) {

@@ -10,7 +10,7 @@ import { networkText } from '../../runtime/address.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { within } from '../calls/deadline.ts';
 import { operationsByName } from './all.ts';
-import { entriesOf, labelOf, membersOf, textOf, valueOf, type Member } from './members.ts';
+import { entriesOf, hasForm, labelOf, membersOf, textOf, valueOf, type Member } from './members.ts';
 import type { OperatedServer } from './operation.ts';
 import { perform } from './perform.ts';
 
@@ -24,7 +24,7 @@ const late = 'The operation has not finished in a minute. It may still take effe
 /** The operations of administrators, but those that the core has a command for. */
 export const offeredOperations = (): readonly OfferedOperation[] =>
   [...operationsByName]
-    .filter(([, { node, scope }]) => node === undefined && scope === undefined)
+    .filter(([, operation]) => operation.node === undefined && hasForm(operation))
     .map(([name, { title, description, input }]) => ({
       name,
       title,

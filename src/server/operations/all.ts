@@ -7,6 +7,7 @@ import { deviceOperations } from './devices.ts';
 import { groupOperations } from './groups.ts';
 import { invitationOperations } from './invitations.ts';
 import { linkOperations } from './links.ts';
+import { addMany } from './many-accounts.ts';
 import { messageOperations } from './messages.ts';
 import { noticeOperations } from './notices.ts';
 import type { Operation } from './operation.ts';
@@ -18,7 +19,7 @@ import { sessionOperations } from './sessions.ts';
 import { tokenOperations } from './tokens.ts';
 
 export const operations = {
-  accounts: { ...accountOperations, ...passwordLinkOperations },
+  accounts: { ...accountOperations, addMany, ...passwordLinkOperations },
   groups: groupOperations,
   sessions: sessionOperations,
   devices: deviceOperations,

@@ -10,6 +10,7 @@ import {
   setRoom,
 } from '../shared-groups/changes.ts';
 import { sources, type GroupPart } from '../shared-groups/registry.ts';
+import type { Subject } from '../shared-groups/stored.ts';
 import { accountIn, accountName, existingAccountIn } from './addresses.ts';
 import { silentNodes } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
@@ -35,9 +36,14 @@ const ofRoom = { room: text('The room that the change has reached too.'), warnin
 const changedGroup = object({ group: groupName, silent: silentNodes }, ofRoom);
 const changedMember = object({ group: groupName, account: address, silent: silentNodes }, ofRoom);
 
-/** Has every process read the groups and names. One that is silent now reads them within a minute. */
-export async function publish({ askNodes }: Context): Promise<{ readonly silent: readonly string[] }> {
-  return { silent: (await askNodes('groups.read', null)).silent };
+/** Makes a change, and has every process read what it concerns, also if it has failed half-way. A process that is
+ *  silent now reads it within a minute. */
+export async function publish<T extends object>({ askNodes }: Context, subject: Subject, change: Promise<T | void>) {
+  const outcome = await change.catch(async (error: unknown) => {
+    await askNodes('groups.read', subject).catch(() => {});
+    throw error;
+  });
+  return { ...(outcome as T), silent: (await askNodes('groups.read', subject)).silent };
 }
 
 function summaryOf(group: string, parts: readonly GroupPart[]): ValueOf<typeof summary> {
@@ -69,7 +75,7 @@ const settingRoom = (action: string, change: typeof setRoom, title: string, desc
     audit: { action, targets: (_input, { group }) => [group], details: (_input, { room = 'none' }) => ({ room }) },
     async run(context, input) {
       const group = nameIn(input.group);
-      return { group, ...(await change(context, group, input.room)), ...(await publish(context)) };
+      return { group, ...(await publish(context, { group }, change(context, group, input.room))) };
     },
   });
 
@@ -134,8 +140,7 @@ export const groupOperations = {
     audit: { action: 'remove-group', targets: (_input, { group }) => [group] },
     async run(context, input) {
       const group = nameIn(input.group);
-      await removeGroup(context, group);
-      return { group, ...(await publish(context)) };
+      return { group, ...(await publish(context, { group }, removeGroup(context, group))) };
     },
   }),
   addMember: operation({
@@ -146,7 +151,7 @@ export const groupOperations = {
     audit: { action: 'add-group-member', targets: (_input, { group, account }) => [group, account] },
     async run(context, input) {
       const [group, account] = [nameIn(input.group), await existingAccountIn(context, input.account)];
-      return { group, account, ...(await addMember(context, group, account)), ...(await publish(context)) };
+      return { group, account, ...(await publish(context, { group, account }, addMember(context, group, account))) };
     },
   }),
   removeMember: operation({
@@ -157,7 +162,8 @@ export const groupOperations = {
     audit: { action: 'remove-group-member', targets: (_input, { group, account }) => [group, account] },
     async run(context, input) {
       const [group, account] = [nameIn(input.group), accountIn(context, input.account)];
-      return { group, account, ...(await removeMember(context, group, account)), ...(await publish(context)) };
+      const removal = removeMember(context, group, account);
+      return { group, account, ...(await publish(context, { group, account }, removal)) };
     },
   }),
 };

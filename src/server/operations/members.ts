@@ -1,4 +1,5 @@
 /** The members of inputs and outputs as people read them, in forms and in a terminal. @module */
+import type { Operation } from './operation.ts';
 import type { Schema } from './schema.ts';
 
 /** A member of an object's schema. */
@@ -10,6 +11,13 @@ export interface Member {
 
 export const membersOf = ({ properties = {}, required = [] }: Schema<unknown>): readonly Member[] =>
   Object.entries(properties).map(([name, schema]) => ({ name, schema, isRequired: required.includes(name) }));
+
+/** Whether a member is a list of objects. */
+export const isEntryList = ({ schema }: Member): boolean => schema.items?.type === 'object';
+
+/** Whether the console and clients offer an operation. */
+export const hasForm = ({ scope, input }: Operation): boolean =>
+  scope === undefined && !membersOf(input).some(isEntryList);
 
 /** The words of a name: `last login` for `lastLogin`, `disabled` for `isDisabled`. */
 export const wordsOf = (name: string): string =>

@@ -41,7 +41,8 @@ export const operator = (by: string): Caller => ({ by, scopes: allScopes });
 export interface Context extends OperatedServer, Caller {}
 
 /** An operation. Its input and its output are JSON objects. The members of the input are texts, numbers, booleans or
- *  lists of texts, so that each can be a flag and a field of a form. */
+ *  lists of texts, so that each can be a flag and a field of a form. An operation with a list of objects has no
+ *  form, and the command line reads that list from a file. */
 export interface Operation<Input = never, Output = unknown> {
   /** What menus call it, in the imperative: `Disable an account`. */
   readonly title: string;

@@ -8,6 +8,7 @@ import { outageOf, unlessOutage } from '../monitoring/store-outage.ts';
 import { existingAccountIn } from './addresses.ts';
 import { operationsByName } from './all.ts';
 import type { OperatedServer, Operation } from './operation.ts';
+import type { Schema } from './schema.ts';
 
 /** The most characters of a text in an input. */
 const mostCharacters = 10_000;
@@ -75,25 +76,41 @@ async function missingAccountOf(
 }
 
 /** Why an input is invalid, in a sentence; undefined for a valid one. */
-export function complaintAbout(input: unknown, operation: Operation): string | undefined {
-  const [fault] = faultsOf(input, operation.input);
-  if (fault !== undefined) return sentenceOf(fault, operation);
+export function complaintAbout(input: unknown, { input: schema }: Pick<Operation, 'input'>): string | undefined {
+  const fault = faultsOf(input, schema).find(({ path }) => !isInEntry(path, schema));
+  if (fault !== undefined) return sentenceOf(fault, schema);
   for (const [name, value] of Object.entries(input as object)) {
     const texts = [value].flat().filter((each): each is string => typeof each === 'string');
     if (texts.some((each) => each.length > mostCharacters))
       return `"${name}" has more than ${mostCharacters} characters.`;
     if (texts.some((each) => forbiddenCharacter.test(each))) return `"${name}" contains a control character.`;
+    const items = entrySchemaOf(schema, name);
+    if (items === undefined) continue;
+    for (const [index, entry] of ((value ?? []) as readonly unknown[]).entries()) {
+      const complaint = complaintAbout(entry, { input: items });
+      if (complaint !== undefined) return `Entry ${index + 1} of "${name}": ${complaint}`;
+    }
   }
   return undefined;
 }
 
-function sentenceOf({ kind, path: [name], missing }: Fault, { input }: Operation): string {
+/** The schema of the entries of a member that is a list of objects. */
+function entrySchemaOf({ properties }: Schema<unknown>, name: string): Schema<unknown> | undefined {
+  const items = properties?.[name]?.items;
+  return items?.type === 'object' ? items : undefined;
+}
+
+const isInEntry = ([name, index]: Fault['path'], schema: Schema<unknown>): boolean =>
+  index !== undefined && entrySchemaOf(schema, String(name)) !== undefined;
+
+function sentenceOf({ kind, path: [name], missing }: Fault, input: Schema<unknown>): string {
   if (kind === 'lacks a key') return `"${missing}" is missing.`;
   if (name === undefined) return 'The input must be an object.';
   if (kind === 'unknown key') return `"${name}" is unknown.`;
-  const { type, enum: values, minimum, maximum, minLength, format, items } = input.properties?.[name] ?? {};
+  const { type, enum: values, minimum, maximum, minLength, format, items, maxItems } = input.properties?.[name] ?? {};
   if (values !== undefined) return `"${name}" must be one of: ${values.join(', ')}.`;
   if (items?.enum !== undefined) return `"${name}" must be a list of: ${items.enum.join(', ')}.`;
+  if (items?.type === 'object') return `"${name}" must be a list of at most ${maxItems} objects.`;
   if (type === 'boolean') return `"${name}" must be true or false.`;
   if (type === 'integer') {
     const from = minimum === undefined ? '' : ` from ${minimum}`;

@@ -36,9 +36,10 @@ export function nameIn(typed: string): string {
   throw new BackendError('bad-request', `A name has up to ${longestName} characters.`);
 }
 
-/** @throws (rejects) BackendError unless an administrator has created the group */
-async function editableGroup({ groups }: Context, group: string): Promise<StoredGroup> {
-  const stored = (await groups.read()).groups.get(group);
+/** @param account given where only its membership must be up to date
+ *  @throws (rejects) BackendError unless an administrator has created the group */
+async function editableGroup({ groups }: Context, group: string, account?: BareJid): Promise<StoredGroup> {
+  const stored = (await (account ? groups.read({ group, account }) : groups.catchUp())).groups.get(group);
   if (stored !== undefined) return stored;
   const other = groups.parts().find((part) => part.group === group);
   throw other === undefined ? noGroup(group) : readOnly(`The group ${group}`, other.source);
@@ -53,12 +54,13 @@ export async function setDisplayName(context: Context, account: BareJid, name: s
 export async function createGroup(context: Context, group: string, roomName: string | undefined): Promise<RoomOutcome> {
   const store = storeOf(context);
   if (group === '') throw new BackendError('bad-request', 'A group needs a name.');
-  if ((await context.groups.read()).groups.size >= groupLimits.groups)
+  const { groups, leftovers } = await context.groups.catchUp();
+  if (groups.size >= groupLimits.groups)
     throw new BackendError('resource-constraint', `There are ${groupLimits.groups} groups already.`);
   const same = context.groups.parts().find((part) => part.group.toLowerCase() === group.toLowerCase());
   if (same !== undefined) throw new BackendError('conflict', `The group ${same.group} already exists.`);
   const outcome = await provideRoom(context, group, roomName);
-  await store.create(group, await withCreator(context, outcome));
+  await store.create(group, await withCreator(context, outcome), leftovers.get(group) ?? []);
   return outcome;
 }
 
@@ -76,14 +78,14 @@ export async function setRoom(context: Context, group: string, roomName: string 
 /** Its invitations are revoked, or they would lead into a later group of the same name. Its room stays. */
 export async function removeGroup(context: Context, group: string): Promise<void> {
   const { domain } = context.config();
-  await editableGroup(context, group);
+  const { members } = await editableGroup(context, group);
   for (const invitation of await runTask(context.store, listOpen(domain, Date.now())))
     if (invitation.group === group) await invitationsOf(context, context).revoke(domain, invitation.id);
-  await storeOf(context).remove(group);
+  await storeOf(context).remove(group, members);
 }
 
 export async function addMember(context: Context, group: string, account: BareJid): Promise<RoomOutcome> {
-  const { members, ...room } = await editableGroup(context, group);
+  const { members, ...room } = await editableGroup(context, group, account);
   if (members.length >= groupLimits.members && !members.includes(account))
     throw new BackendError('resource-constraint', `The group has ${groupLimits.members} members already.`);
   const outcome = await admit(context, room, [account]);
@@ -97,7 +99,7 @@ export async function addMember(context: Context, group: string, account: BareJi
 }
 
 export async function removeMember(context: Context, group: string, account: BareJid): Promise<RoomOutcome> {
-  const { room, creator, members } = await editableGroup(context, group);
+  const { room, creator, members } = await editableGroup(context, group, account);
   const own = context.groups.parts().filter((part) => context.groups.has(part, account));
   const fixed = own.find((part) => part.group === group && part.source !== 'administrator');
   if (fixed !== undefined) throw readOnly(`The membership of ${account}`, fixed.source);
@@ -117,7 +119,7 @@ async function undoIfRemoved(context: Context, account: BareJid, undo: () => Pro
   if ((await context.store.perform({ op: 'account.read', account })).exists) return;
   await undo();
   // The removal had every process read the groups, perhaps with the entry.
-  await context.askNodes('groups.read', null);
+  await context.askNodes('groups.read', { account });
   throw noAccount(account);
 }
 

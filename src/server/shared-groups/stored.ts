@@ -1,5 +1,6 @@
 /** The groups and display names that administrators have set. Each membership is an item of its own, so two processes
  *  never undo each other's changes. Not here: the ids of the items (src/core/accounts/group-entries.ts). @module */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { entryIdOf, groupIdOf, groupIn, groupNodes, nameEntryOf } from '../../core/accounts/group-entries.ts';
@@ -19,9 +20,18 @@ export interface StoredGroup extends GroupRoom {
 }
 
 export interface Stored {
-  readonly groups: ReadonlyMap<string, StoredGroup>;
-  readonly names: ReadonlyMap<string, string>;
+  readonly groups: Map<string, StoredGroup>;
+  readonly names: Map<string, string>;
+  /** The members of groups that are gone, which a removal that was cut short may have left in the store. */
+  readonly leftovers: Map<string, BareJid[]>;
 }
+
+/** What a change concerns: a group, an account's membership in it, or an account's name and all its memberships. */
+export type Subject =
+  { readonly group: string; readonly account?: BareJid } | { readonly group?: undefined; readonly account: BareJid };
+
+/** So many entries are parsed in one turn of the event loop. */
+const entriesPerTurn = 500;
 
 const roomIn = (group: Element): GroupRoom => ({
   room: group.attrs.jid,
@@ -51,18 +61,38 @@ export class StoredGroups {
     const groups = new Map(
       items.map(({ id, xml }) => [groupIn(id), { ...roomIn(parse(xml)), members: [] as BareJid[] }]),
     );
-    const names = new Map<string, string>();
-    for (const { id, xml } of entries) {
-      const account = `${id.slice(0, id.indexOf(' '))}@${this.#domain}` as BareJid;
-      if (groupIn(id) === '') names.set(account, parse(xml).getText());
-      else groups.get(groupIn(id))?.members.push(account);
+    const [names, leftovers] = [new Map<string, string>(), new Map<string, BareJid[]>()];
+    for (const [index, { id, xml }] of entries.entries()) {
+      if ((index + 1) % entriesPerTurn === 0) await nextTurn();
+      const [account, group] = [`${id.slice(0, id.indexOf(' '))}@${this.#domain}` as BareJid, groupIn(id)];
+      if (group === '') names.set(account, parse(xml).getText());
+      else if (groups.has(group)) groups.get(group)?.members.push(account);
+      else leftovers.set(group, [...(leftovers.get(group) ?? []), account]);
     }
-    return { groups, names };
+    return { groups, names, leftovers };
   }
 
-  /** A removal that was cut short may have left memberships, which the new group must not get. */
-  async create(group: string, room: GroupRoom): Promise<void> {
-    await this.#empty(group);
+  /** @returns undefined if there is no such group */
+  async readGroup(group: string): Promise<GroupRoom | undefined> {
+    const [item] = await this.#groups.read([groupIdOf(group)]);
+    return item && roomIn(parse(item.xml));
+  }
+
+  /** The display name of an account, and in which of these groups it is. */
+  async readAccount(account: BareJid, groups: readonly string[]) {
+    const items = await this.#entries.read(['', ...groups].map((group) => entryIdOf(account, group)));
+    const named = items.find(({ id }) => groupIn(id) === '');
+    return { name: named && parse(named.xml).getText(), groups: new Set(items.map(({ id }) => groupIn(id))) };
+  }
+
+  /** A text that is another after each change. */
+  async version(): Promise<string> {
+    return JSON.stringify(await Promise.all([this.#groups.newest(), this.#entries.newest()]));
+  }
+
+  /** @param leftovers the members of a former group of that name, which the new one must not get */
+  async create(group: string, room: GroupRoom, leftovers: readonly BareJid[]): Promise<void> {
+    await this.#removeMembers(group, leftovers);
     await this.setRoom(group, room);
   }
 
@@ -73,9 +103,9 @@ export class StoredGroups {
     return this.#groups.write({ id: groupIdOf(group), at: Date.now(), xml: serialize(element) });
   }
 
-  async remove(group: string): Promise<void> {
+  async remove(group: string, members: readonly BareJid[]): Promise<void> {
     await this.#groups.remove(groupIdOf(group));
-    await this.#empty(group);
+    await this.#removeMembers(group, members);
   }
 
   addMember(group: string, account: BareJid): Promise<void> {
@@ -92,7 +122,7 @@ export class StoredGroups {
     else await this.#entries.write(nameEntryOf(account, name, Date.now()));
   }
 
-  async #empty(group: string): Promise<void> {
-    await this.#entries.remove((await this.#entries.read()).map(({ id }) => id).filter((id) => groupIn(id) === group));
+  async #removeMembers(group: string, members: readonly BareJid[]): Promise<void> {
+    await this.#entries.remove(members.map((account) => entryIdOf(account, group)));
   }
 }
