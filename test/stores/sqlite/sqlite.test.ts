@@ -211,7 +211,7 @@ describe('sqlite, the thread', () => {
   test('thread: the built store starts its built thread', () => {
     const sources = new URL('../../../src/', import.meta.url);
     const isForStore = (name: string): boolean =>
-      /^(stores\/.*|core\/retention|core\/store\/(event-operations|keys|origin|server-list))\.ts$/.test(name);
+      /^(stores\/.*|core\/retention|core\/store\/[^/]*)\.ts$/.test(name);
     writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
     for (const name of readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter(isForStore)) {
       const source = readFileSync(new URL(name, sources), 'utf8');
