@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createServer } from '../../src/server.ts';
+import { postgresStore } from '../../src/stores/postgres.ts';
+import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
 import { contactsOfStaff } from './data-741f7705/directory.ts';
 import { inventory as inventoryOf741f7705 } from './data-741f7705/inventory.ts';
@@ -15,6 +17,7 @@ import { backlogOf } from './data-b6b4fd04/webhooks.ts';
 import { inventory as inventoryOfSchema6, serveStored } from './data-schema-6/inventory.ts';
 import type { Server } from './data-schema-6/inventory.ts';
 import { inventory as inventoryOfSchema9, sessionsIn } from './data-schema-9/inventory.ts';
+import { expectIndexedRooms } from './indexed-rooms.ts';
 
 type Kind = 'sqlite' | 'postgres';
 
@@ -100,6 +103,7 @@ async function expectWhole(release: Release, kind: Kind, data: string, store?: s
   expect(server.complaints).toEqual([]);
   const expected = JSON.parse(readFileSync(join(folder, 'inventory.json'), 'utf8')) as object;
   expect(JSON.parse(JSON.stringify(found))).toMatchObject(expected);
+  await expectIndexedRooms(await (store ? postgresStore({ url: store }) : sqliteStore({ directory: data })));
 }
 
 async function expectSnapshot(kind: Kind, store?: string): Promise<void> {

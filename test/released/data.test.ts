@@ -11,6 +11,7 @@ import { connect } from 'node:tls';
 import { afterAll, expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
+import { expectIndexedRooms } from './indexed-rooms.ts';
 import { inventory } from './inventory.ts';
 import { people, rooms } from './people.ts';
 import { serveData } from './serving.ts';
@@ -58,6 +59,9 @@ test('data: accounts, rosters, requests, messages, lists, documents and rooms ar
   const isGood = kept.validToDate.getTime() - Date.now() > 31 * 24 * 60 * 60 * 1000;
   expect(shown === kept.fingerprint256).toBe(isGood);
 });
+
+test('data: the rooms are counted, and found by their members', async () =>
+  expectIndexedRooms(await sqliteStore({ directory: copied('indexed') })));
 
 test('data: what waited before there were archives goes on waiting, and everybody who was there gets an archive, and nodes', async () => {
   const store = await sqliteStore({ directory: copied('archiving') });

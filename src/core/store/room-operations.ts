@@ -1,6 +1,5 @@
 /** The requests that spare a server from reading all rooms: data only. None takes longer because a domain has more
- *  rooms. A tombstone is a stored room whose listing has `destroyed`. Not here: their answers from a list in memory
- *  (room-index.ts). @module */
+ *  rooms. A tombstone is a stored room whose listing has `destroyed`. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RoomListing, RoomRecord, StoreRequest } from './store.ts';
 import type { Task } from './task.ts';

@@ -1,10 +1,10 @@
 /** Rooms in memory, with the indexes that the databases have. Not here: what the operations mean (core/store/store.ts,
  *  core/store/room-operations.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { RoomIndex } from '../../core/store/room-index.ts';
 import { compareAddresses } from '../../core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
 import type { OperationsOf } from '../operations.ts';
+import { Listings } from './memory-listings.ts';
 
 const usersOf = ({ creator, subject, affiliations }: RoomRecord): readonly BareJid[] => [
   creator,
@@ -17,7 +17,7 @@ const isOf = (domain: string, room: BareJid): boolean => room.slice(room.indexOf
 /** @internal */
 export class Rooms {
   readonly #kept = new Map<BareJid, { readonly record: RoomRecord; readonly listing: RoomListing }>();
-  readonly #index = new RoomIndex();
+  readonly #listings = new Listings();
   readonly #knowing = new Map<BareJid, Set<BareJid>>();
 
   has(room: BareJid): boolean {
@@ -40,9 +40,9 @@ export class Rooms {
         [...this.#kept.values()].map(({ listing }) => listing).filter(({ room }) => isOf(domain, room)),
       'room.read': ({ room }) => this.recordOf(room) ?? null,
       'room.find': ({ room }) => this.#kept.get(room) ?? null,
-      'room.count': (request) => this.#index.count(request),
-      'room.page': (request) => this.#index.page(request),
-      'room.tombstones': (request) => this.#index.tombstones(request),
+      'room.count': (request) => this.#listings.count(request),
+      'room.page': (request) => this.#listings.page(request),
+      'room.tombstones': (request) => this.#listings.tombstones(request),
       'room.knowing': ({ domain, user, after, limit }) =>
         this.knowing(user)
           .filter((room) => isOf(domain, room) && compareAddresses(room, after) > 0)
@@ -51,14 +51,14 @@ export class Rooms {
       'room.write': ({ record, listing }) => {
         this.#forgetUsers(record.room);
         this.#kept.set(record.room, { record, listing });
-        this.#index.set(listing);
+        this.#listings.set(listing);
         for (const user of usersOf(record))
           this.#knowing.set(user, (this.#knowing.get(user) ?? new Set<BareJid>()).add(record.room));
         return null;
       },
       'room.remove': ({ room }) => {
         this.#forgetUsers(room);
-        this.#index.delete(room);
+        this.#listings.delete(room);
         if (this.#kept.delete(room)) removed(room);
         return null;
       },

@@ -1,13 +1,16 @@
 /** A process is killed in the middle of its work, and what it was told is there. A kill shows what the
  *  process had handed to the system; that SQLite also waits for the disk is a setting
  *  (sqlite-database.test.ts). @module */
-import { rmSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { migrations } from '../../../src/stores/sqlite/schema.ts';
+import { roomIndexes } from '../../../src/stores/sqlite/schema-rooms.ts';
+import { migrate, migrations } from '../../../src/stores/sqlite/schema.ts';
 import { databaseFile } from '../../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
+import { expectIndexed } from '../contract-rooms.ts';
 import { create, jid, juliet, temporaryDirectory } from '../fixtures.ts';
+import { earlierRooms, writeRooms } from '../room-migration.ts';
 import { assertKillsLoseNothing, killed, start } from './kill.ts';
 
 let directory: string;
@@ -44,4 +47,16 @@ test('kill: a migration that is cut off leaves the old schema and all that it he
     expect(message?.xml).toBe('<message/>');
     await store.close();
   }
+});
+
+test('kill: a migration of rooms that is cut off is done by the next start', async () => {
+  const earlier = new DatabaseSync(databaseFile(directory));
+  migrate(earlier, migrations.slice(0, migrations.indexOf(roomIndexes)));
+  earlier.exec(`${writeRooms(earlierRooms)}; PRAGMA journal_mode = WAL`);
+  earlier.close();
+  expect(await killed(start('index', directory), 1, 0)).toEqual(['half']);
+  expect(statSync(`${databaseFile(directory)}-wal`).size, 'rows that are not committed').toBeGreaterThan(100_000);
+  const store = await sqliteStore({ directory });
+  await expectIndexed((request) => store.perform(request as never) as never, earlierRooms).finally(() => store.close());
+  assertIntact();
 });

@@ -12,7 +12,7 @@ import type { FullStore } from '../../../src/core/store/operations.ts';
 type Victim = ChildProcessByStdio<null, Readable, Readable>;
 
 /** @param place a data directory, or the URL of a database */
-export function start(task: 'write' | 'migrate', place: string, round = 0): Victim {
+export function start(task: 'write' | 'migrate' | 'index', place: string, round = 0): Victim {
   const script = fileURLToPath(new URL('victim.ts', import.meta.url));
   return spawn(process.execPath, [script, task, place, `${round}`], { stdio: ['ignore', 'pipe', 'pipe'] });
 }

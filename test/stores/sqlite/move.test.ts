@@ -9,6 +9,7 @@ import type { Store } from '../../../src/core/store/store.ts';
 import { domainsIn } from '../../../src/stores/sqlite/domains.ts';
 import { moveDomain } from '../../../src/stores/sqlite/move.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
+import { expectIndexedRooms } from '../../released/indexed-rooms.ts';
 import { credentials, temporaryDirectory } from '../fixtures.ts';
 
 let directory: string;
@@ -143,6 +144,7 @@ test('move: accounts, rosters, requests, messages, bookmarks, lists and rooms ha
       ],
       subject: { by: account, texts: [{ subject: 'At old.example' }] },
     });
+    await expectIndexedRooms(store, 'rooms.new.example');
   });
 });
 

@@ -5,6 +5,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { migrate, migrations } from '../../../src/stores/sqlite/schema.ts';
 import { sqliteOperations } from '../../../src/stores/sqlite/sqlite-operations.ts';
 import { juliet, verona } from '../fixtures.ts';
+import { largeRoom } from '../room-migration.ts';
 
 let database: DatabaseSync;
 beforeEach(() => {
@@ -105,6 +106,18 @@ test('schema: the accounts and nodes in a file of schema 12 are counted and inde
   store['account.remove']({ account: juliet });
   expect(survey()).toEqual([]);
   expect(store['node.list']({ owner: 'nodes.example' as never })[0]?.record.subscriptions).toEqual([]);
+});
+
+test('schema: a member of a large room who comes or goes changes the room and one more row', () => {
+  migrate(database);
+  const { 'room.write': write } = sqliteOperations(database);
+  const changes = (): number => Number(database.prepare('SELECT total_changes() AS rows').get()?.['rows']);
+  write(largeRoom(500));
+  for (const members of [501, 500]) {
+    const before = changes();
+    write(largeRoom(members));
+    expect(changes() - before).toBe(2);
+  }
 });
 
 test('schema: a migration that fails leaves the old schema whole', () => {

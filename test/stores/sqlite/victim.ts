@@ -1,6 +1,7 @@
 /** A process to be killed. `write`: it writes to a store without end and tells each acknowledged
  *  write on standard output. `migrate`: it brings a store to a schema of tomorrow and says `half` when
- *  it is half-way. Started by kill.ts. @module */
+ *  it is half-way. `index`: it says so in the middle of the migration of rooms, and stays there.
+ *  Started by kill.ts. @module */
 import { writeSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { postgresStore } from '../../../src/stores/postgres.ts';
@@ -69,5 +70,18 @@ function migrateForEver(): void {
   ]);
 }
 
+/** The migration first calls `instr` when it has written the members of all rooms, and not yet their listings. */
+function indexRooms(): void {
+  const database = new DatabaseSync(databaseFile(place));
+  database.function('instr', { deterministic: true, varargs: false }, (_text, _part) => {
+    tell('half');
+    pause(Infinity);
+    return 0;
+  });
+  database.exec('PRAGMA cache_size = 10');
+  migrate(database);
+}
+
 if (task === 'write') await write();
+else if (task === 'index') indexRooms();
 else migrateForEver();

@@ -1,8 +1,8 @@
-/** Counts and pages of rooms from listings in memory: for the memory store, and for a server whose store only has
- *  `room.list`. Not here: what the requests mean (room-operations.ts). @module */
+/** Counts and pages of the rooms in memory. Not here: what the requests mean (core/store/room-operations.ts).
+ *  @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { compareAddresses, mostCountedBefore, type RoomOperations } from './room-operations.ts';
-import type { RoomListing } from './store.ts';
+import { compareAddresses, mostCountedBefore, type RoomOperations } from '../../core/store/room-operations.ts';
+import type { RoomListing } from '../../core/store/store.ts';
 
 type Request<O extends keyof RoomOperations> = RoomOperations[O]['request'];
 type Reply<O extends keyof RoomOperations> = RoomOperations[O]['reply'];
@@ -52,14 +52,11 @@ const newDomain = (): Record<'rooms' | 'shown' | 'tombstones', SortedListings> =
   tombstones: new SortedListings(byAge),
 });
 
-/** The listings of rooms and tombstones. */
-export class RoomIndex {
+/** The listings of rooms and tombstones.
+ *  @internal */
+export class Listings {
   readonly #listings = new Map<BareJid, RoomListing>();
   readonly #domains = new Map<string, ReturnType<typeof newDomain>>();
-
-  get(room: BareJid): RoomListing | undefined {
-    return this.#listings.get(room);
-  }
 
   set(listing: RoomListing): void {
     this.delete(listing.room);
