@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { NodeStore } from '../../src/cluster/network/store.ts';
 import { mostCountedBefore } from '../../src/core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../src/core/store/store.ts';
-import { jid, juliet, listing, romeo, roomRecord, verona } from './fixtures.ts';
+import { create, jid, juliet, listing, romeo, roomRecord, verona } from './fixtures.ts';
 
 type Perform = NodeStore['perform'];
 export type KeptRoom = Readonly<{ record: RoomRecord; listing: RoomListing }>;
@@ -101,6 +101,15 @@ export function roomIndexContract(perform: Perform): void {
       { listings: [listing(rooms.at(-1)!)], total: rooms.length, before: null },
       { listings: [], total: rooms.length, before: null },
     ]);
+  });
+
+  test('accounts and rooms: those with a character beyond ASCII are listed for Nodeprep', async () => {
+    const [account, room] = [jid('straße@capulet.example'), jid(`straße@${domain}`)];
+    await create(perform, account);
+    await perform({ op: 'room.write', record: roomRecord(room), listing: listing(room) });
+    expect(await perform({ op: 'account.list', domain: 'capulet.example', beyondAscii: true })).toEqual([account]);
+    expect(await perform({ op: 'room.list', domain, beyondAscii: true })).toEqual([listing(room)]);
+    expect(await perform({ op: 'room.list', domain: 'example', beyondAscii: true })).toEqual([]);
   });
 
   test('rooms: the longest addresses are indexed', async () => {

@@ -132,8 +132,12 @@ export interface RoomListing {
  *  does not exist is refused: the promise rejects. Versions of a roster and sequences of messages grow, and none comes again for the same
  *  address, also when its account was removed and made anew (RFC 6121 §2.6): remember the highest, or count for all accounts together. */
 export interface StoreOperations {
-  /** The accounts of a domain. With `contact` those alone are wanted whose rosters have it, listed or not; others may be there as well. */
-  'account.list': { request: { readonly domain: string; readonly contact?: BareJid }; reply: readonly BareJid[] };
+  /** The accounts of a domain. With `contact` those alone are wanted whose rosters have it, listed or not; others may be there as well.
+   *  The same holds with `beyondAscii` for those whose addresses have a character beyond ASCII. */
+  'account.list': {
+    request: { readonly domain: string; readonly contact?: BareJid; readonly beyondAscii?: true };
+    reply: readonly BareJid[];
+  };
   /** Creates an account; answers false when there is one already. */
   'account.create': { request: { readonly account: BareJid; readonly credentials: Credentials }; reply: boolean };
   /** Removes an account and everything that is kept for it; answers false when there was none. */
@@ -167,8 +171,8 @@ export interface StoreOperations {
   /** A document that is kept for the account; `space` and `key` name it: `vcard-temp` and an empty key its vCard (XEP-0054),
    *  `jabber:iq:private` and the element's namespace and name, with a blank between, a private one (XEP-0049). Null when there is none. */
   'document.read': { request: { readonly account: BareJid; readonly space: string; readonly key: string }; reply: string | null };
-  /** The rooms of a domain. */
-  'room.list': { request: { readonly domain: string }; reply: readonly RoomListing[] };
+  /** The rooms of a domain. `beyondAscii` is as for `account.list`. */
+  'room.list': { request: { readonly domain: string; readonly beyondAscii?: true }; reply: readonly RoomListing[] };
   'room.read': { request: { readonly room: BareJid }; reply: RoomRecord | null };
   /** Keeps a room, in the place of what is kept of it already. */
   'room.write': { request: { readonly record: RoomRecord; readonly listing: RoomListing }; reply: null };

@@ -14,8 +14,10 @@ function mappingOf({ domain, rooms, ldap }: Config, existing: readonly string[])
 /** @throws (rejects) when the store fails */
 export async function startNodeprep(config: Config, store: Store): Promise<AddressMapping> {
   const { domain, rooms } = config;
-  const accounts = await store.perform({ op: 'account.list', domain });
-  const listings = rooms.domain === false ? [] : await store.perform({ op: 'room.list', domain: rooms.domain });
+  // Nodeprep changes no address in ASCII, so a start need not read those.
+  const accounts = await store.perform({ op: 'account.list', domain, beyondAscii: true });
+  const listings =
+    rooms.domain === false ? [] : await store.perform({ op: 'room.list', domain: rooms.domain, beyondAscii: true });
   return mappingOf(config, [...accounts, ...listings.map(({ room }) => room)]);
 }
 

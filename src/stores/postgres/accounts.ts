@@ -3,7 +3,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { noAccount } from '../operations.ts';
-import { accountId, all, found, one, parsed, refuse } from './procedure.ts';
+import { accountId, all, found, ifBeyondAscii, one, parsed, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 
 interface OfAccount {
@@ -44,6 +44,7 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
           SELECT holder FROM roster, LATERAL (SELECT jid FROM account WHERE id = roster.account LIMIT 1) AS own (holder)
           WHERE roster.jid = r->>'contact' AND substr(holder, strpos(holder, '@') + 1) = r->>'domain' ORDER BY holder));
         END IF;
+        ${ifBeyondAscii('jid', 'account')}
         RETURN to_jsonb(ARRAY(
           SELECT jid FROM account WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain' ORDER BY jid));
       END`,

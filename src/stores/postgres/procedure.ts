@@ -49,6 +49,14 @@ export const found = (statement: string): string => `BEGIN ${statement}; RETURN 
  *  @internal */
 export const accountId = "(SELECT id FROM account WHERE jid = r->>'account')";
 
+/** A statement that answers a list with `beyondAscii`, from a column of `account` or `room`.
+ *  @internal */
+export const ifBeyondAscii = (column: string, table: 'account' | 'room'): string => `
+  IF r ? 'beyondAscii' THEN RETURN to_jsonb(ARRAY(
+    SELECT ${column} FROM ${table}
+    WHERE length(jid) <> octet_length(jid) AND substr(jid, strpos(jid, '@') + 1) = r->>'domain'));
+  END IF;`;
+
 /** A list of a request, as an array of texts.
  *  @internal */
 export const texts = (name: string): string => `ARRAY(SELECT jsonb_array_elements_text(r->'${name}'))`;

@@ -3,7 +3,7 @@
 import { mostCountedBefore } from '../../core/store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../../core/store/store.ts';
 import { beforeOf, listingSql, pagedRooms } from '../rooms.ts';
-import { all, define, one, parsed, planning, texts } from './procedure.ts';
+import { all, define, ifBeyondAscii, one, parsed, planning, texts } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 
 /** The rows of `room_member` that name a user, as their index wants them asked for.
@@ -63,7 +63,12 @@ const listingsIn = (listings: readonly string[]): readonly RoomListing[] => list
 /** @internal */
 export const roomProcedures: ProceduresOf<'room'> = {
   'room.list': {
-    sql: all("SELECT listing FROM room WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain' ORDER BY jid"),
+    sql: `
+      BEGIN
+        ${ifBeyondAscii('listing', 'room')}
+        RETURN to_jsonb(ARRAY(
+          SELECT listing FROM room WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain' ORDER BY jid));
+      END`,
     reply: listingsIn,
   },
   'room.read': { sql: one("SELECT record FROM room WHERE jid = r->>'room'"), reply: parsed },

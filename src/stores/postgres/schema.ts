@@ -196,6 +196,12 @@ export const migrations: readonly string[] = [
   ${nodePeople}
   CREATE INDEX roster_contact ON roster (jid);
   `,
+  `
+  CREATE INDEX account_beyond_ascii ON account (substr(jid, strpos(jid, '@') + 1))
+  WHERE length(jid) <> octet_length(jid);
+  CREATE INDEX room_beyond_ascii ON room (substr(jid, strpos(jid, '@') + 1))
+  WHERE length(jid) <> octet_length(jid);
+  `,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

@@ -226,6 +226,13 @@ export const migrations: readonly string[] = [
   -- Who has a contact, for the removal of that contact's account.
   CREATE INDEX roster_contact ON roster (jid);
   `,
+  `
+  -- The addresses with a character beyond ASCII, by their domains, for a start with Nodeprep.
+  CREATE INDEX account_beyond_ascii ON account (substr(jid, instr(jid, '@') + 1))
+  WHERE length(jid) <> length(CAST(jid AS BLOB));
+  CREATE INDEX room_beyond_ascii ON room (substr(jid, instr(jid, '@') + 1))
+  WHERE length(jid) <> length(CAST(jid AS BLOB));
+  `,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

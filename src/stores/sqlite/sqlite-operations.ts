@@ -15,7 +15,7 @@ import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
 import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
 import { originIn } from './sqlite-origin.ts';
-import { roomOperations } from './sqlite-rooms.ts';
+import { beyondAsciiIn, roomOperations } from './sqlite-rooms.ts';
 
 /** The operations, and what they know by heart: it is to be forgotten when somebody else has written, and when what they did is undone.
  *  @internal */
@@ -60,6 +60,7 @@ type Removal = ReturnType<typeof archiveRemoval>;
 function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'account'> {
   // The first @ is the separator: a localpart can't contain one (RFC 7622 §3.3).
   const list = database.prepare("SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
+  const listBeyondAscii = database.prepare(`SELECT jid ${beyondAsciiIn('account')}`);
   const listHolders = database.prepare(`
     SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? AND id IN (SELECT account FROM roster WHERE jid = ?) ORDER BY jid`);
   const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix AND offline_waiting >= :waiting
@@ -84,7 +85,11 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded
     FROM account WHERE jid = ?`);
   return {
-    'account.list': ({ domain, contact }) => (contact === undefined ? list.all(domain) : listHolders.all(domain, contact)).map((row) => row['jid'] as BareJid),
+    'account.list': ({ domain, contact, beyondAscii }) => {
+      const ofDomain = beyondAscii ? listBeyondAscii : list;
+      const rows = contact === undefined ? ofDomain.all(domain) : listHolders.all(domain, contact);
+      return rows.map((row) => row['jid'] as BareJid);
+    },
     'account.page': ({ domain, search, after, limit, hasOffline = false }) => {
       const wanted = { suffix: `@${domain}`, search, waiting: Number(hasOffline) };
       const accounts = page.all({ ...wanted, after, limit }).map((row) => row['jid'] as BareJid);

@@ -14,9 +14,16 @@ const recordIn = ({ record }: Row): RoomRecord => JSON.parse(record as string) a
 /** `LIMIT` takes only an integer, and so no `Infinity`. */
 const whole = (limit: number): number => Math.min(limit, Number.MAX_SAFE_INTEGER);
 
+/** The accounts or rooms of a domain whose addresses have a character beyond ASCII.
+ *  @internal */
+export const beyondAsciiIn = (table: 'account' | 'room'): string => `
+  FROM ${table} INDEXED BY ${table}_beyond_ascii
+  WHERE length(jid) <> length(CAST(jid AS BLOB)) AND substr(jid, instr(jid, '@') + 1) = ?`;
+
 /** @internal */
 export function roomOperations(database: DatabaseSync, removeArchive: (room: BareJid) => void): OperationsOf<'room'> {
   const list = database.prepare("SELECT listing FROM room WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
+  const listBeyondAscii = database.prepare(`SELECT listing ${beyondAsciiIn('room')}`);
   const read = database.prepare('SELECT record, listing FROM room WHERE jid = ?');
   const write = database.prepare(`
     INSERT INTO room (jid, record, listing) VALUES (?, ?, ?)
@@ -27,7 +34,7 @@ export function roomOperations(database: DatabaseSync, removeArchive: (room: Bar
     WHERE jid = ? AND room > ? AND substr(room, instr(room, '@') + 1) = ? ORDER BY room LIMIT ?`);
   return {
     ...listingOperations(database),
-    'room.list': ({ domain }) => list.all(domain).map(listingIn),
+    'room.list': ({ domain, beyondAscii }) => (beyondAscii ? listBeyondAscii : list).all(domain).map(listingIn),
     'room.read': ({ room }) => read.all(room).map(recordIn)[0] ?? null,
     'room.find': ({ room }) => {
       const row = read.get(room);

@@ -54,7 +54,7 @@ withPostgres('plans', (cluster, open) => {
 
   async function scansOf(plans: readonly Explained[]): Promise<Scan[]> {
     const indexes = await cluster.sql(`
-      SELECT own.relname AS name, parent.relname AS table, pg_get_indexdef(indexrelid, 1, true) AS first
+      SELECT own.relname AS name, parent.relname AS table, pg_get_indexdef(indexrelid, 1, false) AS first
       FROM pg_index JOIN pg_class own ON own.oid = indexrelid JOIN pg_class parent ON parent.oid = indrelid`);
     return plans.flatMap(({ 'Query Text': statement, Plan }) =>
       nodesOf(Plan).flatMap((node) => {

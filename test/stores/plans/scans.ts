@@ -85,7 +85,7 @@ const allowed: readonly Allowed[] = [
   },
   {
     table: 'room',
-    ...both('SELECT listing FROM room WHERE'),
+    ...both('SELECT listing FROM room WHERE substr('),
     reason: 'room.list asks for all rooms.',
   },
   {

@@ -42,7 +42,7 @@ function scansOf(database: DatabaseSync, statements: readonly string[]): Scan[] 
     return details.flatMap((detail) => {
       if (/VIRTUAL TABLE|CONSTANT ROW|VALUES CLAUSE/.test(detail)) return [];
       const [, table, path = ''] = /^(?:SCAN|SEARCH) (\S+)(.*)/.exec(detail) ?? [];
-      const hasKey = /\(\w+=\?/.test(path) && !path.includes('AUTOMATIC');
+      const hasKey = /\((\w+|<expr>)=\?/.test(path) && !path.includes('AUTOMATIC');
       const isRange = /\(\w+[<>]\?/.test(path);
       return table === undefined || hasKey || subqueries.includes(table) ? [] : [{ table, statement, isRange }];
     });
