@@ -12,6 +12,7 @@ import { mermaid } from '../../src/machine-formats/mermaid.ts';
 import { isPictureStale, writePicture } from './architecture.ts';
 import { EMBEDDING_ONLY, modelOf } from '../../src/machine-formats/model.ts';
 import { staleDrawings, writeDrawings } from './diagrams.ts';
+import { effectsOf } from './effects.ts';
 import { writeOperations } from './operations.ts';
 import { writeSettingsType } from './settings-type.ts';
 import { staleExamples } from './examples.ts';
@@ -103,18 +104,6 @@ function pageOf(entry: CatalogueEntry): string {
       effects.map((effect) => `\`${effect}\``).join(', '), section,
     ])),
   );
-}
-
-/** What each effect of a machine means, as its source says above it.
- *  @throws Error when it says nothing of one */
-function effectsOf(name: string): ReadonlyMap<string, string> {
-  const source = readFileSync(join(import.meta.dirname, '..', '..', 'machines', `${name}.ts`), 'utf8');
-  const actions = /^ {2}actions: \{\n(.*?)^ {2}\},$/ms.exec(source)?.[1] ?? '';
-  const named = [...actions.matchAll(/^ {4}(?:\/\*\* (.*?) \*\/\s+)?(?!note)(\w+): /gms)];
-  return new Map(named.map(([, meaning, effect = '']) => {
-    if (meaning === undefined) throw new Error(`machines/${name}.ts does not say what ${effect} means`);
-    return [effect, meaning.replaceAll(/\s+(\* )?/g, ' ')];
-  }));
 }
 
 /** The drawing of a machine, from its page. */

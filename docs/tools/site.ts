@@ -55,12 +55,16 @@ export async function buildSite(out: string, api = join(root, 'docs/reference/ap
   return [...all.map(({ address }) => address), ...[...files].map(placeOf).filter((place) => place.endsWith('.html'))];
 }
 
-/** The API pages, each with a way back to the rest. */
+/** The API pages, each with a way back to the rest. Their links to the manual lead to its pages in the site. */
 function copyApi(from: string, to: string): void {
   cpSync(from, to, { recursive: true });
   for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.html'))) {
     const back = relative(dirname(join(to, name)), join(to, '../../index.html')).replaceAll(sep, '/');
-    writeFileSync(join(to, name), readFileSync(join(to, name), 'utf8').replace('<div id="tsd-toolbar-links">', `$&<a href="${back}">Documentation</a>`));
+    const html = readFileSync(join(to, name), 'utf8').replaceAll(
+      /(?<=href=")(\.\.\/[^"#]*?)(README)?\.md(?=["#])/g,
+      (_, path: string, index?: string) => `${path}${index === undefined ? '' : 'index'}.html`,
+    );
+    writeFileSync(join(to, name), html.replace('<div id="tsd-toolbar-links">', `$&<a href="${back}">Documentation</a>`));
   }
 }
 

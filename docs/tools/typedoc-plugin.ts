@@ -1,9 +1,12 @@
 /** A plugin of TypeDoc for the API pages: examples stand there as they are meant, and a list of the exports goes with the pages,
- *  for the search of the site. @module */
+ *  for the search of the site. It also groups the exports by task and describes the machines (api/). @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Converter, ReflectionKind, RendererEvent } from 'typedoc';
-import type { Application, DeclarationReflection } from 'typedoc';
+import type { Application } from 'typedoc';
+import { copyDiagrams, describeMachines } from './api/machine-pages.ts';
+import { groupByTask } from './api/task-pages.ts';
+import { sentenceOf } from './api/text.ts';
 
 /** One export, as the site lists it. */
 export interface ApiExport {
@@ -28,15 +31,15 @@ export function load({ converter, renderer }: Application): void {
       for (const part of (comment?.blockTags ?? []).filter(({ tag }) => tag === '@example').flatMap(({ content }) => content)) part.text = part.text.replaceAll('\n ', '\n');
     }
   });
+  converter.on(Converter.EVENT_END, ({ project }) => {
+    describeMachines(project);
+    groupByTask(project);
+  });
   renderer.on(RendererEvent.END, ({ project, outputDirectory }) => {
-    const exports: ApiExport[] = (project.children ?? []).flatMap((entry) => (entry.children ?? []).map((each) =>
+    const exports: ApiExport[] = (project.children ?? []).flatMap((entry) => (entry.children ?? [])
+      .filter((each) => !each.isReference()).map((each) =>
       ({ address: renderer.router?.getFullUrl(each) ?? '', from: entry.name, name: each.name, text: `${ReflectionKind.singularString(each.kind)}. ${sentenceOf(each)}` })));
     writeFileSync(join(outputDirectory, listOfExports), JSON.stringify(exports));
+    copyDiagrams(outputDirectory);
   });
-}
-
-/** The first sentence of what is said of an export; of a function it is said of its signature. */
-function sentenceOf({ comment, signatures }: DeclarationReflection): string {
-  const summary = (comment ?? signatures?.[0]?.comment)?.summary.map(({ text }) => text).join('') ?? '';
-  return (/^[\s\S]*?\.(?=\s|$)/.exec(summary)?.[0] ?? summary).replaceAll(/\s+/g, ' ');
 }

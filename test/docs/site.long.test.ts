@@ -8,7 +8,10 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createContext, runInContext } from 'node:vm';
 import { afterAll, describe, expect, test } from 'vitest';
+import { taskOf } from '../../docs/tools/api/tasks.ts';
 import { buildSite } from '../../docs/tools/site.ts';
+import { catalogue } from '../../machines/catalogue.ts';
+import { modelOf } from '../../src/machine-formats/model.ts';
 import { isInstalled, launch } from '../inspector/browser/chromium.ts';
 import { exportsOfPackage } from './exports.ts';
 import { root } from './pages.ts';
@@ -57,6 +60,51 @@ describe('site: links', () => {
 
   test('no page has a script, a style or a picture from elsewhere', () => {
     expect(addresses.filter((address) => /<(?:script|img|iframe|link)[^>]*(?:src|href)="(?:https?:)?\/\//.test(htmlOf(join(out, address))))).toEqual([]);
+  });
+});
+
+describe('site: the API pages', () => {
+  /** A page without its navigation. */
+  const contentOf = (address: string): string =>
+    /class="col-content"(.*)class="col-sidebar"/s.exec(htmlOf(join(out, 'reference/api', address)))?.[1] ?? '';
+  const textOf = (html: string): string => html.replaceAll(/<[^>]*>/g, '');
+  const headingsIn = (html: string): string[] =>
+    [...html.matchAll(/<h2.*?<\/h2>/gs)].map(([heading]) => textOf(heading));
+  const taskPages = targetsIn(contentOf('index.html')).filter((target) => target.startsWith('documents/'));
+  const listedOn = (address: string): string[] =>
+    [...contentOf(address).matchAll(/<li><a href="[^"]*\.(\w+)\.html"[^>]*><code>/g)].map(([, name = '']) => name);
+
+  test('they open on the three uses, and then the recommended ways to embed', () => {
+    expect(headingsIn(contentOf('index.html')).slice(0, 4))
+      .toEqual(['See the machines', 'Run the property tests', 'Embed the machines', 'Recommended ways to embed']);
+    expect(taskPages.slice(0, 3).map((page) => listedOn(page)[0])).toEqual(['stepAccount', 'createHub', 'createServer']);
+  });
+
+  test('every export is on the page of one task, and an export without a task is an error', () => {
+    expect(taskPages.flatMap(listedOn).sort()).toEqual(exportsOfPackage.map(({ name }) => name).sort());
+    expect(() => taskOf('src/cli/main.ts')).toThrow('src/cli/main.ts have no task');
+  });
+
+  test('an entry point has the same groups', () => {
+    expect(headingsIn(contentOf('modules/waystate_server.html'))[0]).toBe('Add an XMPP server to your program');
+  });
+
+  test.each(catalogue)('the page of $name has its diagram, events and effects', (entry) => {
+    const name = entry.name.replace(/-(.)/, (_, letter: string) => letter.toUpperCase());
+    const html = contentOf(`variables/waystate_machines.${name}Machine.html`);
+    expect(html).toContain(`<img src="../diagrams/${entry.name}.svg"`);
+    const [, events = '', effects = ''] = html.split(/<h2[^>]*>(?:Events|Effects)/);
+    const { transitions } = modelOf(entry);
+    const ordered = transitions.flatMap((each) => each.effects).map((effect) => effect.replace(/\(.*/, ''));
+    expect(transitions.filter(({ event }) => !events.includes(`<td><code>${event}</code>`))).toEqual([]);
+    expect(ordered.filter((each) => !each.startsWith('note') && !effects.includes(`<code>${each}</code>`))).toEqual([]);
+  });
+
+  test("an event has its comment, and no page has a machine's inferred type", () => {
+    const page = (name: string): string => textOf(contentOf(`variables/waystate_machines.${name}.html`));
+    expect(page('routeMachine')).toMatch(/drain\.begun\s+The session has ended in order/);
+    expect(page('stepRoute')).toContain('Stepper&lt;typeof routeMachine&gt;');
+    expect(api.filter((address) => htmlOf(join(out, address)).includes('NonReducibleUnknown'))).toEqual([]);
   });
 });
 
@@ -153,7 +201,9 @@ describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a bro
         await page.waitForURL((url) => url.href.endsWith((first ?? '').replace(/^(\.\.\/)+|^\.\//, '')));
         expect(await page.locator('main').innerText()).toMatch(/drain/i);
         // Both tables, drawings and long lines of code scroll by themselves.
-        for (const address of ['index.html', 'reference/machines/presence.html', 'reference/config.html', 'explanation/architecture.html']) {
+        const ofApi = ['index', 'variables/waystate_machines.streamMachine'].map((each) => `reference/api/${each}.html`);
+        const ofManual = ['reference/machines/presence.html', 'reference/config.html', 'explanation/architecture.html'];
+        for (const address of ['index.html', ...ofManual, ...ofApi]) {
           await page.goto(pathToFileURL(join(out, address)).href);
           expect([address, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([address, width]);
         }
