@@ -150,6 +150,9 @@ export class Follower {
               : owed.map(({ what, room }) => what + this.#nameOf(room)),
         };
       owed.splice(expected, 1);
+      // The composed system has no privacy lists. A new one filters the room's goodbye, and the server says it instead.
+      const filtered = each.isPerhaps === true ? owed.findIndex(({ room }) => room === each.room) : -1;
+      if (owed[filtered]?.what === 'goodbye') owed.splice(filtered, 1);
     }
     return undefined;
   }
