@@ -140,7 +140,7 @@ async function checkTheorem(
   const { run, fault = 'the history has another outcome each time' } = await judgeOn(makeServer, theorem, history);
   const traced = traceOf(theorem, { fault, history, run }, 'a server');
   const trace = encodeTrace(traced);
-  const story = `${storyText(traced.header.story)}\n  see it: ${howToOpen(trace, theorem.name, traces)}`;
+  const story = `${storyText(traced.header.story, true)}\n  see it: ${howToOpen(trace, theorem.name, traces)}`;
   const dialogue = [...(history.length > 0 ? [dialogueOf(history)] : []), `   then  ${ending}`].join('\n');
   const failure = { fault, history, dialogue, story, trace, seed: outcome.seed, path: outcome.counterexamplePath ?? '' };
   return { theorem, runs: outcome.numRuns, premises, failure };

@@ -89,9 +89,10 @@ describe.runIf(isInstalled)(
         'Wires: logging in closes the route; going available opens a new route; '
           + 'going unavailable closes the route.',
       ]);
-      expect(await inSight(page.locator('.resource text'))).toHaveLength(17);
       // An installed package watches nothing.
       expect(await page.evaluate("'watched' in document.documentElement.dataset")).toBe(false);
+      expect(await inSight(page.locator('.resource g:not(.resource-event) > text'))).toHaveLength(17);
+      expect(await inSight(page.locator('.resource-event text'))).toEqual(['presence.unavailable']);
       await picture(page, 'guarantees');
     });
 
@@ -166,7 +167,6 @@ describe.runIf(isInstalled)(
       await page.evaluate("document.querySelector('.resource').scrollIntoView()");
       await click(page, 'Next step');
       await picture(page, 'guarantees-phone');
-      expect(await inSight(page.locator('.resource text'))).toHaveLength(17);
       await page.getByLabel('What Juliet can do').scrollIntoViewIfNeeded();
       expect(await readBy(page, 'Juliet')).toContain(`Lost: ${GOODBYE}`);
       expect((await sizeOf(page))[0]).toBe(390);

@@ -24,7 +24,7 @@ test('the fixed histories alone give each theorem of the plain part something to
 test.each(wrongServers)('%s: refuted if %s', async (part, _, mutation, fault) => {
   const { failures, text } = await checkServer(() => fullCore(mutation()), { runs: 0, seed: 1, only: [part] });
   expect(failures.map(({ failure }) => failure?.fault)).toEqual([expect.stringMatching(fault)]);
-  expect(text).toMatch(/^FAILS .*\n +1 {2}\w+\/[ab] connects$/m);
+  expect(text).toMatch(/^FAILS .*\n +0 .*\n.*\n +1 {2}\w+\/[ab] connects$/m);
 });
 
 test('an adapter that offers nothing is checked as far as it goes, and the report names the rest', async () => {

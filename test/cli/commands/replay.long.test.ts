@@ -134,10 +134,8 @@ describe('replay: from the command line', () => {
     const run = spawn(process.execPath, ['properties/run.ts', '--runs', '300', '--seed', '6121', '--only', theorem.name, '--core', 'no-goodbye', '--traces', directory], { cwd: root });
     const [output, [code]] = await Promise.all([text(run.stdout), once(run, 'exit')]);
     expect([code, output]).toEqual([1, expect.stringContaining(`FAILED  ${theorem.name}\n`)]);
-    expect(output).toContain(
-      '  romeo@localhost/a is closed without having heard its own goodbye\n'
-        + '    1  romeo/a connects\n    2  romeo/a: available, priority 0\n',
-    );
+    expect(output).toMatch(/ 1 {2}Romeo connects\n[^]* 2 {2}Romeo becomes available\n/);
+    expect(output).toContain('✗  romeo@localhost/a is closed without having heard its own goodbye\n');
     for (const words of [theorem.name, theorem.statement, theorem.formula]) expect(output).toContain(words);
     const command = /again: (npm run waystate -- replay .+)$/m.exec(output)?.[1] ?? '';
     expect(command).toContain(/see it: npm run waystate -- inspect (.+)$/m.exec(output)?.[1]);
