@@ -73,7 +73,7 @@ function migrateForEver(): void {
 /** The migration first calls `instr` when it has written the members of all rooms, and not yet their listings. */
 function indexRooms(): void {
   const database = new DatabaseSync(databaseFile(place));
-  database.function('instr', { deterministic: true, varargs: false }, (_text, _part) => {
+  database.function('instr', { deterministic: true, varargs: true }, () => {
     tell('half');
     pause(Infinity);
     return 0;
