@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Converter, ReflectionKind, RendererEvent } from 'typedoc';
 import type { Application } from 'typedoc';
-import { copyDiagrams, describeMachines } from './api/machine-pages.ts';
+import { describeMachines, writeDiagrams } from './api/machine-pages.ts';
 import { groupByTask } from './api/task-pages.ts';
 import { sentenceOf } from './api/text.ts';
 
@@ -35,11 +35,13 @@ export function load({ converter, renderer }: Application): void {
     describeMachines(project);
     groupByTask(project);
   });
+  renderer.on(RendererEvent.BEGIN, () => {
+    renderer.postRenderAsyncJobs.push(({ outputDirectory }) => writeDiagrams(outputDirectory));
+  });
   renderer.on(RendererEvent.END, ({ project, outputDirectory }) => {
     const exports: ApiExport[] = (project.children ?? []).flatMap((entry) => (entry.children ?? [])
       .filter((each) => !each.isReference()).map((each) =>
       ({ address: renderer.router?.getFullUrl(each) ?? '', from: entry.name, name: each.name, text: `${ReflectionKind.singularString(each.kind)}. ${sentenceOf(each)}` })));
     writeFileSync(join(outputDirectory, listOfExports), JSON.stringify(exports));
-    copyDiagrams(outputDirectory);
   });
 }

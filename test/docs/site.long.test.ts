@@ -55,7 +55,8 @@ describe('site: links', () => {
   });
 
   test('the name of an export, in code, leads to its page', () => {
-    expect(targetsIn(htmlOf(join(out, 'guides/embed.html')))).toContain('../reference/api/functions/waystate_server.startServer.html');
+    const targets = targetsIn(htmlOf(join(out, 'guides/embed.html')));
+    expect(targets).toContain('../reference/api/functions/waystate_server.createServer.html');
   });
 
   test('no page has a script, a style or a picture from elsewhere', () => {

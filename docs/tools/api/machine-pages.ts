@@ -1,10 +1,13 @@
 /** The API page of each machine: its diagram, events and effects, in place of the type that XState infers. @module */
-import { cpSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Comment, QueryType, ReferenceType, UnknownType } from 'typedoc';
 import type { CommentDisplayPart, DeclarationReflection, ProjectReflection, Reflection, SomeType } from 'typedoc';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import * as machines from '../../../machines/index.ts';
+import { changedMachines } from '../../../src/inspector/data/drawn.ts';
+import { draw } from '../../../src/machine-formats/diagram/draw.ts';
+import { layoutOf } from '../../../src/machine-formats/diagram/layout.ts';
 import { modelOf } from '../../../src/machine-formats/model.ts';
 import { effectsOf } from '../effects.ts';
 import { link, text } from './text.ts';
@@ -48,10 +51,14 @@ export function describeMachines(project: ProjectReflection): void {
   }
 }
 
-/** Copies the diagrams, which `docs/tools/generate.ts` has drawn, to the pages. */
-export function copyDiagrams(out: string): void {
+/** Writes the diagrams beside the pages. To draw all takes seconds, so only those of changed machines are drawn. */
+export async function writeDiagrams(out: string): Promise<void> {
   const drawn = join(import.meta.dirname, '../../../src/inspector/page/machines');
   cpSync(drawn, join(out, 'diagrams'), { recursive: true });
+  const changed = changedMachines();
+  for (const entry of machines.catalogue.filter(({ name }) => changed.includes(name))) {
+    writeFileSync(join(out, 'diagrams', `${entry.name}.svg`), draw(await layoutOf(modelOf(entry))));
+  }
 }
 
 /** The type of the events, in XState's type of a machine or of its state. */
