@@ -71,6 +71,7 @@ export type { AllOperations, AnyRequest, FullStore } from './store/operations.ts
 // Traces: what happened, step by step, in a file.
 export { TraceError, TRACE_VERSION, decodeTrace, encodeLine, encodeTrace } from './traces/trace.ts';
 export type { Trace, TraceHeader, TraceKind, TraceQueue, TraceStep } from './traces/trace.ts';
+export type { Story, StoryClient, StoryMachines, StoryStep } from './traces/story.ts';
 export { recorded } from './traces/recording.ts';
 export type { StepListener } from './traces/recording.ts';
 export type { Redaction } from './watching/redaction.ts';
