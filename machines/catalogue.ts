@@ -15,6 +15,7 @@ import { stepNotification } from './notification.ts';
 import { stepPeer } from './peer.ts';
 import { stepOccupant } from './occupant.ts';
 import { stepPresence } from './presence.ts';
+import { stepResidence } from './residence.ts';
 import { stepRoom } from './room.ts';
 import { stepRoster } from './roster.ts';
 import { stepRoute } from './route.ts';
@@ -257,6 +258,16 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'configuration.changed', affiliation: 'none', moderated: false, membersOnly: true },
       { type: 'configuration.changed', affiliation: 'none', moderated: false, membersOnly: false },
       { type: 'room.destroyed' }, { type: 'service.stopped' },
+    ],
+  }),
+  entry({
+    name: 'residence', about: 'Whether the room of an address is in memory.',
+    spec: 'XEP-0045 §4.2', step: stepResidence,
+    alphabet: [
+      { type: 'store.needed' }, { type: 'store.answered', found: true }, { type: 'store.answered', found: false },
+      { type: 'store.failed' }, { type: 'room.used', occupied: true }, { type: 'room.used', occupied: false },
+      { type: 'room.destroyed' }, { type: 'room.expired', hold: 'none' }, { type: 'room.expired', hold: 'work' },
+      { type: 'room.expired', hold: 'unsaved' }, { type: 'room.expired', hold: 'unstored' },
     ],
   }),
   entry({

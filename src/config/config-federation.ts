@@ -65,6 +65,7 @@ export interface OtherDomains {
     readonly domain: string | false;
     readonly limits: RoomLimits;
     readonly openAfterMs?: number;
+    readonly countServerRooms?: boolean;
     readonly creators?: NonNullable<RoomsConfig['creators']>;
   };
   readonly s2s: S2sConfig;
@@ -88,7 +89,10 @@ export interface WrittenDomains {
  *  @param written everything laid together, the domain prepared
  *  @throws ConfigError `config-conflict` */
 export function otherDomains(written: WrittenDomains, sources: readonly ConfigSource[]): OtherDomains {
-  const rooms = { ...written.rooms, domain: roomsDomain(written) };
+  // A limit that an operator has set holds for all rooms, also if it equals the default.
+  const givenRooms = sources.map(({ value }) => value['rooms'] as Partial<RoomsConfig> | undefined);
+  const hasLimit = givenRooms.some((given) => given?.limits?.rooms !== undefined);
+  const rooms = { ...(hasLimit && { countServerRooms: true }), ...written.rooms, domain: roomsDomain(written) };
   const components = written.components.map((component) => ({ ...component, domain: prepared(component.domain) }));
   const { s2s } = written;
   const targets = new Map(Object.entries(s2s.targets).flatMap(([domain, target]) => {

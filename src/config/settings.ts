@@ -52,7 +52,8 @@ export interface ServerSettings {
          *  limit. */
         readonly limits?:
           | {
-              /** Maximum number of rooms, including stored rooms that are not in memory. Default: `1000`. */
+              /** Maximum number of rooms, including stored rooms that are not in memory. Unless you set this key or
+               *  rooms.countServerRooms, only the rooms that users create are counted. Default: `1000`. */
               readonly rooms?: number | undefined;
               /** Maximum number of rooms created by one user. Default: `50`. */
               readonly roomsOfCreator?: number | undefined;
@@ -96,6 +97,9 @@ export interface ServerSettings {
          *  the accounts in admins. It doesn't restrict who may enter a room (XEP-0045 §10.1.1). Default:
          *  `"anyone"`. */
         readonly creators?: 'anyone' | 'local' | 'admins' | undefined;
+        /** Whether the rooms that you or your backend create count towards rooms.limits.rooms. By default, only
+         *  if that key is set. Otherwise their number has no limit. */
+        readonly countServerRooms?: boolean | undefined;
         /** How long a new room waits for its owner to configure it, in milliseconds. Then the room opens to
          *  others with its current configuration (XEP-0045 §10.1.1). With 0, it opens at once. Default:
          *  `300000`. */

@@ -56,7 +56,14 @@ export interface Submitted {
   readonly isDuplicate: boolean;
 }
 
-export type AnyCall = Call | Submission;
+/** A question about all rooms. `address` is the server's domain. */
+export type RoomsCall =
+  /** The value has the first `limit` rooms behind the address `after` as `listings`, and the `total` of all pages. */
+  | { readonly type: 'rooms.page'; readonly address: string; readonly after: string; readonly limit: number }
+  /** The value counts the `rooms` that `limits.rooms` applies to, and the `remote` ones among them. */
+  | { readonly type: 'rooms.count'; readonly address: string };
+
+export type AnyCall = Call | Submission | RoomsCall;
 
 /** What has come of a {@link Call}: its value, or why it was refused. */
 export type CallResult =

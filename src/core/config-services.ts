@@ -13,12 +13,14 @@ export interface RoomsConfig {
   /** Who may create a room: `anyone` (the default), `local` users and components, or the server's `admins`. Others get
    *  `not-allowed` (XEP-0045 §10.1.1). Administrators and backend code always may. */
   readonly creators?: 'anyone' | 'local' | 'admins';
+  /** Whether the rooms that backend code creates count towards `limits.rooms`; by default, only if that is given. */
+  readonly countServerRooms?: boolean;
 }
 
 /** What the rooms may grow to; what is too much is refused, with `resource-constraint` where XEP-0045 names no other
  *  error. */
 export interface RoomLimits {
-  /** Rooms of the service, those that are only stored among them. */
+  /** Rooms that users have created, those that are only stored among them; all rooms with `countServerRooms`. */
   readonly rooms: number;
   /** Rooms of one creator. */
   readonly roomsOfCreator: number;

@@ -205,6 +205,9 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the store has groups and display names that administrators have set. Then the removal of an account
    *  deletes its own, which needs a store that keeps nodes. False unless given. */
   readonly storesGroups?: boolean;
+  /** Whether the store has an index of rooms (`indexesRooms` of the package's own stores). Then no list of the rooms
+   *  stays in memory, and an empty room leaves it. False unless given. */
+  readonly indexesRooms?: boolean;
   /** Whether logins ignore stored passwords, as with a directory. Then administrators can't change a password. */
   readonly hasExternalPasswords?: boolean;
   /** Whether a login with a JWT creates its account. Then whoever removes an account is warned that it can return. */

@@ -83,6 +83,9 @@ export interface Core {
   sessions?(account?: BareJid): Iterable<SessionStatus>;
   /** The links to and from other servers, and those that have failed of late; likewise. */
   links?(): Iterable<LinkStatus>;
+  /** How much it uses of the limits that all its users share; likewise.
+   *  @internal */
+  usage?(): Usage;
   /** What decides whether one address sees another online, as far as it is in memory.
    *  @param watcher who would see, a bare or full JID
    *  @param contact who would be seen, likewise
@@ -92,6 +95,17 @@ export interface Core {
   census(): Census;
   /** The `offlineWait` of its configuration, in milliseconds. Without it, monitors let stored messages wait. */
   readonly offlineWait?: number | undefined;
+}
+
+/** What counts towards the limits of a whole core.
+ *  @internal */
+export interface Usage {
+  /** Towards `federation.linkLimit`. */
+  readonly links: number;
+  /** Characters, towards `resumption.waiting`. */
+  readonly waitingLength: number;
+  /** Towards `drainingLimit`. */
+  readonly draining: number;
 }
 
 /** Counts of what the core keeps in memory. */
@@ -199,6 +213,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     waitingMessages: () => waitingMessagesIn(kernel, federation.waitingMessages()),
     sessions: (account) => sessionsOf(kernel, account),
     links: () => federation.statuses(),
+    usage: () => ({ links: federation.links, waitingLength: kernel.waitingLength, draining: kernel.draining.size }),
     sight: (watcher, contact) => sightOf(kernel, watcher, contact, () => federation.places()),
     offlineWait: config.offlineWait,
     census: () => ({

@@ -32,6 +32,12 @@ export const defaultSizes = {
   groupPushes: 500,
   /** Members of a room whose devices are woken at a time. */
   wakeBatch: 25,
+  /** Rooms that are listed at a time, for the list of all or for the removal of an account. */
+  roomPage: 500,
+  /** Milliseconds for which an empty room stays in memory after its last use. */
+  roomIdleMs: 60_000,
+  /** Empty rooms that stay for that long; beyond it, the oldest leaves sooner. */
+  idleRooms: 500,
 };
 
 export type Sizes = Readonly<typeof defaultSizes>;

@@ -1069,6 +1069,17 @@ export interface ServerAdmin {
       };
       /** When the certificate expires; with nodes, the first of them. */
       readonly certificateExpires?: string | undefined;
+      /** The limits that all users share. One that is used to 90 % is among the problems. */
+      readonly limits?:
+        | readonly {
+            /** Its key in the configuration. */
+            readonly key: string;
+            /** How much is in use; that of the fullest, where each node or shard has its own. */
+            readonly used: number;
+            /** The value of the key. */
+            readonly limit: number;
+          }[]
+        | undefined;
       readonly webhooks?:
         | {
             /** How many events the endpoint has not accepted yet. */

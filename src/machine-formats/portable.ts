@@ -256,6 +256,15 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
       isOccupied: all(on('configuration.submitted'), event('occupied')),
     },
   },
+  residence: {
+    guards: {
+      isFound: all(on('store.answered'), event('found')),
+      isOccupied: all(on('room.used'), event('occupied')),
+      isAtWork: all(on('room.expired'), equals(event('hold'), 'work')),
+      isUnsaved: all(on('room.expired'), equals(event('hold'), 'unsaved')),
+      isUnstored: all(on('room.expired'), equals(event('hold'), 'unstored')),
+    },
+  },
   occupant: {
     guards: {
       isLast: event('last'),

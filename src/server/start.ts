@@ -31,6 +31,8 @@ import type { Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
 import type { RunningServer } from './running-server.ts';
 import { startAlone } from './engine/start-alone.ts';
+import type { OperatedServer } from './operations/operation.ts';
+import { withLimitMetrics } from './monitoring/limits.ts';
 import { coreConfigOf, featuresOf, recoveryOf } from './engine/start-core.ts';
 import { startNodeprep } from './engine/start-nodeprep.ts';
 import { addressesOf, runtimeOptionsOf } from './network/start-runtime.ts';
@@ -108,6 +110,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(await commandsOf(config)),
     ...(files && { files: files.core }),
     ...('keepsNodes' in store && { storesGroups: true }),
+    ...('indexesRooms' in store && { indexesRooms: true }),
     ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
   };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
@@ -117,9 +120,10 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const isCounted = hasHealthPort(config) || program?.isCounted === true;
   const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));
   const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop };
+  const begun: { server?: OperatedServer } = {};
   const watched = watchingStore(await startEngine(config, cluster, parts), store);
   for (const { isIgnored, text } of proxyUsesOf(config)) log[isIgnored ? 'warn' : 'info']({}, text);
-  const engine = await withWebhooks(config, watched, store, parts);
+  const engine = withLimitMetrics(await withWebhooks(config, watched, store, parts), () => begun.server);
   const health = servesOperators ? await startHealth(config, engine, log) : undefined;
   atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);
@@ -182,6 +186,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   if (ldap?.sync) atStop(ldap.sync.keep(operated));
   if (program === undefined) collectAfterStart(() => server.streams === 0);
   administration.begin(operated);
+  begun.server = operated;
   if (servesOperators) await administration.revokeFormerAdmins('start');
 
   const addresses = addressesOf(server.addresses);

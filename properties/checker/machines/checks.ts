@@ -14,6 +14,7 @@ import { notificationCheck } from './notification.ts';
 import { occupantCheck } from './occupant.ts';
 import { peerCheck } from './peer.ts';
 import { presenceCheck } from './presence.ts';
+import { residenceCheck } from './residence.ts';
 import { roomCheck } from './room.ts';
 import { rosterCheck } from './roster.ts';
 import { routeCheck } from './route.ts';
@@ -28,7 +29,7 @@ import { wellFormedChecks } from './well-formed.ts';
 export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, visitCheck, farewellCheck, routeCheck,
   deliveryCheck, inboxCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck,
-  transportCheck, boshCheck, roomCheck, occupantCheck, homeCheck, shutdownCheck,
+  transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, homeCheck, shutdownCheck,
 ];
 
 /** All checks of single machines. */

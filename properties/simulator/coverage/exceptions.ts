@@ -46,6 +46,11 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
     reason: 'needs a program that tells a core twice to stop',
     names: ['shutdown: moving.closing / restart.requested', 'shutdown: moving.closed / restart.requested'],
   },
+  {
+    kind: 'impossible',
+    reason: 'the core does not report each use of a room that stays occupied',
+    names: ['residence: occupied / room.used'],
+  },
   { kind: 'impossible', reason: 'for programs that embed the machine', names: embeddingOnly },
   {
     kind: 'elsewhere',

@@ -145,6 +145,7 @@ export class Server {
       components,
       startedAt: now(),
       recovery: recoveryOf(config, now()),
+      indexesRooms: true,
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),
     });

@@ -147,6 +147,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withSavedSessions)
     .map(withFewPages)
     .map(withBosh)
+    .map(withUnloading)
     .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts));
 }
 
@@ -226,6 +227,26 @@ function withBosh({ settings: drawn, acts }: History): History {
     return { ...profile, transport: 'bosh', bosh: { usesAcks: counts && device % 2 === 0, mishaps: 0.2, retryMs: 1 } };
   });
   return { settings: { ...drawn, profiles }, acts };
+}
+
+/** In two histories of three an empty room leaves memory within moments. In half of those with a group, which is
+ *  persistent, its visitors also become unavailable after a third of the acts, and before each restart or failure of
+ *  a disk. One of them comes back behind that act. */
+function withUnloading({ settings: drawn, acts }: History): History {
+  const turn = drawn.seed % 9;
+  if (turn % 3 === 2) return { settings: drawn, acts };
+  const sizes = { ...drawn.sizes, roomIdleMs: turn < 5 ? 1 : 300, idleRooms: 1, roomPage: 1 + (turn % 2) };
+  if (drawn.hasGroup !== true || turn % 3 === 1) return { settings: { ...drawn, sizes }, acts };
+  const visitors = new Set<number>();
+  const mixed = acts.flatMap((act, index): Act[] => {
+    if (act.do === 'join' || act.do === 'visit') visitors.add(act.by);
+    if (act.do !== 'restart' && act.do !== 'disk' && index !== Math.floor(acts.length / 3)) return [act];
+    const leaving = [...visitors].map((by): Act => ({ do: 'unavailable', by, then: 10 }));
+    visitors.clear();
+    visitors.add(NURSE);
+    return [...leaving, act, { do: 'visit', by: NURSE, room: LOCAL_ROOM, then: 'moment' }];
+  });
+  return { settings: { ...drawn, sizes }, acts: mixed };
 }
 
 /** The history of a seed. */

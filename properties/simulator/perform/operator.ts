@@ -2,7 +2,7 @@
  *  @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Call } from '../../../src/core/call.ts';
+import type { AnyCall } from '../../../src/core/call.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { BackendError } from '../../../src/server/calls/backend-error.ts';
 import { operator } from '../../../src/server/operations/operation.ts';
@@ -66,7 +66,7 @@ function submissionOf(world: World, act: ActOf<'announce' | 'call'>, number: num
 
 type PlainCall = Exclude<ActOf<'call'>['what'], `${string} ${'twice' | 'contact'}`>;
 
-function callOf(world: World, act: ActOf<'call'>, what: PlainCall, id: string): Call {
+function callOf(world: World, act: ActOf<'call'>, what: PlainCall, id: string): AnyCall {
   const { account, domain } = deviceOf(world, act.about);
   const address = account as BareJid;
   const contact = otherOf(world, { by: act.about, to: act.about }).account as BareJid;
@@ -80,7 +80,8 @@ function callOf(world: World, act: ActOf<'call'>, what: PlainCall, id: string): 
     case 'history':
       return { type: 'archive.read', address, xml: `<query xmlns="${NS.archive}"/>` };
     case 'rooms':
-      return { type: 'rooms.list', address: domain };
+      if (act.about % 3 === 1) return { type: 'rooms.page', address: domain, after: '', limit: 1 };
+      return { type: act.about % 3 === 0 ? 'rooms.list' : 'rooms.count', address: domain };
     case 'link':
       return { type: 'link.test', address: world.sites.find((site) => site.domain !== domain)?.domain ?? domain };
     case 'roster': {

@@ -3,6 +3,7 @@
 import type { Status } from '../../cluster/node/status.ts';
 import type { Config } from '../../config/config.ts';
 import { statusAt } from '../../server/control/control.ts';
+import { limitWarnings } from '../../server/monitoring/limits.ts';
 import { counted, done, failed, type Outcome } from '../terminal/outcome.ts';
 import { tableOf } from '../terminal/table.ts';
 import { withControl } from './running.ts';
@@ -18,7 +19,7 @@ export function showStatus(config: Config, json: boolean): Promise<Outcome> {
   return withControl(config, show, 'the key health.port');
 }
 
-function textOf({ domain, problems, nodes, silent, shards, keys }: Status): string {
+function textOf({ domain, problems, nodes, silent, shards, keys, limits = [] }: Status): string {
   const parts =
     shards.length === 0
       ? 'one process'
@@ -50,7 +51,8 @@ function textOf({ domain, problems, nodes, silent, shards, keys }: Status): stri
       waitingOf({ errand: each.errands }),
     ]),
   );
-  return [summary, ofNodes, ...(shards.length === 0 ? [] : [ofShards]), ...(keys ? [keysText(keys)] : [])].join('\n\n');
+  const notes = [...(keys ? [keysText(keys)] : []), ...limitWarnings(limits)];
+  return [summary, ofNodes, ...(shards.length === 0 ? [] : [ofShards]), ...notes].join('\n\n');
 }
 
 function keysText({ missing, locked }: NonNullable<Status['keys']>): string {

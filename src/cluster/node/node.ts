@@ -9,7 +9,7 @@ import { applyEdit, type WantedGroups } from '../../core/groups.ts';
 import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Observer, Place } from '../../core/kernel/observer.ts';
 import type { WaitingMessage } from '../../core/kernel/wait.ts';
-import type { Census, Core } from '../../core/server.ts';
+import type { Census, Core, Usage } from '../../core/server.ts';
 import { PRE_AUTH, shardOf } from '../../core/shards.ts';
 import type { HomeConfig } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
@@ -164,6 +164,13 @@ export class Node implements Core {
 
   *links(): Generator<LinkStatus> {
     for (const core of this.#cores) yield* core.links?.() ?? [];
+  }
+
+  /** Each core has these limits for itself, so the fullest counts.
+   *  @internal */
+  usage(): Usage {
+    const most = (key: keyof Usage): number => Math.max(0, ...this.#cores.map((core) => core.usage?.()[key] ?? 0));
+    return { links: most('links'), waitingLength: most('waitingLength'), draining: most('draining') };
   }
 
   sight(watcher: string, contact: string): ReturnType<Core['sight']> {

@@ -40,6 +40,8 @@ export interface Status {
   readonly shards: readonly ShardStatus[];
   /** Only if accounts lack SCRAM keys: how many lack those of each mechanism, and how many have none at all. */
   readonly keys?: { readonly missing: Readonly<Record<string, number>>; readonly locked: number };
+  /** The limits that all users share, by their keys in the configuration. Only `waystate status` has them. */
+  readonly limits?: readonly { readonly key: string; readonly used: number; readonly limit: number }[];
 }
 
 /** A node's report of its own status. */

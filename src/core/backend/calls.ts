@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
-import type { AnyCall, Call, CallResult } from '../call.ts';
+import type { AnyCall, Call, CallResult, RoomsCall } from '../call.ts';
 import { announce } from '../features/administration/announcements.ts';
 import { dismiss } from '../features/administration/accounts.ts';
 import { online, profileOf } from '../features/administration/overview.ts';
@@ -15,7 +15,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { answerTo } from '../kernel/question.ts';
 import { sendSubscription } from '../presence/subscriptions.ts';
 import { roomsOf } from '../rooms/service.ts';
-import { noRooms, surveyOthers } from '../rooms/survey.ts';
+import { noRooms } from '../rooms/survey.ts';
 import { revokeDevice } from '../sessions/devices.ts';
 import { FIRST_SHARD, PRE_AUTH } from '../shards.ts';
 import { StanzaError, beyond } from '../stanzas/error.ts';
@@ -23,7 +23,6 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements, presence } from '../stanzas/stanza.ts';
 import type { Account } from '../state/resources.ts';
-import type { RoomListing } from '../store/store.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { readArchive } from './archive.ts';
@@ -91,7 +90,9 @@ function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
     case 'link.test':
       return federationOf(kernel).test(addressOf(call));
     case 'rooms.list':
-      return listRooms(kernel);
+    case 'rooms.page':
+    case 'rooms.count':
+      return askRooms(kernel, call);
     case 'accounts.online':
       return online(kernel);
   }
@@ -120,20 +121,16 @@ function* askRoom(kernel: Kernel, call: CallOf<'room.request'>): Task<string | n
 function* archiveOf(kernel: Kernel, call: CallOf<'archive.read'>): Task<unknown> {
   const read = (): Task<unknown> => readArchive(kernel, call.address, call.xml);
   if (isOfDomain(kernel, addressOf(call))) return yield* withAccount(kernel, call.address, read);
-  if ((yield* roomsAt(kernel)).some(({ room }) => room === call.address)) return yield* read();
+  const rooms = roomsOf(kernel);
+  if (rooms !== undefined && (yield* rooms.has(call.address))) return yield* read();
   return new StanzaError('item-not-found', `There is no room ${call.address}.`);
 }
 
-function* listRooms(kernel: Kernel): Task<readonly RoomListing[]> {
-  const { home } = kernel;
-  const others = home === undefined ? noRooms : yield* surveyOthers(home, undefined, true);
-  return [...(yield* roomsAt(kernel)), ...others.listings];
-}
-
-/** The rooms of this home, also those that are not public. */
-function* roomsAt(kernel: Kernel): Task<readonly RoomListing[]> {
+function* askRooms(kernel: Kernel, call: RoomsCall | CallOf<'rooms.list'>): Task<unknown> {
   const rooms = roomsOf(kernel);
-  return rooms === undefined ? [] : (yield* rooms.survey(undefined, true)).listings;
+  if (call.type === 'rooms.count') return rooms === undefined ? noRooms : yield* rooms.count();
+  if (call.type === 'rooms.list') return rooms === undefined ? [] : yield* rooms.list();
+  return rooms === undefined ? { listings: [], total: 0 } : yield* rooms.page(call.after, call.limit);
 }
 
 function* withAccount(kernel: Kernel, jid: BareJid, work: (account: Account) => Task<unknown>): Task<unknown> {

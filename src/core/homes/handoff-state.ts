@@ -14,7 +14,7 @@ import type { Notes } from '../kernel/notes.ts';
 import { noteReceived } from '../messages/unreceived.ts';
 import { underFormerGroups } from '../presence/groups.ts';
 import type { Account } from '../state/resources.ts';
-import { packRoom, unpackRoom } from '../rooms/moved-room.ts';
+import { unpackRoom } from '../rooms/moved-room.ts';
 import type { MovedRoom } from '../rooms/moved-room.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { HANDOFF_KEY } from '../shards.ts';
@@ -71,7 +71,7 @@ export function writeHandoffState(kernel: Kernel, notes: Notes): void {
   write(kernel.config.domain as BareJid, () => ({ shard: packShard(kernel) }));
   for (const account of kernel.accounts.values())
     if (account.resources.size > 0) write(account.jid, () => ({ account: packAccount(kernel, account) }));
-  for (const room of roomsOf(kernel)?.loaded.values() ?? []) write(room.jid.bare, () => ({ room: packRoom(room) }));
+  for (const [bare, pack] of roomsOf(kernel)?.moving() ?? []) write(bare, () => ({ room: pack() }));
 }
 
 /** Restores the handoff state. The notes are removed first: the home after this one must not go back to counts that are

@@ -200,7 +200,7 @@ function* settle(
   const seers = new Map<RecoveryNote, readonly Jid[]>();
   for (const content of contents)
     seers.set(content, content.type === 'shown' ? yield* endShown(kernel, owner, content.list, isLate) : []);
-  if (contents.some(({ type }) => type === 'wake')) yield* roomsOf(kernel)?.load(owner) ?? [];
+  if (contents.some(({ type }) => type === 'wake')) yield* roomsOf(kernel)?.loadForWaking(owner) ?? [];
   return () => sayGoodbyes(kernel, owner, seers, isLate);
 }
 

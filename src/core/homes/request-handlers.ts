@@ -97,7 +97,7 @@ export const handlers: {
     const visit = roomsOf(kernel)?.loaded.get(to)?.sessions.get(session)?.sessions.get(session);
     if (visit !== undefined) visit.isDetached = isDetached;
   },
-  'rooms.survey': ({ rooms }, { creator, isWhole }) => rooms?.survey(creator, isWhole) ?? noRooms,
+  'rooms.survey': ({ rooms }, query) => rooms?.survey(query) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
   *'account.remove'(kernel, { account, doubtedSince }) {
     // The former home may have died between the store's removal and telling the other homes.

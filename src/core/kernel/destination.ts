@@ -62,6 +62,7 @@ export function route(kernel: Kernel, stanza: Element, to: Jid): Task | undefine
   // A room answers for a message only once it is archived; the requests of other homes wait for every kind of stanza.
   const isAwaited = to.domain === kernel.config.rooms?.domain && (stanza.name === 'message' || kernel.home !== undefined);
   if (isAwaited && kernel.rooms !== undefined) return kernel.rooms.accept(stanza, from, to);
+  if (service.receiveInOrder !== undefined) return service.receiveInOrder(stanza, from, to);
   service.receive(stanza, from, to);
   return undefined;
 }

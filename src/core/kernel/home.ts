@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config.ts';
 import type { Effect } from '../effect.ts';
-import type { ShardRequest, ShardRequests, HomeOperations, Survey, HomeNotice } from './shard-request.ts';
+import type { ShardRequest, ShardRequests, HomeOperations, Survey, SurveyQuery, HomeNotice } from './shard-request.ts';
 import { FIRST_SHARD, shardOf } from '../shards.ts';
 import type { HomeConfig } from '../shards.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -16,7 +16,7 @@ export interface RoomsAtHome {
   /** Passes a stanza to its room at once.
    *  @returns a task that ends when the room has processed the stanza and archived all messages up to it */
   accept(stanza: Element, from: Jid, to: Jid): Task | undefined;
-  survey(creator: BareJid | undefined, isWhole?: boolean): Task<Survey>;
+  survey(query: SurveyQuery): Task<Survey>;
 }
 
 interface KernelParts {

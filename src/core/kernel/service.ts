@@ -19,6 +19,9 @@ export interface Service {
    *  @param stanza stamped with `from`, which its sender may use, and with `to`
    *  @param to an address of the domain */
   receive(stanza: Element, from: Jid, to: Jid): void;
+  /** The same, with a task where the stanza waits for the store, so that its sender's next ones don't overtake it.
+   *  @internal */
+  receiveInOrder?(stanza: Element, from: Jid, to: Jid): Task | undefined;
   /** Where its machines stand, for whoever begins to watch.
    *  @param most so many of each that it has of one room and no more */
   places?(most: number): Iterable<Place>;

@@ -40,6 +40,17 @@ export interface Survey {
   readonly remote?: number;
   /** The public rooms, where the request names no creator; all rooms with `isWhole`. */
   readonly listings: readonly RoomListing[];
+  /** With the listings: the rooms whose latest change the store has not confirmed. */
+  readonly unconfirmed?: readonly BareJid[];
+}
+
+/** What a home wants to know of the rooms of another. */
+export interface SurveyQuery {
+  /** Who is about to make a room; without one the rooms are listed. */
+  readonly creator: BareJid | undefined;
+  readonly isWhole?: boolean;
+  /** The asker reads the stored rooms from the store's index, so the answer leaves them out. */
+  readonly readsStore?: boolean;
 }
 
 /** One stanza for several addresses of the shard. */
@@ -198,7 +209,7 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
     request: { readonly to: BareJid; readonly session: string; readonly isDetached: boolean };
     reply: null;
   };
-  'rooms.survey': { request: { readonly creator: BareJid | undefined; readonly isWhole?: boolean }; reply: Survey };
+  'rooms.survey': { request: SurveyQuery; reply: Survey };
   /** Whether an account exists. Answered after the earlier stanzas for that account. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };
   'account.remove': { request: { readonly account: BareJid }; reply: boolean };

@@ -1,5 +1,5 @@
-/** Who may create a room, and how many. Spec: XEP-0045 §10.1.1. Not here: the creation itself (service.ts), the rooms
- *  of other homes (survey.ts). @module */
+/** Who may create a room, and how many. Spec: XEP-0045 §10.1.1. Not here: the creation itself (service.ts), the
+ *  counting (survey.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig, RoomLimits } from '../config.ts';
 import { isAdmin, type Source } from '../kernel/authority.ts';
@@ -7,11 +7,23 @@ import type { Survey } from '../kernel/shard-request.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import type { Jid } from '../stanzas/jid.ts';
 
-/** Whether a creator is a user of another server. A room whose creator is gone names itself instead. */
-export function isRemote({ domain, rooms, components = [] }: CoreConfig, creator: BareJid): boolean {
-  const theirs = creator.slice(creator.indexOf('@') + 1);
-  return theirs !== domain && theirs !== rooms?.domain && !components.some((each) => each.domain === theirs);
-}
+/** The domains whose users are not those of other servers. A room whose creator is gone names itself instead. */
+export const localDomainsOf = ({ domain, rooms, components = [] }: CoreConfig): readonly string[] => [
+  domain,
+  ...(rooms === undefined ? [] : [rooms.domain]),
+  ...components.map((each) => each.domain),
+];
+
+/** Whether a creator is a user of another server. */
+export const isRemote = (config: CoreConfig, creator: BareJid): boolean =>
+  !localDomainsOf(config).includes(creator.slice(creator.indexOf('@') + 1));
+
+/** Whether the rooms of a creator count towards `limits.rooms`. */
+export const isCounted = ({ domain, rooms }: CoreConfig, creator: string): boolean =>
+  creator !== domain || (rooms?.countServerRooms ?? rooms?.limits?.rooms !== undefined);
+
+/** All other servers share one limit: one per domain would not hold, since subdomains cost nothing. */
+export const remoteLimitOf = (limits: RoomLimits): number => limits.roomsOfRemoteUsers ?? Math.floor(limits.rooms / 2);
 
 /** The error for a user who may not create rooms at all; undefined for one who may. */
 export function creatorRefusal(config: CoreConfig, creator: Jid, source: Source | undefined): StanzaError | undefined {
@@ -26,7 +38,7 @@ export function creatorRefusal(config: CoreConfig, creator: Jid, source: Source 
 /** Counts rooms for {@link limitRefusal}.
  *  @param creators the creator of each room */
 export const countRooms = (config: CoreConfig, creators: readonly BareJid[], creator: BareJid): Survey => ({
-  rooms: creators.length,
+  rooms: creators.filter((each) => isCounted(config, each)).length,
   created: creators.filter((each) => each === creator).length,
   remote: creators.filter((each) => isRemote(config, each)).length,
   listings: [],
@@ -41,7 +53,6 @@ export function limitRefusal(
 ): StanzaError | undefined {
   if (rooms >= limits.rooms) return beyond(limits.rooms, 'rooms');
   if (created >= limits.roomsOfCreator) return beyond(limits.roomsOfCreator, 'rooms of one user');
-  // All other servers share one limit: one per domain would not hold, since subdomains cost nothing.
-  const most = limits.roomsOfRemoteUsers ?? Math.floor(limits.rooms / 2);
+  const most = remoteLimitOf(limits);
   return remote >= most && isRemote(config, creator) ? beyond(most, 'rooms of users of other servers') : undefined;
 }

@@ -1,177 +1,175 @@
-/** The rooms of a service: those in memory and those in the store, and how a room is loaded and saved.
- *  Spec: XEP-0045 §4.2, §6.3. Not here: what is stored of a room (record.ts), waiting stanzas (inbox.ts). @module */
+/** The rooms of a service: those in memory and those in the store, and how a room is loaded. A store without an index
+ *  of rooms is read once, and its list stays in memory. Spec: XEP-0045 §4.2, §6.3. Not here: when a room leaves
+ *  memory (residences.ts), writing (saving.ts), counts and pages (survey.ts), waiting stanzas (inbox.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { askRoomStore } from '../store/room-operations.ts';
 import type { RoomListing, RoomRecord } from '../store/store.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import { fillHistory } from './use-cases/archive.ts';
+import { isKnownTo } from './forget.ts';
+import { Residences, type Hold } from './residences.ts';
+import { Saving, type Saved } from './saving.ts';
+import { isUnarchivedId } from './state/identifiers.ts';
 import { openIfDue } from './state/lifecycle.ts';
-import { listingOf, recordOf, restoreRoom } from './state/record.ts';
+import { listingOf, restoreRoom } from './state/record.ts';
 import type { Room, Surroundings } from './state/room.ts';
 import { Tombstones } from './tombstones.ts';
-
-/** Called when the store has a change, or has failed to take it. */
-type Saved = (isDurable: boolean) => void;
+import { fillHistory, isArchiving } from './use-cases/archive.ts';
 
 /** The rooms of one domain; in a cluster, those that this home owns. */
 export class RoomDirectory {
+  readonly domain: string;
   readonly tombstones: Tombstones;
+  readonly saving: Saving;
+  readonly residences: Residences;
   readonly #kernel: Kernel;
-  readonly #domain: string;
   readonly #surroundings: Surroundings;
-  readonly #loaded = new Map<BareJid, Room>();
-  /** The rooms in the store; undefined until its list has been read. */
-  #stored: Map<BareJid, RoomListing> | undefined;
-  /** For each room that is being written, the changes that wait for the next write. */
-  readonly #writing = new Map<Room, Saved[]>();
-  /** The rooms whose latest change the store has not confirmed, each with a token for that change. */
-  readonly #unconfirmed = new Map<BareJid, object>();
+  readonly #isAtWork: (room: Room) => boolean;
+  /** The rooms in a store that has no index. */
+  readonly #list: Map<BareJid, RoomListing> | undefined;
+  #isListed = false;
 
-  constructor(kernel: Kernel, domain: string, surroundings: Surroundings) {
+  /** @param isAtWork whether the service has unfinished work for a room */
+  constructor(kernel: Kernel, domain: string, surroundings: Surroundings, isAtWork: (room: Room) => boolean) {
     this.#kernel = kernel;
-    this.#domain = domain;
+    this.domain = domain;
     this.#surroundings = surroundings;
+    this.#isAtWork = isAtWork;
+    this.#list = kernel.config.indexesRooms === true ? undefined : new Map();
     this.tombstones = new Tombstones(kernel, surroundings.limits);
+    this.saving = new Saving(kernel, this.tombstones, this.#list);
+    const save = (room: Room): void => {
+      room.unkept = 'write';
+      this.saving.save(room);
+    };
+    this.residences = new Residences(kernel, { holdOf: (room) => this.holdOf(room), save }, surroundings.limits.rooms);
   }
 
   /** The rooms in memory. */
   get loaded(): ReadonlyMap<BareJid, Room> {
-    return this.#loaded;
+    return this.residences.loaded;
   }
 
-  /** Whether the store's list of rooms has been read. */
+  get isIndexed(): boolean {
+    return this.#list === undefined;
+  }
+
+  /** Whether {@link readList} has been done. */
   get isListed(): boolean {
-    return this.#stored !== undefined;
+    return this.#isListed;
   }
 
-  isStored(room: BareJid): boolean {
-    return this.#stored?.has(room) === true;
+  /** Whether the store may have a room that is not in memory. It can still have one that it has failed to remove. */
+  mayHave(room: BareJid): boolean {
+    return this.#list?.has(room) ?? !(this.tombstones.has(room) || this.saving.unconfirmed.has(room));
   }
 
-  /** How many changes of a room wait for the next write. */
-  unsavedChanges(room: Room): number {
-    return this.#writing.get(room)?.length ?? 0;
+  holdOf(room: Room): Hold {
+    if (this.saving.isWriting(room) || this.#isAtWork(room)) return 'work';
+    if (this.saving.unconfirmed.has(room.jid.bare)) return 'unsaved';
+    return hasUnstored(room) ? 'unstored' : 'none';
   }
 
-  /** The rooms, in memory or not.
-   *  @param withLocked whether to include the rooms that are not configured yet */
-  listings(withLocked = false): readonly RoomListing[] {
-    for (const room of this.#loaded.values()) openIfDue(room, this.#kernel.at);
-    const loaded = [...this.#loaded.values()].filter((room) => withLocked || !room.isLocked).map(listingOf);
-    return [...loaded, ...[...(this.#stored?.values() ?? [])].filter(({ room }) => !this.#loaded.has(room))];
+  /** The rooms that are known without asking the store: all, where it has no index.
+   *  @param withLocked whether to include the rooms that are not configured yet
+   *  @param isWanted selects among the rooms in memory, where the store has an index */
+  listings(withLocked: boolean, isWanted: (room: Room) => boolean): readonly RoomListing[] {
+    const rooms = [...this.loaded.values()].filter((room) => !this.isIndexed || isWanted(room));
+    for (const room of rooms) openIfDue(room, this.#kernel.at);
+    const loaded = rooms.filter((room) => withLocked || !room.isLocked).map(listingOf);
+    return [...loaded, ...[...(this.#list?.values() ?? [])].filter(({ room }) => !this.loaded.has(room))];
   }
 
-  /** Reads the store's list of rooms, unless that has been done. */
+  /** Reads the tombstones, and the list of a store without an index, unless that has been done. */
   *readList(): Task {
-    if (this.#stored !== undefined) return;
-    const listings = yield* ask({ op: 'room.list', domain: this.#domain });
-    const owned = listings.filter(({ room }) => this.#kernel.home?.owns(room) !== false);
+    if (this.#isListed) return;
+    const { domain } = this;
+    const limit = this.#surroundings.limits.rooms * (this.#kernel.home?.config.shards ?? 1);
+    const listings = yield* this.isIndexed
+      ? askRoomStore({ op: 'room.tombstones', domain, limit: Math.min(2 * limit, 2 ** 30) })
+      : ask({ op: 'room.list', domain });
+    const owned = listings.filter(({ room }) => this.owns(room));
     // Another task may have read the list meanwhile.
     if (this.isListed) return;
-    this.#stored = new Map(owned.filter((each) => each.destroyed === undefined).map((each) => [each.room, each]));
+    this.#isListed = true;
+    for (const each of owned) if (each.destroyed === undefined) this.#list?.set(each.room, each);
     this.tombstones.load(owned);
   }
 
-  /** Loads a room from the store. A room that the store turns out not to have is taken off the list. */
-  *load(room: BareJid): Task {
-    const kept = yield* ask({ op: 'room.read', room });
-    if (kept === null) this.#stored?.delete(room);
-    else yield* this.restore(kept);
+  owns(room: BareJid): boolean {
+    return this.#kernel.home?.owns(room) !== false;
   }
 
-  /** Makes a room of its record, unless it is in memory already. Its history is read first, or whoever entered first
-   *  would get none. */
-  *restore(kept: RoomRecord): Task {
-    if (this.#loaded.has(kept.room)) return;
-    const room = restoreRoom(kept, this.#surroundings);
-    if (room === undefined) return void this.#stored?.delete(kept.room);
-    yield* fillHistory(room);
-    // Somebody else may have loaded it meanwhile, and even destroyed it.
-    if (!this.#loaded.has(kept.room) && this.isStored(kept.room)) this.#loaded.set(kept.room, room);
+  /** Brings a room into memory, if the store has it.
+   *  @param kept its record, if the caller has just read that */
+  *load(room: BareJid, kept?: RoomRecord): Task {
+    if (this.loaded.has(room) || !(this.mayHave(room) || this.residences.isAsking(room))) return;
+    yield* this.residences.ask(room, this.#read(room, kept));
   }
 
-  /** Records the state of a room, in memory and in the store.
-   *  @param done called when the store has answered; a failure doesn't undo the change
-   *  @returns false when the store needs no change; then `done` is not called */
-  save(room: Room, done: Saved = () => {}): boolean {
-    const { bare } = room.jid;
-    invariant(this.#kernel.home?.owns(bare) !== false, 'a room is kept by its own home alone');
-    if (room.isDestroyed) this.#loaded.delete(bare);
-    else this.#loaded.set(bare, room);
-    const { unkept } = room;
-    if (unkept === undefined) return false;
-    room.unkept = undefined;
-    const change = {};
-    this.#unconfirmed.set(bare, change);
-    const saved: Saved = (isDurable) => {
-      if (isDurable) this.#confirm(bare, change);
-      done(isDurable);
+  /** Calls back for each room in memory, and loads for that each stored room that mentions a user. */
+  *visitKnowing(user: BareJid, visit: (room: Room) => void): Task {
+    const visitLoaded = (bare: BareJid): void => {
+      const room = this.loaded.get(bare);
+      if (room !== undefined) visit(room);
     };
-    if (unkept === 'write') this.#write(room, saved);
-    else this.#remove(room, saved);
-    return true;
-  }
-
-  /** Ends when the store has every change so far, also those that it has refused before.
-   *  @throws StoreFailure */
-  *flush(): Task {
-    for (const [bare, change] of [...this.#unconfirmed]) {
-      if (!this.#unconfirmed.has(bare)) continue;
-      const room = this.#loaded.get(bare);
-      if (room?.state.value === 'persistent')
-        yield* ask({ op: 'room.write', record: recordOf(room), listing: listingOf(room) });
-      else if (!this.tombstones.has(bare)) yield* ask({ op: 'room.remove', room: bare });
-      this.#confirm(bare, change);
+    for (const { room } of this.listings(true, () => true)) {
+      const kept = this.isIndexed || this.loaded.has(room) ? null : yield* ask({ op: 'room.read', room });
+      if (kept !== null && isKnownTo(kept, user)) yield* this.load(room, kept);
+      visitLoaded(room);
+    }
+    const limit = this.#kernel.sizes.roomPage;
+    for (let after = this.isIndexed ? '' : undefined; after !== undefined;) {
+      const rooms: readonly BareJid[] = yield* askRoomStore({
+        op: 'room.knowing',
+        domain: this.domain,
+        user,
+        after,
+        limit,
+      });
+      for (const room of rooms.filter((each) => this.owns(each))) {
+        yield* this.load(room);
+        visitLoaded(room);
+      }
+      after = rooms.length < limit ? undefined : rooms.at(-1);
     }
   }
 
-  #confirm(room: BareJid, change: object): void {
-    if (this.#unconfirmed.get(room) === change) this.#unconfirmed.delete(room);
+  /** Records the state of a room, in memory and in the store, as {@link Saving.save} describes. */
+  save(room: Room, done?: Saved): boolean {
+    invariant(this.owns(room.jid.bare), 'a room is kept by its own home alone');
+    this.residences.use(room);
+    return this.saving.save(room, done);
   }
 
-  /** Removes a room with its archive. One that an owner has destroyed leaves a tombstone. */
-  #remove({ jid: { bare }, destruction }: Room, done: Saved): void {
-    this.#stored?.delete(bare);
-    let unanswered = destruction === undefined ? 1 : 2;
-    let areDurable = true;
-    const answered = (isDurable: boolean): void => {
-      areDurable &&= isDurable;
-      unanswered -= 1;
-      if (unanswered === 0) done(areDurable);
-    };
-    this.#kernel.ask(
-      { op: 'room.remove', room: bare },
-      () => answered(true),
-      () => answered(false),
-    );
-    if (destruction === undefined) return;
-    const { by, ...destroyed } = destruction;
-    this.tombstones.add(bare, by, destroyed, answered);
+  /** The history is read first, or whoever entered first would get none. */
+  *#read(bare: BareJid, given: RoomRecord | undefined): Task<Room | undefined> {
+    const kept = given ?? (yield* this.#recordOf(bare));
+    const room = kept === null ? undefined : restoreRoom(kept, this.#surroundings);
+    if (room === undefined) return void this.#list?.delete(bare);
+    this.saving.inStore.add(room);
+    yield* fillHistory(room);
+    return room;
   }
 
-  /** All changes during one write share the next write, so that frequent changes can't flood the store. */
-  #write(room: Room, done: Saved): void {
-    const later = this.#writing.get(room);
-    if (later !== undefined) return void later.push(done);
-    this.#writing.set(room, []);
-    const listing = listingOf(room);
-    this.#stored?.set(room.jid.bare, listing);
-    this.tombstones.replace(room.jid.bare);
-    const finish = (isDurable: boolean): void => {
-      const waiting = this.#writing.get(room) ?? [];
-      this.#writing.delete(room);
-      const doneLater = (isLaterDurable: boolean): void => waiting.forEach((each) => each(isLaterDurable));
-      // A room that is no longer persistent has been removed from the store meanwhile.
-      if (waiting.length > 0 && room.state.value === 'persistent') this.#write(room, doneLater);
-      else doneLater(true);
-      done(isDurable);
-    };
-    this.#kernel.ask(
-      { op: 'room.write', record: recordOf(room), listing },
-      () => finish(true),
-      () => finish(false),
-    );
+  *#recordOf(room: BareJid): Task<RoomRecord | null> {
+    if (!this.isIndexed) return yield* ask({ op: 'room.read', room });
+    const found = yield* askRoomStore({ op: 'room.find', room });
+    // The store may have failed to remove a tombstone that has expired.
+    return found === null || found.listing.destroyed !== undefined ? null : found.record;
   }
+}
+
+/** Whether an empty room has something that loading it would not bring back: history that its archive lacks, or
+ *  invitations and private messages that may still be answered. The server's own invitations don't count, since a
+ *  member can decline those anyway (use-cases/invitations.ts). */
+function hasUnstored(room: Room): boolean {
+  const { history, invitations, underWay, privates, surroundings } = room;
+  return (
+    history.all.some(({ id = '' }) => !isArchiving(room) || isUnarchivedId(id))
+    || invitations.entries().some(([, inviter]) => inviter.bare !== surroundings.serverDomain)
+    || underWay.size + privates.size > 0
+  );
 }

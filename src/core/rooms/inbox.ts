@@ -62,6 +62,15 @@ export class RoomInbox {
     return this.#waiting.has(key);
   }
 
+  waitingFor(key: string): readonly Received[] {
+    return this.#waiting.get(key) ?? [];
+  }
+
+  /** The number of keys under which stanzas wait. */
+  get keys(): number {
+    return this.#waiting.size;
+  }
+
   /** Holds a stanza until {@link resume} or {@link fail} is called with the key; refuses it beyond the limit,
    *  unless it ends a visit.
    *  @param start begins what the stanza waits for; called only for the first stanza under the key */

@@ -35,6 +35,8 @@ export interface MovedRoom {
   readonly underWay: Entries<string>;
   readonly waiting: Room['waiting'];
   readonly identified: number;
+  /** The store has not confirmed the record, so the room must not leave memory before it is written. */
+  readonly isUnsaved?: true;
 }
 
 type InRecord = 'jid' | 'creator' | 'configuration' | 'affiliations' | 'registered' | 'subject' | 'card';
@@ -80,6 +82,7 @@ export function unpackRoom(moved: MovedRoom, surroundings: Surroundings): Room {
   room.state = unpackState(stepRoom, moved.state);
   room.waiting = moved.waiting;
   room.identified = moved.identified;
+  if (moved.isUnsaved) room.unkept = 'write';
   for (const [key, occupant] of moved.occupants) room.occupants.set(key, unpackOccupant(room, occupant));
   for (const said of moved.history) room.history.add(said);
   refill(room.privates, moved.privates);

@@ -14,7 +14,7 @@ import type { Service } from '../kernel/service.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
 import { beyond } from '../stanzas/error.ts';
 import { childIn } from '../stanzas/stanza.ts';
-import { ask } from '../store/task.ts';
+import type { RoomListing } from '../store/store.ts';
 import type { Task } from '../store/task.ts';
 import { isAdmin, isServer, sourceOf } from '../kernel/authority.ts';
 import { audit } from '../kernel/audit.ts';
@@ -23,9 +23,10 @@ import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
 import { isCreation } from './use-cases/backend.ts';
 import { Archiving } from './archiving.ts';
-import { countRooms, creatorRefusal, limitRefusal } from './creation.ts';
+import { creatorRefusal, isCounted, limitRefusal } from './creation.ts';
 import { RoomDirectory } from './directory.ts';
-import { endVisits, forgetUser, isKnownTo } from './forget.ts';
+import { endVisits, forgetUser } from './forget.ts';
+import { packRoom, type MovedRoom } from './moved-room.ts';
 import { noteOccupants } from './occupant-notes.ts';
 import { RoomInbox } from './inbox.ts';
 import { endIfEmpty } from './state/lifecycle.ts';
@@ -35,15 +36,20 @@ import { receive } from './use-cases/receive.ts';
 import { retractionOf } from './use-cases/retraction.ts';
 import { Room, occupantJid, addressOf } from './state/room.ts';
 import type { Received, Sent, Surroundings } from './state/room.ts';
-import { receiveForService, serviceName } from './service-disco.ts';
-import type { Survey } from '../kernel/shard-request.ts';
+import { pageAskedBy, receiveForService, serviceName } from './service-disco.ts';
+import type { Survey, SurveyQuery } from '../kernel/shard-request.ts';
 import type { RoomsAtHome } from '../kernel/home.ts';
-import { addSurveys, noRooms, surveyOthers } from './survey.ts';
+import { Surveys, type RoomPage } from './survey.ts';
 import type { WakeNote } from '../kernel/notes.ts';
 import { WakeRounds } from './wake-rounds.ts';
 
 /** How long a new room waits to be configured. */
 const defaultOpenAfterMs = 300_000;
+
+/** How many addresses may wait for the store at a time. Any address costs a request, with or without a room. */
+const MOST_ASKED = 10_000;
+
+const noPage: RoomPage = { listings: [], total: 0, before: 0 };
 
 /** Makes the service.
  *  @throws Error when there is no secret, or no domain for the rooms alone. */
@@ -71,11 +77,13 @@ class Rooms implements Service, RoomsAtHome {
   readonly #inbox: RoomInbox;
   readonly #archiving: Archiving;
   readonly #wakeRounds: WakeRounds;
-  readonly #surveys = new WeakMap<Received, Survey>();
+  readonly #surveys: Surveys;
+  /** What stanzas have waited for: the numbers of rooms, a page of them, or the word that the store lacks theirs. */
+  readonly #counts = new WeakMap<Received, Survey>();
+  readonly #pages = new WeakMap<Received, RoomPage>();
+  readonly #lookedUp = new WeakSet<Received>();
   /** What is to be sent for a retraction whose text has been erased. */
   readonly #retracted = new WeakMap<Received, readonly Sent[]>();
-  /** Who is about to make which room. Other homes count these, or rooms that are made at the same time would pass the limits together. */
-  readonly #founders = new Map<string, BareJid>();
 
   constructor(kernel: Kernel, { domain, openAfterMs = defaultOpenAfterMs }: RoomsConfig, limits: RoomLimits, secret: string) {
     this.#kernel = kernel;
@@ -106,11 +114,19 @@ class Rooms implements Service, RoomsAtHome {
       // What the server does in its own name is reported as the command that has asked for it.
       audit: (actor, change) => void (actor.local !== undefined && audit(kernel, actor, change)),
     };
-    this.#directory = new RoomDirectory(kernel, domain, this.#surroundings);
+    const isAtWork = (room: Room): boolean =>
+      this.#inbox.isWaitingFor(room.jid.bare) || this.#archiving.has(room.jid.bare) || this.#wakeRounds.has(room);
+    this.#directory = new RoomDirectory(kernel, domain, this.#surroundings, isAtWork);
+    this.#surveys = new Surveys(kernel, this.#directory);
   }
 
   receive(stanza: Element, from: Jid, to: Jid): void {
     this.#inbox.push({ stanza, from, to, at: this.#kernel.at });
+  }
+
+  receiveInOrder(stanza: Element, from: Jid, to: Jid): Task | undefined {
+    if (!this.#directory.isIndexed || this.loaded.has(to.bare)) return void this.receive(stanza, from, to);
+    return this.accept(stanza, from, to);
   }
 
   accept(stanza: Element, from: Jid, to: Jid): Task | undefined {
@@ -123,17 +139,44 @@ class Rooms implements Service, RoomsAtHome {
     return isDone ? undefined : this.#kernel.until((resume) => (isDone ? resume() : void (done = resume)));
   }
 
-  *survey(creator: BareJid | undefined, isWhole = false): Task<Survey> {
+  survey(query: SurveyQuery): Task<Survey> {
+    return this.#surveys.answer(query);
+  }
+
+  /** Counts the rooms of all homes that the limits apply to. */
+  *count(): Task<Survey> {
     yield* this.readList();
-    if (isWhole) return { ...noRooms, listings: this.#directory.listings(true) };
-    if (creator === undefined) return { ...noRooms, listings: this.#directory.listings().filter(({ isPublic }) => isPublic) };
-    const creators = [...this.#directory.listings(true).map((listing) => listing.creator), ...this.#founders.values()];
-    return countRooms(this.#kernel.config, creators, creator);
+    return yield* this.#surveys.count(this.#kernel.config.domain as BareJid);
+  }
+
+  /** A page of the rooms of all homes, also those that are hidden or not configured yet. */
+  page(after: string, limit: number): Task<RoomPage> {
+    return this.#surveys.page({ after, limit });
+  }
+
+  /** All those pages. */
+  *list(): Task<readonly RoomListing[]> {
+    const limit = this.#directory.isIndexed ? this.#kernel.sizes.roomPage : Infinity;
+    const all: RoomListing[] = [];
+    for (;;) {
+      const { listings } = yield* this.page(all.at(-1)?.room ?? '', limit);
+      for (const each of listings) all.push(each);
+      if (listings.length < limit) return all;
+    }
+  }
+
+  /** Whether this home has a room. */
+  *has(room: BareJid): Task<boolean> {
+    const directory = this.#directory;
+    yield* this.readList();
+    if (directory.isIndexed && directory.owns(room) && room.endsWith(`@${this.domain}`)) yield* directory.load(room);
+    return this.loaded.has(room) || (!directory.isIndexed && directory.mayHave(room));
   }
 
   *places(most: number): Generator<Place> {
     for (const [bare, room] of this.#directory.loaded) {
-      yield { machine: 'room', of: bare, state: room.state.value, waiting: this.#directory.unsavedChanges(room) };
+      const waiting = this.#directory.saving.unsavedChanges(room);
+      yield { machine: 'room', of: bare, state: room.state.value, waiting };
       for (const { nick, state } of [...room.occupants.values()].slice(0, most)) yield { machine: 'occupant', of: occupantJid(room, nick), state: state.value, waiting: 0 };
     }
   }
@@ -142,19 +185,17 @@ class Rooms implements Service, RoomsAtHome {
     return this.#inbox.waitingMessages();
   }
 
-  /** The rooms that only the store has are looked at there; those that know the account are loaded. The name
-   *  must not become free before the store has forgotten it too, or a restart would bring its rights back. */
+  /** The name must not become free before the store has forgotten it too, or a restart would bring its rights back. */
   *forget(account: BareJid): Task {
     yield* this.readList();
     yield* this.#directory.tombstones.forget(account);
-    for (const { room: bare } of this.#directory.listings(true)) {
-      const kept = this.#directory.loaded.has(bare) ? null : yield* ask({ op: 'room.read', room: bare });
-      if (kept !== null && isKnownTo(kept, account)) yield* this.#directory.restore(kept);
-      const room = this.#directory.loaded.get(bare);
-      if (room === undefined) continue;
-      this.#afterRemoval(room, forgetUser(room, account));
-    }
-    yield* this.#directory.flush();
+    yield* this.#directory.visitKnowing(account, (room) => {
+      const sent = forgetUser(room, account);
+      // An empty room that doesn't know the account is not to stay in memory longer for this.
+      const isUnused = this.#directory.isIndexed && room.unkept === undefined && room.occupants.size === 0;
+      if (!isUnused) this.#afterRemoval(room, sent);
+    });
+    yield* this.#directory.saving.flush(this.loaded);
   }
 
   /** Forgets an account that was removed while the rooms in memory were saved for a restart. */
@@ -171,10 +212,11 @@ class Rooms implements Service, RoomsAtHome {
     return this.#directory.readList();
   }
 
-  /** Brings a stored room into memory. */
-  *load(room: BareJid): Task {
+  /** Brings a stored room into memory, and keeps it there until {@link resumeWaking}. */
+  *loadForWaking(room: BareJid): Task {
     yield* this.readList();
-    if (!this.loaded.has(room) && this.#directory.isStored(room)) yield* this.#directory.load(room);
+    yield* this.#directory.load(room);
+    if (this.loaded.has(room)) this.#wakeRounds.expect(room);
   }
 
   /** Wakes the members of a loaded room, which a former core has left undone. */
@@ -183,9 +225,21 @@ class Rooms implements Service, RoomsAtHome {
     if (room !== undefined) this.#wakeRounds.recover(room, note);
   }
 
+  /** The rooms that the next home would not get as they are from the store, each with what packs it. */
+  *moving(): Generator<readonly [BareJid, () => MovedRoom]> {
+    const { isIndexed, saving } = this.#directory;
+    for (const [bare, room] of this.loaded) {
+      if (isIndexed && room.occupants.size === 0 && this.#directory.holdOf(room) === 'none') continue;
+      const isUnsaved = isIndexed && room.state.value === 'persistent' && saving.unconfirmed.has(bare);
+      yield [bare, () => ({ ...packRoom(room), ...(isUnsaved && { isUnsaved }) })];
+    }
+  }
+
   /** Takes a room that comes from another home. */
   admit(unpack: (surroundings: Surroundings) => Room): void {
-    this.#directory.save(unpack(this.#surroundings));
+    const room = unpack(this.#surroundings);
+    if (room.state.value === 'persistent') this.#directory.saving.inStore.add(room);
+    this.#directory.save(room);
   }
 
   /** Everybody is told that the service stops (XEP-0045 §11.2). */
@@ -209,14 +263,21 @@ class Rooms implements Service, RoomsAtHome {
     const retraction = room && !this.#retracted.has(received) ? retractionOf(room, received) : undefined;
     // What is said is archived before it goes out, and what others do then is told behind it.
     const isBehindArchive = this.#archiving.has(to.bare) && (stanza.attrs.type !== 'groupchat' || !!retraction);
-    if (isBehindArchive || (room && this.#inbox.isWaitingFor(to.bare))) return this.#inbox.wait(to.bare, received);
+    if (isBehindArchive || this.#inbox.isWaitingFor(to.bare)) return this.#inbox.wait(to.bare, received);
     if (retraction !== undefined) return this.#retract(received, retraction);
     if (room !== undefined) return this.#operate(room, received);
-    if (this.#directory.isStored(to.bare)) return this.#waitForStore(to.bare, received, this.#directory.load(to.bare));
-    if (this.#founders.has(to.bare)) return this.#inbox.wait(to.bare, received);
+    const mayBeStored = !this.#lookedUp.has(received) && this.#directory.mayHave(to.bare);
+    if (mayBeStored || this.#directory.residences.isAsking(to.bare))
+      return this.#waitForStore(to.bare, received, this.#lookUp(to.bare));
     if (isCreation(this.#surroundings, received)) return this.#createForServer(received);
     const refusal = this.#directory.tombstones.refusalOf(received);
     return refusal === undefined ? this.#create(received) : this.#inbox.answer(received, refusal);
+  }
+
+  /** What the store says holds for all stanzas that wait: no room of their address can leave memory meanwhile. */
+  *#lookUp(room: BareJid): Task {
+    yield* this.#directory.load(room);
+    for (const received of this.#inbox.waitingFor(room)) this.#lookedUp.add(received);
   }
 
   /** Holds a room's stanzas while text is erased, so that nobody who asks after the retraction gets the text. */
@@ -228,11 +289,14 @@ class Rooms implements Service, RoomsAtHome {
     this.#inbox.wait(received.to.bare, received, () => this.#kernel.run(task, end, () => end()));
   }
 
+  /** The stanzas of one user wait behind its request for a page. */
   #answerForService(received: Received): void {
-    const others = childIn(received.stanza, 'query', NS.discoItems) === undefined ? noRooms : this.#elsewhere(NS.discoItems, received);
-    if (others === undefined) return;
-    const listings = () => [...this.#directory.listings(), ...others.listings];
-    this.#inbox.answer(received, receiveForService(received, listings, this.#limits.items));
+    const key = `${NS.discoItems} ${received.from.bare}`;
+    const [asked, page] = [pageAskedBy(received, this.#limits.items), this.#pages.get(received)];
+    if (this.#inbox.isWaitingFor(key)) return this.#inbox.wait(key, received);
+    if (asked === undefined || page !== undefined)
+      return this.#inbox.answer(received, receiveForService(received, page ?? noPage));
+    this.#waitForStore(key, received, keep(this.#pages, received, this.#surveys.page({ ...asked, onlyPublic: true })));
   }
 
   /** There is no such room, and available presence makes one (XEP-0045 §10.1). */
@@ -248,10 +312,9 @@ class Rooms implements Service, RoomsAtHome {
       const { config } = this.#kernel;
       const forbidden = creatorRefusal(config, from, sourceOf(stanza));
       if (forbidden !== undefined) return this.#inbox.send(refuse(received, forbidden));
-      const others = this.#elsewhere(to.bare, received, from.bare);
-      if (others === undefined) return;
-      const own = countRooms(config, this.#directory.listings(true).map(({ creator }) => creator), from.bare);
-      const excess = limitRefusal(config, this.#limits, from.bare, addSurveys(own, others));
+      const counts = this.#countsFor(received);
+      if (counts === undefined) return;
+      const excess = limitRefusal(config, this.#limits, from.bare, counts);
       if (excess !== undefined) return this.#inbox.send(refuse(received, excess));
     }
     const room = new Room({ ...to, resource: undefined, full: undefined }, from.bare, this.#surroundings);
@@ -263,16 +326,18 @@ class Rooms implements Service, RoomsAtHome {
   /** The server's own room needs no owner, counts towards no user's limit, and may take a reserved address. */
   #createForServer(received: Received): void {
     const { from, to } = received;
-    const others = this.#elsewhere(to.bare, received, from.bare);
-    if (others === undefined) return;
-    const { rooms } = this.#limits;
-    const isFull = this.#directory.listings(true).length + others.rooms >= rooms;
-    if (isFull) return this.#inbox.send(refuse(received, beyond(rooms, 'rooms')));
+    if (isCounted(this.#kernel.config, from.bare)) {
+      const counts = this.#countsFor(received);
+      if (counts === undefined) return;
+      const { rooms } = this.#limits;
+      if (counts.rooms >= rooms) return this.#inbox.send(refuse(received, beyond(rooms, 'rooms')));
+    }
     this.#operate(new Room({ ...to, resource: undefined, full: undefined }, from.bare, this.#surroundings), received);
   }
 
   #operate(room: Room, received: Received): void {
     const later = answerLater(room, received);
+    if (later !== undefined) this.#directory.residences.use(room);
     if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.send(room, answers, received.at), () => this.#inbox.send(refuse(received, 'internal-server-error')));
     const sent = this.#retracted.get(received) ?? receive(room, received);
     this.#inbox.report(received, sent);
@@ -295,27 +360,25 @@ class Rooms implements Service, RoomsAtHome {
 
   /** Holds a stanza, and later ones with the same key, until a task has read from the store. */
   #waitForStore(key: string, received: Received, task: Task): void {
+    const isFull = this.#inbox.keys >= MOST_ASKED && !this.#inbox.isWaitingFor(key);
+    if (isFull && this.#surroundings.privilegeOf?.(received) !== 'server')
+      return this.#inbox.answer(received, refuse(received, beyond(MOST_ASKED, 'rooms that wait for the store')));
     const start = (): void => this.#kernel.run(task, () => this.#inbox.resume(key), () => this.#inbox.fail(key));
     this.#inbox.wait(key, received, start);
   }
 
-  /** What other homes have, as far as a stanza depends on it; undefined while it waits for that.
-   *  @param creator who wants to make a room */
-  #elsewhere(key: string, received: Received, creator?: BareJid): Survey | undefined {
-    const { home } = this.#kernel;
-    if (home === undefined) return noRooms;
-    const known = this.#surveys.get(received);
+  /** The numbers of rooms before a stanza creates one; undefined while it waits for them. */
+  #countsFor(received: Received): Survey | undefined {
+    const { from, to } = received;
+    const known = this.#counts.get(received);
     if (known !== undefined) return known;
-    this.#inbox.wait(key, received, () => {
-      if (creator !== undefined) this.#founders.set(key, creator);
-      const end = (survey?: Survey): void => {
-        this.#founders.delete(key);
-        if (survey === undefined) return this.#inbox.fail(key);
-        this.#surveys.set(received, survey);
-        this.#inbox.resume(key);
-      };
-      this.#kernel.run(surveyOthers(home, creator), end, end);
-    });
+    const counting = keep(this.#counts, received, this.#surveys.count(from.bare, to.bare));
+    this.#waitForStore(to.bare, received, this.#directory.residences.ask(to.bare, counting));
     return undefined;
   }
+}
+
+/** Keeps the result of a task for the stanza that waits for it. */
+function* keep<T>(results: WeakMap<Received, T>, received: Received, task: Task<T>): Task<undefined> {
+  results.set(received, yield* task);
 }

@@ -47,6 +47,8 @@ export class WakeRounds {
   readonly #kernel: Kernel;
   readonly #archiving: Archiving;
   readonly #rounds = new Map<Room, Rounds>();
+  /** The rooms that a recovery has loaded for {@link recover}. */
+  readonly #expected = new Set<BareJid>();
   #timers = 0;
 
   constructor(kernel: Kernel, archiving: Archiving) {
@@ -76,8 +78,18 @@ export class WakeRounds {
     return this.#owe(room, { stanza: said.stanza, author: said.author, readers });
   }
 
+  /** Whether a round of a room is due or under way. */
+  has(room: Room): boolean {
+    return this.#rounds.has(room) || this.#expected.has(room.jid.bare);
+  }
+
+  expect(room: BareJid): void {
+    this.#expected.add(room);
+  }
+
   /** Makes the round that a former core has not finished. Its notifications name no message. */
   recover(room: Room, { author }: WakeNote): void {
+    this.#expected.delete(room.jid.bare);
     const stanza = new Element('message', { from: room.jid.bare, type: 'groupchat' });
     const task = this.#owe(room, { stanza, author, readers: new Set(room.sessions.keys()) }, PAUSE_MS);
     if (task !== undefined) this.#kernel.run(task);

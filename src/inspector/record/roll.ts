@@ -104,6 +104,8 @@ export class Roll {
     }
     if (ofLink.has(machine)) return this.#owner('link', of, '', at);
     if (machine === 'room') return this.#owner('room', of, '', at);
+    // Any address has a residence while the store is asked for it, also one without a room.
+    if (machine === 'residence') return this.#subjects.has(`room ${of}`) ? this.#owner('room', of, '', at) : undefined;
     if (machine === 'occupant') {
       const slash = of.indexOf('/');
       return this.#owner('room', of.slice(0, slash), of.slice(slash + 1), at);

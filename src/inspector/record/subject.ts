@@ -116,6 +116,7 @@ export class Subject {
       else this.#running.add(machine);
       this.isOver = this.#running.size === 0;
     } else if (leading.has(machine)) this.isOver = isEnd;
+    else if (machine === 'residence') this.isOver = path === 'absent' || path === 'asking';
     // A session whose stream is lost goes on while its client may come back (XEP-0198 §5).
     else if (machine === 'session') this.isOver = this.states.get('stream') === 'closed' && !isAway(path);
   }

@@ -15,6 +15,7 @@ import { openControl } from '../control/control.ts';
 import { keyStatus } from '../control/keys.ts';
 import type { Engine } from '../engine/engine.ts';
 import { updateLdapNote } from '../ldap/ldap-note.ts';
+import { limitUsesOf } from '../monitoring/limits.ts';
 import { pagesOriginOf } from '../pages/origin.ts';
 import { registerServer } from '../control/local-servers.ts';
 import { domainsOf, type OpenedStore } from '../data/store.ts';
@@ -66,15 +67,17 @@ export async function startOperatorServices(
       // Loaded only here: most servers never perform an operation.
       perform: async (name, input) => (await import('../operations/perform.ts')).perform(operated, caller, name, input),
       async status() {
-        const [status, keys, ofLogins, webhooks] = await Promise.all([
+        const [status, keys, ofLogins, webhooks, limits] = await Promise.all([
           engine.status(),
           keyStatus(store, config),
           (operated.ldap ?? operated.jwt)?.problem(),
           engine.webhooks?.(),
+          limitUsesOf(operated),
         ]);
         return {
           ...status,
           ...keys,
+          limits,
           problems: status.problems.concat(ofLogins ?? [], disabledProblem(webhooks) ?? []),
         };
       },

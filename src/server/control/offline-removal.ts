@@ -66,7 +66,8 @@ export async function removeFromStore(
   const elsewhere = new Set(
     records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)),
   );
-  const core = createCore({ domain, ...defaultConfig, secret: makeSecret(), storesGroups: true }, [
+  const indexesRooms = 'indexesRooms' in store;
+  const core = createCore({ domain, ...defaultConfig, secret: makeSecret(), storesGroups: true, indexesRooms }, [
     ...rooms.map((of) => answering((host) => roomsService(host, { domain: of }))),
     ...[...elsewhere].map((of) => answering(() => ({ domain: of, receive: (stanza) => keep(serialize(stanza)) }))),
   ]);

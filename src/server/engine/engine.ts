@@ -43,8 +43,8 @@ export interface Engine {
   readonly inspector: string | undefined;
   /** Queries the inspector's recorders. One process has a recorder only with the inspector or the console. */
   readonly find?: Find | undefined;
-  /** The sessions and links of this process's cores. */
-  readonly listings: Pick<Core, 'sessions' | 'links'>;
+  /** The sessions and links of this process's cores, and their use of limits. */
+  readonly listings: Pick<Core, 'sessions' | 'links' | 'usage'>;
   state(): NodeState;
   /** Why a process that is serving is not ready all the same. */
   problem?(): Promise<string | undefined>;

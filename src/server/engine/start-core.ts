@@ -1,5 +1,5 @@
 /** What a configuration says of the core: its settings and its extensions. @module */
-import { defaultConfig } from '../../core/config.ts';
+import { defaultConfig, defaultRoomLimits } from '../../core/config.ts';
 import type {
   CallsConfig,
   ComponentConfig,
@@ -23,7 +23,7 @@ import { pagesOriginOf } from '../pages/origin.ts';
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
 export type CoreExternals = Pick<
   CoreConfig,
-  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes'
+  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes' | 'indexesRooms'
 >;
 
 /** Reads the secrets that a configuration names, and makes the core's configuration.
@@ -81,10 +81,16 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     // A page has up to three bytes for each character.
     pageLength: Math.min(262_144, Math.floor(limits.maxQueuedBytes / 3)),
     ...(resumption !== undefined && { resumption: resumptionOf(resumption) }),
-    ...(rooms.domain !== false && { rooms: { ...rooms, domain: rooms.domain } }),
+    ...(rooms.domain !== false && {
+      rooms: { ...rooms, domain: rooms.domain, countServerRooms: countsServerRooms(config) },
+    }),
     ...(s2s.enabled && { federation: federationOf(s2s) }),
   };
 }
+
+/** A program may have changed the limit in a configuration that it has loaded. */
+export const countsServerRooms = ({ rooms }: Pick<Config, 'rooms'>): boolean =>
+  rooms.countServerRooms ?? rooms.limits.rooms !== defaultRoomLimits.rooms;
 
 function invitationsOf(config: Config): Pick<CoreConfig, 'invitations'> {
   if (config.invitations?.enabled !== true) return {};

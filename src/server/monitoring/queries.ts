@@ -5,6 +5,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { LinkStatus } from '../../core/federation/link-status.ts';
 import type { StreamId } from '../../core/input.ts';
+import type { Usage } from '../../core/server.ts';
 import type { SessionStatus } from '../../core/watching/sessions.ts';
 import type { ConnectionStatus } from '../../runtime/driver/transport.ts';
 import type { RunningServer } from '../../runtime/server.ts';
@@ -21,6 +22,8 @@ import type { Warning } from './warnings.ts';
 /** How long an operation waits for a node. */
 const deadlineMs = 3_000;
 
+const unused: Usage = { links: 0, waitingLength: 0, draining: 0 };
+
 /** What only a node's own machine knows of its health. */
 export interface NodeHealth {
   /** In milliseconds since the epoch. */
@@ -28,6 +31,11 @@ export interface NodeHealth {
   readonly lastBackup: LastBackup | undefined;
   /** What was wrong in its last synchronization with the directory. */
   readonly syncProblem?: string | undefined;
+}
+
+/** What counts towards the limits of one process. */
+export interface ProcessUsage extends Usage {
+  readonly connections: number;
 }
 
 export interface SessionsWanted {
@@ -48,6 +56,7 @@ export interface NodeQueries {
   /** Answered once the node uses the stored groups and display names. A subject says all that has changed. */
   'groups.read'(subject: Subject | null): Promise<null>;
   'server.health'(given: null): Promise<NodeHealth>;
+  'server.usage'(given: null): ProcessUsage;
   'server.warnings'(given: null): Promise<readonly Warning[]>;
   /** Whether the node had failed logins from this network. */
   'server.clearLoginDelay'(network: string): Promise<boolean>;
@@ -96,6 +105,7 @@ function answerersOf({ engine, runtime, certificates, blocked, groups, ldap, mac
       certificateExpires: certificates.expires,
       lastBackup: data === undefined ? undefined : await readLastBackup(data),
     }),
+    'server.usage': () => ({ ...(engine.listings.usage?.() ?? unused), connections: runtime.streams }),
     'server.warnings': async () => machine.warnings(),
     'server.clearLoginDelay': async (network) => machine.clearLoginDelay(network),
   };

@@ -7,6 +7,7 @@ import { BackendError } from '../calls/backend-error.ts';
 import { within } from '../calls/deadline.ts';
 import { checkCertificate } from '../check/certificate.ts';
 import { checkNamedFiles } from '../check/named-files.ts';
+import { limitUsesOf, limitWarnings } from '../monitoring/limits.ts';
 import { filesBytes, storeBytes } from '../monitoring/storage.ts';
 import { outageOf } from '../monitoring/store-outage.ts';
 import type { Warning } from '../monitoring/warnings.ts';
@@ -55,6 +56,14 @@ const health = object(
   },
   {
     certificateExpires: time('When the certificate expires; with nodes, the first of them.'),
+    limits: listOf(
+      'The limits that all users share. One that is used to 90 % is among the problems.',
+      object({
+        key: text('Its key in the configuration.'),
+        used: integer('How much is in use; that of the fullest, where each node or shard has its own.'),
+        limit: integer('The value of the key.'),
+      }),
+    ),
     webhooks: webhookStatus,
     lastBackup: object({
       time: time('When the last waystate store backup began that succeeded.'),
@@ -114,7 +123,7 @@ export const serverOperations = {
     output: health,
     worksWithoutStore: true,
     async run(context) {
-      const [status, { answers }, used, outage, ofLogins, ofSetup, webhooks] = await Promise.all([
+      const [status, { answers }, used, outage, ofLogins, ofSetup, webhooks, limits] = await Promise.all([
         context.engine.status(),
         context.askNodes('server.health', null),
         storageOf(context.config()),
@@ -122,6 +131,7 @@ export const serverOperations = {
         (context.ldap ?? context.jwt)?.problem(),
         setupProblems(context.config()),
         context.engine.webhooks?.(),
+        limitUsesOf(context),
       ]);
       const all = [...answers.values()];
       const [expires] = all.flatMap(({ certificateExpires }) => certificateExpires ?? []).sort((a, b) => a - b);
@@ -129,7 +139,9 @@ export const serverOperations = {
       // A synchronization fails with the directory and with the store, which is no second problem.
       const ofSync = (outage ?? ofLogins) === undefined ? all.map(({ syncProblem }) => syncProblem) : [];
       const found = [outage, ...status.problems, ofLogins, ...ofSync, ...certificateProblems(expires), ...ofSetup];
-      const problems = [...new Set(found), webhookProblem(webhooks)].filter((problem) => problem !== undefined);
+      const problems = [...new Set(found), webhookProblem(webhooks), ...limitWarnings(limits)].filter(
+        (problem) => problem !== undefined,
+      );
       const nodes = status.nodes.map(({ name, release, state, sessions, connections }) => {
         return { name, release, state, sessions, connections };
       });
@@ -142,6 +154,7 @@ export const serverOperations = {
         nodes,
         silent: status.silent,
         storage: used,
+        limits,
         ...(expires !== undefined && { certificateExpires: timeText(expires) }),
         ...(lastBackup && { lastBackup }),
         ...(webhooks && { webhooks }),

@@ -137,7 +137,7 @@ describe.each([
     await before();
     await remove('tybalt');
     const heirs = members.map((each) => (each.startsWith(`${heir}@`) ? each.replace('member', 'owner') : each));
-    expect([await affiliations(), (await kept())?.creator]).toEqual([heirs, heir ? jid(heir) : 'localhost']);
+    expect([await affiliations(), (await kept())?.creator]).toEqual([heirs, heir ? jid(heir) : 'rooms.localhost']);
   });
 
   test("and is nobody's any more is gone when nobody is in it", async () => {

@@ -27,8 +27,8 @@ const join_ = (nick: string, to = room): string => `<presence to="${to}/${nick}"
 const conditionOf = (stanza: Element | 'closed'): string | undefined => (stanza === 'closed' ? stanza : stanza.getChild('error')?.getChildElements()[0]?.name);
 
 /** A world with a few accounts, all of them connected. */
-async function world(options: { readonly store?: Store; readonly limits?: Partial<RoomLimits> } = {}): Promise<{ readonly world: InProcess; readonly juliet: Client; readonly romeo: Client; readonly nurse: Client }> {
-  const inProcess = new InProcess({ config: { rooms: { domain: 'rooms.localhost', limits: options.limits ?? {} } }, ...(options.store === undefined ? {} : { store: options.store }) });
+async function world(options: { readonly store?: Store; readonly limits?: Partial<RoomLimits>; readonly indexesRooms?: boolean } = {}): Promise<{ readonly world: InProcess; readonly juliet: Client; readonly romeo: Client; readonly nurse: Client }> {
+  const inProcess = new InProcess({ config: { indexesRooms: options.indexesRooms ?? false, rooms: { domain: 'rooms.localhost', limits: options.limits ?? {} } }, ...(options.store === undefined ? {} : { store: options.store }) });
   for (const name of ['juliet', 'romeo', 'nurse']) await inProcess.account(name);
   return { world: inProcess, juliet: await inProcess.connect('juliet', 'balcony'), romeo: await inProcess.connect('romeo', 'orchard'), nurse: await inProcess.connect('nurse', 'hall') };
 }
@@ -159,11 +159,11 @@ describe('rooms: while one is being loaded', () => {
     expect(names(await all(juliet))).toEqual(['presence', 'message groupchat', 'message m1 groupchat', 'message m2 groupchat', 'message m3 groupchat']);
   });
 
-  test('a store that fails is an error for who waits, and is asked again', async () => {
+  test.each(['list', 'tombstones', 'find', 'count'])('a failed room.%s is an error, and is asked again', async (name) => {
     const inner = memoryStore();
     let isBroken = true;
-    const store: Store = { perform: (request) => (isBroken && request.op === 'room.list' ? Promise.reject(new Error('no')) : inner.perform(request)), close: () => inner.close() };
-    const { juliet } = await world({ store });
+    const store: Store = { perform: (request) => (isBroken && request.op === `room.${name}` ? Promise.reject(new Error('no')) : inner.perform(request)), close: () => inner.close() };
+    const { juliet } = await world({ store, indexesRooms: name !== 'list' });
     juliet.send(join_('Juliet'));
     expect((await all(juliet)).map(conditionOf)).toEqual(['internal-server-error']);
     isBroken = false;
@@ -294,7 +294,7 @@ describe('rooms: a trace', () => {
   const scenarios = readdirSync(folder).filter((name) => name.startsWith('rooms-') && name !== 'rooms-refusals.txt');
 
   test.each(scenarios)('%s: what is redacted, played again, orders what was recorded, redacted', async (name) => {
-    const inProcess = new InProcess();
+    const inProcess = new InProcess({ config: { indexesRooms: true } });
     const hidden = (value: unknown): unknown => redacted(value, { keepBodies: false });
     const recorded: { readonly input: unknown; readonly at: number }[] = [];
     const step = inProcess.core.step.bind(inProcess.core);
@@ -303,7 +303,8 @@ describe('rooms: a trace', () => {
       return step(input, at);
     };
     await runScenario(readScenario(readFileSync(join(folder, name), 'utf8')).lines, inProcess);
-    const again = createCore({ ...worldConfig, secret: 'redacted', isRedacted: true }, standardFeatures);
+    const config = { ...worldConfig, indexesRooms: true, secret: 'redacted', isRedacted: true };
+    const again = createCore(config, standardFeatures);
     const effects = recorded.flatMap(({ input, at }) => again.step(restored(input), at));
     expect(hidden(effects)).toEqual(hidden(inProcess.effects));
   });

@@ -75,6 +75,12 @@ const findingColumns = [
   ['Finding', ({ text, fix }) => [text, fix && h('small', {}, fix)]],
 ];
 
+/** @type {readonly Column<NonNullable<Health['limits']>[number]>[]} */
+const limitColumns = [
+  ['Key', ({ key }) => h('code', {}, key)],
+  ['In use', ({ used, limit }) => `${count(used)} of ${count(limit)}`],
+];
+
 /** @param {readonly [Health, Output<'server.check'>]} answers */
 function healthOf([health, { findings }]) {
   const { nodes, sessions, connections, certificateExpires, storage, lastBackup } = health;
@@ -106,6 +112,7 @@ function healthOf([health, { findings }]) {
           ),
     ),
     nodes.length > 1 && table('Nodes', nodeColumns, nodes),
+    health.limits && section('Limits', table('Limits', limitColumns, health.limits)),
     health.webhooks && webhooksOf(health.webhooks),
     section('Checks', table('Checks', findingColumns, findings)),
   ];

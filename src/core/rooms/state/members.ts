@@ -69,8 +69,9 @@ export function isAppointed(room: Room, user: BareJid): boolean {
 }
 
 /** Whether a room must keep an owner (XEP-0045 §10.4). The server stands in for one in the rooms that it has made,
- *  and in those that nobody could inherit. */
-export const needsOwner = ({ creator, surroundings }: Room): boolean => creator !== surroundings.serverDomain;
+ *  and in those that nobody could inherit, whose creator is the service. */
+export const needsOwner = ({ creator, jid, surroundings }: Room): boolean =>
+  creator !== surroundings.serverDomain && creator !== jid.domain;
 
 /** Users with an affiliation, in the order in which they got it. */
 export function withAffiliation(room: Room, affiliation: Affiliated['affiliation']): readonly (readonly [BareJid, Affiliated])[] {

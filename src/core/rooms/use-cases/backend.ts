@@ -10,6 +10,7 @@ import { NS } from '../../xml/namespaces.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { fieldsOf } from '../state/configuration-form.ts';
 import { messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
+import { needsOwner } from '../state/members.ts';
 import { nickOf } from '../state/nick.ts';
 import { affiliationOf, occupantJid, roleOf } from '../state/room.ts';
 import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
@@ -66,7 +67,13 @@ function post(room: Room, received: Received, payload: Element): readonly Sent[]
   return [sent, ...answer(received, expectsArchive ? new Element('archiving', { xmlns: NS.roomsBackend }) : null)];
 }
 
-function describe({ creator, configuration, affiliations, surroundings: { limits } }: Room): Element {
+function describe(room: Room): Element {
+  const {
+    configuration,
+    affiliations,
+    surroundings: { limits, serverDomain },
+  } = room;
+  const creator = needsOwner(room) ? room.creator : serverDomain;
   const description = new Element('describe', { xmlns: NS.roomsBackend, creator });
   description.cnode(formElement('result', NS.mucRoomConfig, fieldsOf(configuration, limits, true)));
   for (const [jid, { affiliation }] of affiliations) description.c('item', { jid, affiliation });

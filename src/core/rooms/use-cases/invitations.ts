@@ -81,7 +81,9 @@ export function decline(room: Room, received: Received, x: Element): readonly Se
   const [declined] = ownChildren(x, 'decline');
   const to = parseJid(declined?.attrs.to ?? '');
   if (declined === undefined || to === undefined) return refuse(received, 'jid-malformed');
-  const inviter = room.invitations.take(`${from.bare} ${to.bare}`);
+  // The server invites each member that it adds, and a room that has left memory since no longer has the invitation.
+  const isAdded = to.bare === room.surroundings.serverDomain && isExpected(room, from.bare);
+  const inviter = room.invitations.take(`${from.bare} ${to.bare}`) ?? (isAdded ? to : undefined);
   if (inviter === undefined) return refuse(received, 'item-not-found');
   noteExit(room, from.bare, 'left');
   const message = new Element('message', { from: room.jid.bare });
@@ -89,6 +91,12 @@ export function decline(room: Room, received: Received, x: Element): readonly Se
   const reason = textIn(declined, 'reason');
   if (reason !== undefined) said.c('reason').t(reason);
   return [{ stanza: message, to: [inviter] }];
+}
+
+/** Whether a user is a member of a members-only room, and has neither left it nor been kicked. */
+function isExpected({ affiliations, configuration }: Room, user: BareJid): boolean {
+  const { affiliation = 'none', exit } = affiliations.get(user) ?? {};
+  return configuration.isMembersOnly && isAbove(affiliation, 'none') && exit !== 'left' && exit !== 'kicked';
 }
 
 /** What a message asks of the room with `<x/>` of muc#user. */
