@@ -11,7 +11,7 @@ import type {
   ResourceStep,
   ResourceTimer,
 } from './api.ts';
-import { startChildren, updateChildren } from './children.ts';
+import { actorsOf, startChildren, updateChildren } from './children.ts';
 import { awaitsFormer, checked, initialResource, stepResource, takeEvent, transitionsOf } from './step.ts';
 
 /** The snapshot of a resource's actor. The actor is done when its route has closed, with its last state as output. */
@@ -91,7 +91,7 @@ export function fromResource<Event extends ResourceEvent = ResourceEvent>(
       const { self, system, defer } = scope;
       const { context, children } = snapshot;
       if ((event.type as string) === 'xstate.stop') {
-        defer(() => Object.values(children).forEach(scope.stopChild));
+        defer(() => Object.values(actorsOf(children)).forEach(scope.stopChild));
         if (!goesOnElsewhere(snapshot, scope)) defer(() => throwFirst(end(scope, context)));
         return { status: 'stopped', output: undefined, error: undefined, context, children };
       }

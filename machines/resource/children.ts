@@ -1,6 +1,6 @@
 /** The children of a resource's actor: an actor for each machine, which repeats that machine's transitions and performs
- *  nothing. An inspector for XState knows only actors, and draws these. Programs also find a room under `farewell`, so
- *  that child follows the visit. @module */
+ *  nothing. An inspector for XState knows only actors, and draws these. Programs find a room that owes a goodbye in the
+ *  snapshot's `children`, under `directed` and `farewell`; the actors of visits are only for inspectors. @module */
 import { createActor } from 'xstate';
 import type { AnyActorRef, AnyActorScope, EventObject } from 'xstate';
 import type { ResourceState, ResourceTimer } from './api.ts';
@@ -20,6 +20,23 @@ interface Transition {
   readonly event: EventObject;
 }
 
+const families = new WeakMap<object, Record<string, AnyActorRef>>();
+
+/** All actors of a resource by id, also those that `children` doesn't list. */
+export function actorsOf(children: Family['children']): Record<string, AnyActorRef> {
+  const actors = families.get(children) ?? {};
+  families.set(children, actors);
+  return actors;
+}
+
+function listChildren({ children }: Family, { rooms }: ResourceState): void {
+  const actors = actorsOf(children);
+  const ofRooms = rooms.flatMap(({ room }) => [idOf('directed', room), idOf('farewell', room)]);
+  const listed = new Set(['session', 'presence', 'route', ...ofRooms]);
+  for (const id of Object.keys(children)) if (!listed.has(id)) delete children[id];
+  for (const [id, actor] of Object.entries(actors)) if (listed.has(id)) children[id] = actor;
+}
+
 const idOf = (machine: MachineName, room?: string): string => (room === undefined ? machine : `${machine}:${room}`);
 
 function machinesOf(state: ResourceState): readonly (readonly [id: string, MachineName, AnyPlainState])[] {
@@ -36,17 +53,19 @@ function startChild(family: Family, id: string, name: MachineName, state?: AnyPl
   const machine = steppers[name].machine.provide({ delays: family.delaysMs });
   const snapshot = state && machine.getPersistedSnapshot(snapshotOf(name, state));
   const child = createActor(machine, { id, parent: family.scope.self, ...(snapshot && { snapshot }) });
-  family.children[id] = child;
+  actorsOf(family.children)[id] = child;
   return child.start();
 }
 
 export function startChildren(family: Family, state: ResourceState): void {
   for (const machine of machinesOf(state)) startChild(family, ...machine);
+  listChildren(family, state);
 }
 
 /** Repeats the transitions of a step, and drops the children of the rooms that `state` no longer has. */
 export function updateChildren(family: Family, transitions: readonly Transition[], state: ResourceState): void {
-  const { children, scope } = family;
+  const { scope } = family;
+  const children = actorsOf(family.children);
   for (const { machine, room, event } of transitions) {
     const id = idOf(machine, room);
     const child = children[id] ?? startChild(family, id, machine);
@@ -67,6 +86,7 @@ export function updateChildren(family: Family, transitions: readonly Transition[
     if (!ids.has(id) || state.route.value === 'closed') scope.stopChild(child);
     if (!ids.has(id)) delete children[id];
   }
+  listChildren(family, state);
 }
 
 const isSame = (a: AnyPlainState, b: AnyPlainState): boolean =>

@@ -5,6 +5,7 @@ import { createActor, sendTo, setup, SimulatedClock } from 'xstate';
 import type { AnyActorRef } from 'xstate';
 import { fromResource, initialResource, inspectResource, stepResource } from '../../../machines/index.ts';
 import type { ResourceEffect, ResourceEvent } from '../../../machines/index.ts';
+import { actorsOf } from '../../../machines/resource/children.ts';
 import { after, anyEvent, throughJson } from './events.ts';
 
 const join = { type: 'directed.available', room: 'garden' } as const;
@@ -32,9 +33,9 @@ test('actor and step give the same effects in the same order, also if the actor 
       ofStep.push(...step.effects);
       const { context, children, status } = actor.getSnapshot();
       expect([ofActor, context, status]).toEqual([ofStep, state, state.route.value === 'closed' ? 'done' : 'active']);
-      expect(Object.keys(children)).toHaveLength(3 + 2 * state.visits!.length + state.rooms.length);
+      expect(Object.keys(children)).toHaveLength(3 + 2 * state.rooms.length);
       for (const { room, visit } of state.visits!)
-        expect(children[`visit:${room}`]?.getSnapshot()).toMatchObject(visit);
+        expect(actorsOf(children)[`visit:${room}`]?.getSnapshot()).toMatchObject(visit);
       for (const { room, farewell } of state.rooms)
         expect(children[`farewell:${room}`]?.getSnapshot()).toMatchObject(farewell);
       for (const name of ['session', 'presence', 'route'] as const)
