@@ -4,6 +4,7 @@
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { pathOf } from './plain.ts';
 import { portableOf } from './portable.ts';
+import { branchOf, tableOf } from './table.ts';
 
 /** What a machine was after an event, and what it ordered. */
 export interface GoldenState {
@@ -98,12 +99,16 @@ const isBounded = (state: Snapshot): boolean => Object.values(state.context as o
 function graphOf(entry: CatalogueEntry): ReadonlyMap<string, readonly Edge[]> {
   const states = new Map([[keyOf(entry.step.initial), entry.step.initial]]);
   const graph = new Map<string, readonly Edge[]>();
+  const table = tableOf(entry);
   for (const [key, state] of states) {
     graph.set(key, eventsOf(entry).flatMap((event) => {
       const { next, taken } = take(entry, state, event);
       if (!isBounded(next)) return [];
       if (!states.has(keyOf(next))) states.set(keyOf(next), next);
-      return [{ taken, to: keyOf(next), branch: JSON.stringify([pathOf(state.value), event, taken.state, taken.effects, taken.ignored]) }];
+      // Two branches may differ only in what they note.
+      const from = { event, context: state.context as object, state: pathOf(state.value) };
+      const branch = [from.state, event, branchOf(table, from)?.guard, taken.state, taken.effects, taken.ignored];
+      return [{ taken, to: keyOf(next), branch: JSON.stringify(branch) }];
     }));
   }
   return graph;

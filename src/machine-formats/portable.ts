@@ -129,8 +129,8 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
       noteRequest: { requests: more('requests'), isChecking: false },
       noteWelcome: {
         requests: { if: [context('isInside'), { max: [0, less('requests')] }, context('requests')] },
-        isInside: true,
         isSpokenFor: isWithheld,
+        isInside: true,
       },
       noteRefusal: { requests: { max: [0, less('requests')] } },
       noteEnd: {
@@ -138,7 +138,7 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
         former: { max: [0, less('former')] },
         isInside: false, isSpokenFor: false,
       },
-      noteFormer: { visits: 0, former: openVisits, isSpokenFor: isWithheld, isChecking: false },
+      noteFormer: { former: openVisits, visits: 0, isSpokenFor: isWithheld, isChecking: false },
       noteExpired: {
         former: 0, requests: 0, isInside: all(context('isInside'), not(context('isSpokenFor'))), isSpokenFor: false,
       },

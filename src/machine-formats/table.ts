@@ -119,3 +119,12 @@ export function delaysOf({ step }: CatalogueEntry): Readonly<Record<string, numb
   const defaults: Partial<Record<string, number>> = { ...delays, offlineWait, ...lingerDelays, ...boshDelays };
   return Object.fromEntries(Object.keys(step.machine.implementations.delays).map((name) => [name, defaults[name] ?? 0]));
 }
+
+/** The first branch of a cell whose guard holds. */
+export function branchOf(
+  { cells, guards }: Table,
+  from: { readonly event: { readonly type: string }; readonly context: object; readonly state: string },
+): Branch | undefined {
+  const holds = ({ guard }: Branch): boolean => guard === undefined || Boolean(evaluate(guards[guard] ?? null, from));
+  return cells[from.state]?.[from.event.type]?.find(holds);
+}

@@ -10,14 +10,9 @@ import { evaluate } from '../../src/machine-formats/expression.ts';
 import { formats } from '../../src/machine-formats/formats.ts';
 import { goldenOf, goldenText } from '../../src/machine-formats/golden.ts';
 import { pathOf } from '../../src/machine-formats/plain.ts';
-import { tableOf } from '../../src/machine-formats/table.ts';
-import type { Branch, Table } from '../../src/machine-formats/table.ts';
+import { branchOf, tableOf } from '../../src/machine-formats/table.ts';
+import type { Branch } from '../../src/machine-formats/table.ts';
 import { eventsOf, reachedBy } from './reached.ts';
-
-/** The first branch whose guard holds. */
-function branchOf({ cells, guards }: Table, from: { readonly event: { readonly type: string }; readonly context: object; readonly state: string }): Branch | undefined {
-  return cells[from.state]?.[from.event.type]?.find(({ guard }) => guard === undefined || Boolean(evaluate(guards[guard] ?? null, from)));
-}
 
 describe('export: the step table', () => {
   test.each(catalogue)('$name: in every state, to every event, the table answers as the machine does', (entry) => {
@@ -60,6 +55,17 @@ test('export: what docs/reference/export.md shows of the route is what there is'
   expect(route.flatMap((entry) => goldenOf(entry).traces.flatMap((each) => each.steps))).toContainEqual(steps[0]);
 });
 
+/** Branches that a visit inherits from `visiting`, and can't take. In `asked` the last visit has no welcome, and in
+ *  `present` there is one visit, which the room has welcomed. */
+const unreachable = [
+  'visiting.asked room.left isLast',
+  'visiting.asked session.replacing isShown',
+  'visiting.present room.entered isWithheld',
+  ...['isWithheld', 'isSpokenFor', 'isUnwelcomed', ''].map((guard) => `visiting.present room.left ${guard}`),
+  ...['isWithheld', 'isLostJoin', 'isLostAgain', 'isLast', ''].map((guard) => `visiting.present room.refused ${guard}`),
+  'visiting.present visit.expired hasFormer',
+];
+
 describe('export: golden traces', () => {
   test.each(catalogue)('$name: they take every branch of every cell, and are ignored wherever an event can be', (entry) => {
     const table = tableOf(entry);
@@ -76,7 +82,7 @@ describe('export: golden traces', () => {
       }
     }
     const missing = Object.entries(table.cells).flatMap(([state, row]) => Object.entries(row).flatMap(([event, branches]) => branches.filter((branch) => !taken.has(branch)).map(({ guard }) => `${state} ${event} ${guard ?? ''}`)));
-    expect(missing).toEqual([]);
+    expect(missing).toEqual(entry.name === 'visit' ? unreachable : []);
     expect(Object.keys(table.states).flatMap((state) => eventsOf(entry).map((event) => `${state} ${JSON.stringify(event)}`)).filter((cell) => !met.has(cell))).toEqual([]);
   });
 
