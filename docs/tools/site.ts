@@ -64,7 +64,8 @@ function copyApi(from: string, to: string): void {
       /(?<=href=")(\.\.\/[^"#]*?)(README)?\.md(?=["#])/g,
       (_, path: string, index?: string) => `${path}${index === undefined ? '' : 'index'}.html`,
     );
-    writeFileSync(join(to, name), html.replace('<div id="tsd-toolbar-links">', `$&<a href="${back}">Documentation</a>`));
+    const link = `<a href="${back}">Documentation</a>`;
+    writeFileSync(join(to, name), html.replace('<div id="tsd-toolbar-links">', `$&${link}`));
   }
 }
 

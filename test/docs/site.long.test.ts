@@ -78,7 +78,8 @@ describe('site: the API pages', () => {
   test('they open on the three uses, and then the recommended ways to embed', () => {
     expect(headingsIn(contentOf('index.html')).slice(0, 4))
       .toEqual(['See the machines', 'Run the property tests', 'Embed the machines', 'Recommended ways to embed']);
-    expect(taskPages.slice(0, 3).map((page) => listedOn(page)[0])).toEqual(['stepAccount', 'createHub', 'createServer']);
+    const firsts = taskPages.map((page) => listedOn(page)[0]);
+    expect(firsts.slice(0, 3)).toEqual(['stepAccount', 'createHub', 'createServer']);
   });
 
   test('every export is on the page of one task, and an export without a task is an error', () => {
@@ -202,7 +203,7 @@ describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a bro
         await page.waitForURL((url) => url.href.endsWith((first ?? '').replace(/^(\.\.\/)+|^\.\//, '')));
         expect(await page.locator('main').innerText()).toMatch(/drain/i);
         // Both tables, drawings and long lines of code scroll by themselves.
-        const ofApi = ['index', 'variables/waystate_machines.streamMachine'].map((each) => `reference/api/${each}.html`);
+        const ofApi = ['reference/api/index.html', 'reference/api/variables/waystate_machines.streamMachine.html'];
         const ofManual = ['reference/machines/presence.html', 'reference/config.html', 'explanation/architecture.html'];
         for (const address of ['index.html', ...ofManual, ...ofApi]) {
           await page.goto(pathToFileURL(join(out, address)).href);
