@@ -75,19 +75,24 @@ export class Checkout implements WatchedSources {
     const { signal } = (this.#saved = new AbortController());
     const revision = this.#spare ?? new Revision();
     this.#spare = undefined;
-    signal.addEventListener('abort', () => revision !== this.#shown?.revision && revision.stop());
+    const stopUnlessShown = (): void => void (revision !== this.#shown?.revision && revision.stop());
+    signal.addEventListener('abort', stopUnlessShown);
     const bundled = this.#bundler.bundle(signal);
     bundled.catch(() => {});
     try {
-      // Node's error comes first: it has the better place.
-      const sources = this.#sourcesOf(await revision.load(), await bundled);
+      const loaded = await revision.load();
       if (signal.aborted) return;
-      this.#shown?.revision.stop();
-      this.#shown = { revision, sources };
+      // Only the views that run code wait for the bundle. If that fails, they get the one before.
+      const before = this.#shown;
+      const code = bundled.catch(() => before?.sources.code() ?? new Map<string, PageFile>());
+      before?.revision.stop();
+      this.#shown = { revision, sources: this.#sourcesOf(loaded, code) };
       this.#revisions += 1;
+      await bundled;
+      if (signal.aborted) return;
     } catch (error) {
       if (signal.aborted) return;
-      revision.stop();
+      stopUnlessShown();
       this.#fault = error instanceof LoadError ? error.fault : faultOf(error);
       this.#print(faultText(this.#fault));
     }
@@ -104,11 +109,11 @@ export class Checkout implements WatchedSources {
     this.#text({ for: 'example', name: '' }).catch(() => {});
   }
 
-  #sourcesOf({ files, models }: Loaded, code: ReadonlyMap<string, PageFile>): Sources {
+  #sourcesOf({ files, models }: Loaded, code: ReturnType<Sources['code']>): Sources {
     return {
       files: new Map([...files].map(([path, { type, body }]) => [path, { type, body: Buffer.from(body) }])),
       models,
-      code: async () => code,
+      code: () => code,
       matrix: (name) => this.#text({ for: 'matrix', name }),
       sharedPage: () => this.#text({ for: 'shared page' }),
     };
