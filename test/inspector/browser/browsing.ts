@@ -1,12 +1,19 @@
 /** A browser for the tests of the page: Debian's Chromium, one for a file of tests, and what each page complained of. @module */
 import { join } from 'node:path';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect } from 'vitest';
+import { findingsOf } from './axe.ts';
 import { isInstalled, launch } from './chromium.ts';
 
 export { isInstalled };
 
 const pictures = process.env['WAYSTATE_SCREENSHOTS'];
+
+/** The windows in which pages are checked, by name: both widths, and both themes. */
+export const looks = [
+  ['light', { viewport: { width: 1440, height: 900 }, colorScheme: 'light' }],
+  ['phone', { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }],
+] as const;
 
 /** What a test does with a browser. */
 export interface Browsing {
@@ -19,6 +26,7 @@ export interface Browsing {
   readonly origins: ReadonlySet<string>;
   /** Leaves a picture in the folder of WAYSTATE_SCREENSHOTS, if that is set. */
   picture(page: Page, name: string): Promise<void>;
+  readonly check: typeof check;
 }
 
 /** Turns the overview of a machine into its detailed drawing. */
@@ -57,8 +65,21 @@ export function browsing(): Browsing {
       await page.goto(address);
       return page;
     },
-    async picture(page, name) {
-      if (pictures !== undefined) await page.screenshot({ path: join(pictures, `${name}.png`) });
-    },
+    picture,
+    check,
   };
+}
+
+async function picture(page: Page, name: string): Promise<void> {
+  if (pictures !== undefined) await page.screenshot({ path: join(pictures, `${name}.png`) });
+}
+
+/** Leaves a picture, and expects that the page is no wider than its window, and that axe finds nothing.
+ *  @param hasAxe false where axe judges the same kind of page elsewhere, since it takes a second. With
+ *  WAYSTATE_SCREENSHOTS it judges all. */
+export async function check(page: Page, name: string, hasAxe = true): Promise<void> {
+  await picture(page, name);
+  const excess = await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth');
+  expect(excess, name).toBe(0);
+  if (hasAxe || pictures !== undefined) expect.soft(await findingsOf(page), name).toEqual([]);
 }
