@@ -13,10 +13,14 @@ import { wrongSites } from '../../properties/checker/schedules/wrong-sites.ts';
 import { composedCheck } from '../../properties/checker/scopes.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
 import { checks } from '../../properties/checks.ts';
+import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
 import type { Summary } from '../../properties/mutants/run.ts';
 import { statements } from '../../properties/simulator/check.ts';
 import { allTheorems as theorems } from '../../properties/theorems.ts';
-import type { GroupSheet, MutantsSheet, ScopeSheet, TheoremsSheet } from '../../src/inspector/data/theorems.ts';
+import type {
+  GroupSheet, MutantsSheet, NumberedSheet, ScopeSheet, TheoremsSheet,
+} from '../../src/inspector/data/theorems.ts';
+import { nobodyWaits } from '../../test/runtime/turns/nobody-waits.ts';
 import survivors from '../../properties/mutants/survivors.json' with { type: 'json' };
 
 /** The ways of checking, in the order of the pages. */
@@ -26,6 +30,8 @@ export const ways = {
   cores: 'Every schedule of two real cores',
   random: 'Random histories of the real core',
   simulated: 'Simulated servers',
+  cluster: 'A simulated cluster',
+  loop: 'Random floods',
 } as const;
 
 /** What was counted, by the names of the files. */
@@ -46,12 +52,26 @@ export function theoremsData(): TheoremsSheet {
   const summary = report<Summary>('mutants');
   const compared = report<{ readonly scopes: readonly Compared[] }>('spin').scopes;
   return {
-    groups: [...checks.map((check) => checkGroup(check, explored, summary, compared)), coreGroup(explored), coresGroup(explored), randomGroup(), simulatedGroup()],
+    numbered: numberedTheorems(),
+    groups: [
+      ...checks.map((check) => checkGroup(check, explored, summary, compared)),
+      ...[coreGroup(explored), coresGroup(explored), randomGroup(), simulatedGroup(), clusterGroup(), loopGroup()],
+    ],
     controls: negativeControls.map(({ name, about, refutes, steps, within }) => ({ name, about, refutes, steps, within })),
     tallies: summary.machines,
     survivors: Object.fromEntries(survivors.map(({ name, reason }) => [name, reason])),
     machines: machinesOf(mutantList()),
   };
+}
+
+/** The table of docs/explanation/what-is-proved.md, as plain text. */
+function numberedTheorems(): readonly NumberedSheet[] {
+  const page = readFileSync(join(import.meta.dirname, '..', 'explanation', 'what-is-proved.md'), 'utf8');
+  const plain = page.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll('`', '');
+  return [...plain.matchAll(/^\| T\d+ \|.*$/gm)].map(([row]) => {
+    const [, number = '', statement = '', proved = '', bounds = ''] = row.split('|').map((cell) => cell.trim());
+    return { number, statement, proved, bounds };
+  });
 }
 
 function checkGroup(check: Check, explored: readonly (Explored | Scheduled)[], { theorems: killed }: Summary, compared: readonly Compared[]): GroupSheet {
@@ -135,6 +155,26 @@ function simulatedGroup(): GroupSheet {
     theorems: statements.map(({ number, name, ...rest }) => {
       return { name: `${number} ${name}`, statement: rest.statement, exempt: exemptionsOf(rest), spec: rest.spec };
     }),
+    scopes: [],
+  };
+}
+
+function clusterGroup(): GroupSheet {
+  return {
+    name: 'cluster', way: ways.cluster, command: 'npm run simulate -- --cluster',
+    about: 'Several nodes that fail, stall and lose their links, judged by what their clients read.',
+    theorems: clusterTheorems.map(({ name, title, statement, exempt }) =>
+      ({ name: `T11 ${name} ${title}`, statement, spec: [], ...(exempt !== undefined && { exempt }) })),
+    scopes: [],
+  };
+}
+
+function loopGroup(): GroupSheet {
+  const { name, statement, bounds, spec: [number, ...spec] } = nobodyWaits;
+  return {
+    name: 'event loop', way: ways.loop, command: 'npx vitest run test/runtime/turns',
+    about: 'The part of the runtime that shares the time among connections.',
+    theorems: [{ name: `${number} ${name}`, statement, bounds, spec }],
     scopes: [],
   };
 }

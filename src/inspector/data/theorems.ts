@@ -3,6 +3,7 @@
 
 /** What is checked, by what, and what it refutes. */
 export interface TheoremsSheet {
+  readonly numbered: readonly NumberedSheet[];
   readonly groups: readonly GroupSheet[];
   readonly controls: readonly ControlSheet[];
   /** By machine: how many of its mutants met which fate. */
@@ -11,6 +12,16 @@ export interface TheoremsSheet {
   readonly survivors: Readonly<Record<string, string>>;
   /** By machine: the theorems that refute mutants of it, as `GROUP: THEOREM`. */
   readonly machines: Readonly<Record<string, readonly string[]>>;
+}
+
+/** A theorem with a number, such as T2. The statements whose names begin with that number are its parts. */
+export interface NumberedSheet {
+  readonly number: string;
+  readonly statement: string;
+  /** The parts that are proved; empty if none is. */
+  readonly proved: string;
+  /** How far it is checked. */
+  readonly bounds: string;
 }
 
 /** Theorems that are checked together. */

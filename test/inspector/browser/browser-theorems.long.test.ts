@@ -4,11 +4,12 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'v
 import { wrongWires } from '../../../properties/checker/ways/wrong-wires.ts';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
+import { theoremNames } from '../../../src/inspector/page/shared/names.js';
 import { Recorder } from '../../../src/inspector/record/recorder.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
 import { Monitors } from '../../../src/monitors/monitors.ts';
 import { InProcess } from '../../world/in-process.ts';
-import { browsing, isInstalled } from './browsing.ts';
+import { browsing, isInstalled, looks } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';
 
 describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in a browser (skipped: Debian\'s chromium is not installed)', () => {
@@ -34,9 +35,19 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
 
   const theorem = (page: Page, name: string): ReturnType<Page['locator']> => page.locator(`[data-theorem="${name}"]`);
 
-  test('what holds is at a glance, and a theorem unfolds: its words, bounds, SPIN, and what it refutes', async () => {
+  test('the guarantees come first, then one line for each theorem, which unfolds down to its checks', async () => {
     const page = await opened('');
     await page.getByRole('heading', { name: 'Theorems', level: 1 }).waitFor();
+    expect(await page.locator('article').innerText()).toMatch(/never decides whether[^]*told that they left[^]*T1\s/);
+    const lines = await page.locator('.numbered').allTextContents();
+    expect(lines.map((line) => line.split(' ', 1)[0])).toEqual(Object.keys(theoremNames));
+    expect(lines.filter((line) => !/· [1-9]\d* statements?$/.test(line))).toEqual([]);
+    expect(await page.locator('.theorem').count()).toBe(0);
+    await page.getByText(theoremNames['T2'] ?? '').click();
+    await theorem(page, 'composed system: T2.a').getByText('Presence never closes a route.').waitFor();
+    expect((await page.locator('.theorem b').allInnerTexts()).filter((name) => !/^T2\b/.test(name))).toEqual([]);
+
+    await page.getByRole('link', { name: 'Checks', exact: true }).click();
     await page.getByRole('navigation', { name: 'Groups of theorems' }).getByRole('link', { name: /^composed system/ }).click();
     await theorem(page, 'composed system: T2.a').locator('summary').click();
     await theorem(page, 'composed system: T2.a').locator('.facts-list').waitFor();
@@ -167,20 +178,14 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     expect(await page.evaluate('document.activeElement.textContent')).toBe('Counterexample');
   });
 
-  test.each([
-    ['light', { colorScheme: 'light' }], ['dark', { colorScheme: 'dark' }],
-    ['phone', { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }],
-  ] as const)('every page of it fits: %s', async (name, options) => {
+  test.each(looks)('every page of it fits: %s', async (name, options) => {
     const page = await opened('', options);
-    const fits = async (picture: string): Promise<void> => {
-      await browser.picture(page, `${name}-theorems-${picture}`);
-      expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
-    };
-    await page.locator('.scopes').waitFor();
-    await fits('glance');
+    const fits = (picture: string): Promise<void> =>
+      browser.check(page, `${name}-theorems-${picture}`, name === 'phone');
     for (const [part, awaited, picture] of [
-      ['composed system: T2.a', '.facts-list', 'theorem'], ['two cores: T10', '.formula', 'formula'], ['servers', '.mutant', 'servers'],
-      ['mutants', '.mutant', 'mutants'], ['mutants/route', '.mutant', 'route'],
+      ['overview/T4', '.numbered .theorem', 'overview'], ['checks', '.tally', 'checks'],
+      ['live', '.lights [data-theorem]', 'lights'], ['two cores: T10', '.formula', 'formula'], ['servers', '.mutant', 'servers'],
+      ['mutants/iq', '.mutant', 'mutants'],
     ] as const) {
       await page.goto(new URL(`#/theorems/${part}`, page.url()).href);
       await page.locator(awaited).first().waitFor();

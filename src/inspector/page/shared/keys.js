@@ -3,7 +3,7 @@
 /** The items of each view's list. The first kind that is in sight counts. */
 const lists = [
   '.rows :is(.row > a, summary)',
-  '.theorem > summary, .opening a',
+  ':is(.numbered, .theorem) > summary, .opening a',
   '.requirement',
   '.pairs summary',
   '.examples a',

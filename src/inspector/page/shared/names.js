@@ -45,10 +45,14 @@ export const ruleNames = {
   D18: 'the machines are joined once',
 };
 
+/** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.
+ *  @param {string} statement */
+export const numberOf = (statement) => /^T\d+\b/.exec(statement)?.[0];
+
 /** A statement with the name of its theorem: `T3 queue` becomes `One fate for each message (T3 queue)`.
  *  @param {string} statement one without a number stays as it is */
 export function titled(statement) {
-  const name = theoremNames[/^T\d+\b/.exec(statement)?.[0] ?? ''];
+  const name = theoremNames[numberOf(statement) ?? ''];
   return name === undefined ? statement : `${name} (${statement})`;
 }
 

@@ -16,9 +16,9 @@ export function groupPage(sheet, group, open) {
     h('h1', {}, name),
     h('p.lead', {}, about),
     h('p.hint', {}, 'Checked by ', h('code', {}, command), ' within the bounds below.'),
-    h('div.theorems-list', {}, ...theorems.map((theorem) => theoremRow(sheet, group, theorem, theorem.name === open))),
+    h('div.theorems-list', {}, ...theorems.map((theorem) => theoremRow(sheet, group, theorem, { isOpen: theorem.name === open }))),
     scopes.length > 0 && h('h2', {}, 'Bounds'),
-    scopes.length > 0 && h('div.wide', {}, scopeTable(scopes)),
+    scopes.length > 0 && h('div.wide', { tabindex: 0 }, scopeTable(scopes)),
     seen !== undefined && h('h2', {}, 'Situations'),
     seen !== undefined && h('p.hint', {}, 'How often the checks met each situation. No statement holds only because its situation never came up.'),
     seen !== undefined && h('ul.seen', {}, ...Object.entries(seen).map(([what, times]) => h('li', {}, what, ' ', h('b', {}, counted(times))))));
@@ -28,12 +28,12 @@ export function groupPage(sheet, group, open) {
  *  @param {TheoremsSheet} sheet
  *  @param {GroupSheet} group
  *  @param {TheoremSheet} theorem
- *  @param {boolean} [isOpen]
- *  @param {boolean} [isAway] whether it stands beside theorems of other groups */
-export function theoremRow(sheet, group, theorem, isOpen = false, isAway = false) {
+ *  @param {{ isOpen?: boolean, isAway?: boolean, isTitled?: boolean }} options `isAway`: it stands beside theorems of
+ *  other groups; `isTitled`: its number comes with the name of its theorem */
+export function theoremRow(sheet, group, theorem, { isOpen = false, isAway = false, isTitled = true }) {
   const part = `${group.name}: ${theorem.name}`;
   const row = h('details.theorem', { 'data-theorem': part, open: isOpen, toggle: () => unfold() },
-    h('summary', {}, h('b', {}, titled(theorem.name)),
+    h('summary', {}, h('b', {}, isTitled ? titled(theorem.name) : theorem.name),
       h('span', {}, theorem.statement, isAway && h('small', {}, ` ${group.name}`)), noteOf(theorem)));
   const unfold = () => {
     if (!row.open) return;

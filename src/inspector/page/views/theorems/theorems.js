@@ -1,9 +1,11 @@
-/** The view of the theorems: what holds, within which bounds, what it refutes. `#/theorems/GROUP` has those that are checked
- *  together, `#/theorems/GROUP: NAME` one of them, `#/theorems/mutants/MACHINE/WORDS` wrong machines, `#/theorems/servers`
+/** The view of the theorems: what holds, within which bounds, what it refutes. `#/theorems/overview/T2` unfolds one
+ *  theorem, `#/theorems/checks` lists the groups, `#/theorems/GROUP` has the statements that are checked together,
+ *  `#/theorems/GROUP: NAME` one of them, `#/theorems/mutants/MACHINE/WORDS` wrong machines, `#/theorems/servers`
  *  wrong servers. @module */
 import { h, hueOf } from '../../shared/dom.js';
 import { controlsPage, mutantsPage, sumOf } from './mutants.js';
 import { lightsPage } from './lights.js';
+import { overviewPage } from './overview.js';
 import { addressOf, counted, found, plural, proofs } from '../../shared/proofs.js';
 import { groupPage, theoremRow } from './theorem.js';
 
@@ -42,25 +44,25 @@ export function showTheorems(main, part) {
  *  @param {TheoremsSheet} sheet
  *  @returns {(part: string) => void} */
 function fill(main, sheet) {
-  const menu = menuOf(sheet);
+  const menu = h('ul.menu.counted', {});
   const place = h('div.theorems-place', {});
   const search = h('input', { type: 'search', placeholder: 'Search theorems', 'aria-label': 'Search theorems', maxlength: 200, spellcheck: 'false', input: () => show() });
   let part = '';
   const show = () => {
     const text = search.value.trim();
     place.replaceChildren(text === '' ? pageOf(sheet, part) : foundPage(sheet, text));
-    for (const link of menu.querySelectorAll('a')) {
-      if (text === '' && link.dataset['part'] === menuPart(part)) link.setAttribute('aria-current', 'true');
-      else link.removeAttribute('aria-current');
-    }
+    const hadFocus = menu.contains(document.activeElement);
+    menu.replaceChildren(...menuItems(sheet, text === '' ? menuPart(part) : 'search'));
+    if (hadFocus) /** @type {HTMLElement | null} */ (menu.querySelector('[aria-current]'))?.focus();
   };
-  main.replaceChildren(h('div.theorems', {}, h('div.side', {}, search, menu), place));
+  const side = h('div.side', {}, search, h('nav', { 'aria-label': 'Groups of theorems' }, menu));
+  main.replaceChildren(h('div.theorems', {}, side, place));
   return (next) => {
     part = next;
     search.value = '';
     show();
     menu.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-    const open = place.querySelector('.theorem[open]');
+    const open = place.querySelector('.theorem[open], .numbered[open] > summary');
     if (open === null) scrollTo(0, 0);
     else open.scrollIntoView({ block: 'center' });
   };
@@ -68,28 +70,48 @@ function fill(main, sheet) {
 
 /** Which link of the menu belongs to an address.
  *  @param {string} part */
-const menuPart = (part) => (part.startsWith('mutants/') ? part.split('/', 2).join('/') : part.split(': ', 1)[0] ?? '');
+function menuPart(part) {
+  if (isOverview(part)) return '';
+  return part.startsWith('mutants/') ? part.split('/', 2).join('/') : (part.split(': ', 1)[0] ?? '');
+}
 
-/** @param {TheoremsSheet} sheet */
-function menuOf({ groups, controls, tallies }) {
-  const item = (/** @type {string} */ part, /** @type {string} */ name, /** @type {number | string} */ count, hue = '') =>
-    h('li', {}, h('a', { class: hue, href: addressOf(part), 'data-part': part }, name, ' ', h('small', {}, typeof count === 'number' ? counted(count) : count)));
+/** @param {string} part */
+const isOverview = (part) => part === '' || part.startsWith('overview/');
+
+/** The links of the menu. Groups and machines are listed only while one of their pages is shown.
+ *  @param {TheoremsSheet} sheet
+ *  @param {string} current the part of the link that is chosen */
+function menuItems({ groups, controls, tallies }, current) {
+  /** @type {(part: string, name: string, count?: number, hue?: string) => HTMLElement} */
+  const item = (part, name, count, hue = '') => {
+    const link = { class: hue, href: addressOf(part), 'aria-current': part === current && 'true' };
+    return h('li', {}, h('a', link, name, ' ', count !== undefined && h('small', {}, counted(count))));
+  };
   const heading = (/** @type {string} */ text) => h('li.heading', {}, text);
-  const ways = Map.groupBy(groups, ({ way }) => way);
-  return h('nav', { 'aria-label': 'Groups of theorems' }, h('ul.menu.counted', {},
-    item('', 'Overview', ''),
-    ...([undefined, 'cluster'].includes(document.documentElement.dataset['live']) ? [item('live', 'on this server', 'live')] : []),
-    ...[...ways].flatMap(([way, of]) => [heading(way), ...of.map(({ name, theorems }) => item(name, name, theorems.length, hueOf(name.split(' alone', 1)[0] ?? '')))]),
-    heading('Checks of the checks'),
-    item('servers', 'wrong servers', controls.length),
-    item('mutants', 'wrong machines', sumOf(Object.values(tallies)).mutants),
-    ...Object.entries(tallies).map(([name, tally]) => item(`mutants/${name}`, name, tally.mutants, hueOf(name)))));
+  const hasGroups = current === 'checks' || groups.some(({ name }) => name === current);
+  const groupItems = [...Map.groupBy(hasGroups ? groups : [], ({ way }) => way)].flatMap(([way, of]) => [
+    heading(way),
+    ...of.map(({ name, theorems }) => item(name, name, theorems.length, hueOf(name.split(' alone', 1)[0] ?? ''))),
+  ]);
+  const machines = current.startsWith('mutants') ? Object.entries(tallies) : [];
+  const isLive = [undefined, 'cluster'].includes(document.documentElement.dataset['live']);
+  return [
+    item('', 'Overview'),
+    ...(isLive ? [item('live', 'On this server')] : []),
+    item('checks', 'Checks'),
+    item('servers', 'Wrong servers', controls.length),
+    item('mutants', 'Wrong machines', sumOf(Object.values(tallies)).mutants),
+    ...groupItems,
+    ...machines.map(([name, tally]) => item(`mutants/${name}`, name, tally.mutants, hueOf(name))),
+  ];
 }
 
 /** @param {TheoremsSheet} sheet
  *  @param {string} part */
 function pageOf(sheet, part) {
   const { groups, tallies } = sheet;
+  if (isOverview(part)) return overviewPage(sheet, part.slice('overview/'.length));
+  if (part === 'checks') return checksPage(sheet);
   if (part === 'servers') return controlsPage(sheet);
   if (part === 'live') return lightsPage();
   if (part === 'mutants' || part.startsWith('mutants/')) {
@@ -100,16 +122,15 @@ function pageOf(sheet, part) {
   const [name = '', ...rest] = part.split(': ');
   const group = groups.find((each) => each.name === name) ?? groups.find(({ theorems }) => theorems.some((theorem) => theorem.name === part));
   if (group !== undefined) return groupPage(sheet, group, group.name === name ? rest.join(': ') : part);
-  return part === '' ? glance(sheet) : h('article', {}, h('h1', {}, 'There is no such theorem'), h('p', {}, h('code', {}, part), ' is neither a theorem nor a group of theorems.'));
+  return h('article', {}, h('h1', {}, 'There is no such theorem'), h('p', {}, h('code', {}, part), ' is neither a theorem nor a group of theorems.'));
 }
 
 /** @param {TheoremsSheet} sheet */
-function glance({ groups, controls, tallies }) {
+function checksPage({ groups, controls, tallies }) {
   const { mutants, killed } = sumOf(Object.values(tallies));
   const sum = (/** @type {string} */ what) => groups.flatMap(({ scopes }) => scopes).reduce((all, { counts }) => all + (counts[what] ?? 0), 0);
   const figure = (/** @type {string} */ value, /** @type {string} */ words) => h('li', {}, h('b', {}, value), words);
-  return h('article', {}, h('h1', {}, 'Theorems'), h('p.lead', {}, 'Statements about this server, each checked within the bounds that stand beside it. Wrong machines and wrong servers show that the checks find mistakes.'),
-    h('p', {}, 'The specifications\' own sentences are under ', h('a', { href: '#/conformance' }, 'requirements'), '.'),
+  return h('article', {}, h('h1', {}, 'Checks'), h('p.lead', {}, 'Statements about this server, each checked within the bounds that stand beside it. Wrong machines and wrong servers show that the checks find mistakes.'),
     h('ul.tally', {},
       figure(counted(groups.reduce((all, { theorems }) => all + theorems.length, 0)), 'statements'),
       figure(counted(sum('states')), 'states visited in all scopes'),
@@ -129,6 +150,7 @@ function glance({ groups, controls, tallies }) {
 function foundPage(sheet, text) {
   const all = sheet.groups.flatMap((/** @type {GroupSheet} */ group) => group.theorems.map((theorem) => ({ group, theorem })));
   const matching = found(all, text, ({ group, theorem: { name, statement, spec, formula } }) => [name, statement, group.name, formula, ...spec]);
-  return h('article', {}, h('p.hint', { role: 'status' }, matching.length === 0 ? 'No matching theorems.' : `${plural(matching.length, 'theorem')}${matching.length > mostFound ? `; the first ${mostFound} are shown` : ''}`),
-    h('div.theorems-list', {}, ...matching.slice(0, mostFound).map(({ group, theorem }) => theoremRow(sheet, group, theorem, false, true))));
+  return h('article', {}, h('h1', {}, 'Search'),
+    h('p.hint', { role: 'status' }, matching.length === 0 ? 'No matching theorems.' : `${plural(matching.length, 'theorem')}${matching.length > mostFound ? `; the first ${mostFound} are shown` : ''}`),
+    h('div.theorems-list', {}, ...matching.slice(0, mostFound).map(({ group, theorem }) => theoremRow(sheet, group, theorem, { isAway: true }))));
 }
