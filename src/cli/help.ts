@@ -27,13 +27,18 @@ connections are on; --inspector-port and --console-port turn the two pages on.
 
 Examples:
   waystate serve
-  waystate serve --memory --open-registration       to try things out
+  waystate serve --demo                             two users chat in the browser
+  waystate serve --memory --open-registration       to try your own client
   waystate serve --domain example.org --data /var/lib/waystate
   waystate serve --config /etc/waystate.json
   waystate serve --s2s-port 5269 --muc chat.localhost    with other servers
 
 An option overrides the same key in the configuration file. A port is a number,
 0 for any free port, or off.
+
+--demo prints one link, and writes nothing to disk. It takes only --http-port,
+--inspector-port and --log-level, and refuses a configuration file and every
+other option or WAYSTATE__ variable.
 
 SIGTERM and SIGINT close all sessions and stop the server; a second signal stops
 it at once. SIGHUP reloads the configuration file and the certificates.`;

@@ -1,9 +1,10 @@
 /** The command line: it puts the commands together, and has those of the server itself. Not here: the others (syntax/),
  *  which Node runs it (main.ts). @module */
 import { Command, CommanderError } from 'commander';
-import { banner, invocationOf, linkLines } from '../server/logging/banner.ts';
+import { banner, demoBanner, invocationOf, linkLines } from '../server/logging/banner.ts';
 import { commandFor } from '../server/processes/built.ts';
 import { ConfigError } from '../config/config-error.ts';
+import { demoConfig } from '../config/config-demo.ts';
 import { loadConfig, type ConfigArguments } from '../config/config.ts';
 import { loadCounterexamples } from '../counterexamples/load.ts';
 import { adminText, checkText, exitCodesText, programText, serveText, statusText } from './help.ts';
@@ -42,8 +43,11 @@ const program = new Command('waystate')
 addConfigOptions(
   program.command('serve').summary('run the server').description('Runs the server until a signal ends it.'),
 )
+  .option('--demo', 'Let two users chat in the browser, beside their machines; in memory, and only on loopback.')
   .addHelpText('after', serveText)
-  .action((_options, command: Command) => report(runServer(configArguments(command))));
+  .action(({ demo = false }: { readonly demo?: boolean }, command: Command) =>
+    report((demo ? runDemo : runServer)(configArguments(command))),
+  );
 
 addConfigOptions(
   program
@@ -106,6 +110,17 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
     announce: (addresses: Addresses, inspector, console) =>
       print(process.stdout, banner(config, { ...addresses, inspector, console }, version, invocation)),
     ...(args.file !== undefined && { readConfig: () => loadConfig(args, logWarning) }),
+    signals: process,
+    exit: (code) => process.exit(code),
+  });
+}
+
+async function runDemo(args: ConfigArguments): Promise<Outcome> {
+  const config = demoConfig(args);
+  return serve(config, {
+    startServer: async (given, deps) => (await import('./demo.ts')).startDemo(given, deps),
+    log: createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: new LogFile(2) }),
+    announce: (_addresses, inspector = '') => print(process.stdout, demoBanner(inspector, version)),
     signals: process,
     exit: (code) => process.exit(code),
   });

@@ -11,7 +11,7 @@ const isShared = (name: string): boolean => /\.(css|js)$/.test(name) || name ===
 export function consoleFiles(): ReadonlyMap<string, PageFile> {
   const shared = filesIn(join(import.meta.dirname, '..', 'inspector', 'page'), isShared);
   const uqr = { type: 'text/javascript; charset=utf-8', body: readFileSync(new URL(import.meta.resolve('uqr'))) };
-  return new Map([
+  return new Map<string, PageFile>([
     ['/uqr.js', uqr],
     ...filesIn(join(import.meta.dirname, 'page')),
     ...shared.map(([path, file]) => [`/inspector${path}`, file] as const),

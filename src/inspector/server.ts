@@ -3,6 +3,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { AnyStateMachine } from 'xstate';
 import type { Core } from '../core/server.ts';
+import type { Chat } from './data/chat.ts';
 import { Demo } from './demo.ts';
 import { Feed } from './http/feed.ts';
 import type { LiveKind } from './http/files.ts';
@@ -50,6 +51,9 @@ export interface SharedInspectorOptions {
   /** The checkout that `waystate inspect` watches.
    *  @internal */
   readonly watched?: WatchedSources;
+  /** The users of `waystate serve --demo`.
+   *  @internal */
+  readonly chat?: Chat | undefined;
   /** Who may look, where your program knows: by its own session cookie, say. Then nobody needs the token, and the inspector is there for
    *  other machines too. Who rejects lets nobody in. Unless given: whoever has the token, on this machine.
    *  @example
@@ -93,7 +97,8 @@ export function inspectorBehind(gate: Gate, options: SharedInspectorOptions): Sh
   const recorder = recorderOf(options);
   const { actors } = options;
   const live = recorder && { ...liveOf(recorder, clock, lingerMs), ...(actors instanceof Reported && { reported: actors }) };
-  const site = new Site(recorder, traces, sourcesOf(options), kindOf(options), options.monitors, options.watched);
+  const { monitors, watched, chat } = options;
+  const site = new Site(recorder, traces, sourcesOf(options), kindOf(options), monitors, watched, chat);
   const door = new Door(gate, site, live, path, mayLook);
   return {
     path: mayLook === undefined ? `${path}?token=${gate.token}` : path,

@@ -2,6 +2,7 @@
  *  (src/embedded), what it gets in return (server-parts.ts). @module */
 import type { AsyncFeature } from '../core/kernel/feature.ts';
 import type { Store } from '../core/store/store.ts';
+import type { Chat } from '../inspector/data/chat.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
 import type { SharedHttp } from './data/files.ts';
 import type { OperatedServer } from './operations/operation.ts';
@@ -16,6 +17,8 @@ export interface Program {
   readonly http: SharedHttp | undefined;
   /** Whether metrics are collected even without a health port. */
   readonly isCounted: boolean;
+  /** Users whom the inspector's page logs in, once they exist. */
+  readonly chat?: Promise<Chat>;
   /** Called once everything has started. */
   onStarted(server: OperatedServer): void;
 }

@@ -119,7 +119,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const features = [...featuresOf(config, program?.authenticator !== undefined), ...extensions];
   const isCounted = hasHealthPort(config) || program?.isCounted === true;
   const isDisabled = async (account: string) => isDisabledMark(await store.perform(readDisabled(account as BareJid)));
-  const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, phase, atStop };
+  const chat = program?.chat;
+  const parts = { coreConfig, features, isCounted, log, servesOperators, isDisabled, loadTraces, chat, phase, atStop };
   const begun: { server?: OperatedServer } = {};
   const watched = watchingStore(await startEngine(config, cluster, parts), store);
   for (const { isIgnored, text } of proxyUsesOf(config)) log[isIgnored ? 'warn' : 'info']({}, text);

@@ -153,7 +153,7 @@ export class Door {
   async #show({ pathname, searchParams }: URL, response: ServerResponse, isHead: boolean): Promise<void> {
     const found = await this.#site.find(pathname, searchParams);
     if ('status' in found) return refuse(response, found.status, found.sentence);
-    response.writeHead(200, { 'Content-Type': found.type, 'Content-Length': found.body.length });
+    response.writeHead(200, { ...found.headers, 'Content-Type': found.type, 'Content-Length': found.body.length });
     response.end(isHead ? undefined : found.body);
   }
 }

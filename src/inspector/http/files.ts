@@ -9,6 +9,8 @@ import { sheets } from '../data/sheets.ts';
 export interface PageFile {
   readonly type: string;
   readonly body: Buffer;
+  /** Take the place of the usual headers of the same names. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 const types: Readonly<Record<string, string>> = {

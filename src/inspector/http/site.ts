@@ -7,6 +7,8 @@ import type { MachineModel } from '../../machine-formats/model.ts';
 import type { CheckoutStatus } from '../data/checkout.ts';
 import { models } from '../data/drawn.ts';
 import { bundleWithout } from './bundle.ts';
+import type { Chat } from '../data/chat.ts';
+import { withChat } from './chat.ts';
 import { playCode } from './code.ts';
 import { pageFiles } from './files.ts';
 import type { LiveKind, PageFile } from './files.ts';
@@ -72,13 +74,16 @@ export class Site {
    *  @param traces where traces come from, beside the examples and the sessions that are looked at
    *  @param machines where the user's machines come from
    *  @param monitors of the theorems that are held against the server
-   *  @param watched takes the place of the machines that this process runs */
+   *  @param watched takes the place of the machines that this process runs
+   *  @param chat the users of the demo */
   constructor(recorder: Recorder | undefined, traces: TraceSources = {}, machines: readonly MachineSource[] = [],
-    live: LiveKind = recorder === undefined ? 'none' : 'server', monitors?: Monitored, watched?: WatchedSources) {
+    live: LiveKind = recorder === undefined ? 'none' : 'server', monitors?: Monitored, watched?: WatchedSources,
+    chat?: Chat) {
     this.#own = new OwnMachines(machines, watched?.renderer);
     this.#watched = watched;
+    const files = pageFiles({ live, hasOwn: machines.length > 0, isWatched: watched !== undefined });
     this.#sources = {
-      files: pageFiles({ live, hasOwn: machines.length > 0, isWatched: watched !== undefined }),
+      files: chat === undefined ? files : withChat(files, chat),
       models,
       code: playCode,
       sharedPage: async () => bundleWithout(),

@@ -9,6 +9,7 @@ import { onListKey } from './shared/keys.js';
 /** By the first part of the address. @type {Readonly<Record<string, () => Promise<View>>>} */
 const views = {
   guarantees: async () => (await import('./views/guarantees/guarantees.js')).showGuarantees,
+  chat: async () => (await import('./views/chat/chat.js')).showChat,
   live: async () => (await import('./views/live/live.js')).showLive,
   cluster: async () => (await import('./views/cluster.js')).showCluster,
   why: async () => (await import('./views/why.js')).showWhy,
@@ -24,6 +25,8 @@ const hasLive = document.documentElement.dataset['live'] !== 'none';
 const hasOwn = document.documentElement.dataset['own'] !== undefined;
 /** A trace that was shared as one file has no code to play with. */
 const isTrace = document.documentElement.dataset['shared'] === 'trace';
+const hasChat = document.documentElement.dataset['chat'] !== undefined;
+const firstView = hasChat ? 'chat' : hasLive ? 'live' : hasOwn || isTrace ? 'machines' : 'guarantees';
 const main = /** @type {HTMLElement} */ (document.getElementById('main'));
 const status = /** @type {HTMLElement} */ (document.getElementById('status'));
 let name = '';
@@ -40,7 +43,7 @@ const tell = (text, tone = '') => {
 
 async function show() {
   const [, wanted = '', ...rest] = location.hash.split('/');
-  const next = Object.hasOwn(views, wanted) ? wanted : hasLive ? 'live' : hasOwn || isTrace ? 'machines' : 'guarantees';
+  const next = Object.hasOwn(views, wanted) ? wanted : firstView;
   const part = decodeURIComponent(rest.join('/'));
   if (next === name && shown.follow !== undefined) return shown.follow(part);
   turn += 1;

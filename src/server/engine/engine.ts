@@ -14,6 +14,7 @@ import type { ServerOptions } from '../../runtime/server.ts';
 import type { OpenedStore } from '../data/store.ts';
 import type { Config } from '../../config/config.ts';
 import type { WebhookStatus } from '../webhooks/status.ts';
+import type { Chat } from '../../inspector/data/chat.ts';
 
 export type Phase = Exclude<NodeState, 'without lease'>;
 
@@ -31,6 +32,7 @@ export interface EngineParts {
   /** Asks the store, for the inspector. */
   readonly isDisabled: (account: string) => Promise<boolean>;
   readonly loadTraces: LoadTraces | undefined;
+  readonly chat?: Promise<Chat> | undefined;
   readonly phase: () => Phase;
   /** Registers a cleanup step for a stop or a failed start. Later steps run first. */
   readonly atStop: (end: () => unknown) => void;

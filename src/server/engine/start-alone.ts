@@ -86,13 +86,13 @@ async function openInspector(
   { inspector: { host, port } }: Config,
   recorder: Recorder,
   monitors: Monitors | undefined,
-  { loadTraces }: EngineParts,
+  { loadTraces, chat }: EngineParts,
 ): Promise<Inspector | undefined> {
   if (port === false) return undefined;
   const { loadedLater, openPort } = await import('../../inspector/http/port.ts');
   const load = async (gate: Gate): Promise<SharedInspector> => {
     const [{ inspectorBehind }, traces = {}] = await Promise.all([import('../../inspector/server.ts'), loadTraces?.()]);
-    return inspectorBehind(gate, { recorder, path: '/', traces, ...(monitors && { monitors }) });
+    return inspectorBehind(gate, { recorder, path: '/', traces, chat: await chat, ...(monitors && { monitors }) });
   };
   return openPort({ host, port }, () => loadedLater(load));
 }

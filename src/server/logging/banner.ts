@@ -46,6 +46,14 @@ export function banner(config: Config, addresses: Addresses & Links, version: st
   return [`Waystate ${version} serves ${config.domain}.`, '', ...lines, '', ...warnings(config), 'Press Ctrl-C to stop the server.'].join('\n');
 }
 
+/** The text of `--demo`, which has one link. */
+export const demoBanner = (link: string, version: string): string =>
+  [
+    `Waystate ${version} runs a demo, in memory and for this machine only. Juliet and Romeo chat here:`,
+    `  ${link}`,
+    'Press Ctrl-C to stop the server.',
+  ].join('\n\n');
+
 /** The banner's lines for the links, which are shown again when a new worker has new tokens. */
 export const linkLines = (links: Links): readonly string[] => linesOf(linkRows(links));
 

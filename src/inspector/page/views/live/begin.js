@@ -39,5 +39,6 @@ function ofServer() {
   return h('dl', {}, ...questions.flatMap(([question, ...links]) => [h('dt', {}, question), ...links.map(([text, href]) => h('dd', {}, h('a', { href }, text)))]),
       h('dt', {}, 'Why didn’t a message arrive?'), h('dd', {}, h('a', { href: '#/why' }, 'See what has failed')),
       h('dt', {}, 'Why does a contact look offline?'), h('dd', {}, h('a', { href: '#/why' }, 'Ask about two people')),
-      h('dt', {}, 'Try it live'), h('dd', {}, 'Log in with a client; ', h('code', {}, 'npm start'), ' prints the address. Open its session in the list to watch its machines.'));
+      h('dt', {}, 'Try it live'), h('dd', {}, 'Log in with a client, and open its session in the list. ',
+        'If you have no client, run ', h('code', {}, 'npm start -- --demo'), '.'));
 }

@@ -147,7 +147,7 @@ const statesByMachine = (states) =>
 /** The transitions of the last step that has concerned session, presence or route.
  *  @param {readonly CitedEntry[]} entries
  *  @param {Readonly<Record<string, string>>} states */
-function lastMovesIn(entries, states) {
+export function lastMovesIn(entries, states) {
   const moves = entries.filter((entry) => 'machine' in entry);
   const last = moves.findLast(({ machine, ignored }) => !ignored && resourceMachines.includes(machine));
   // Under load steps are dropped, and the last that was kept may not lead to the present states.
@@ -158,6 +158,6 @@ function lastMovesIn(entries, states) {
  *  @param {Context} of */
 function contextOf({ slot }) {
   const text = h('code', {});
-  const shown = h('details.context', {}, h('summary', {}, `Context of ${slot}`), h('pre', {}, text));
+  const shown = h('details.context', {}, h('summary', {}, `Context of ${slot}`), h('pre', { tabindex: 0 }, text));
   return Object.assign(shown, { update: (/** @type {Context} */ { context }) => setText(text, JSON.stringify(context, null, 2)) });
 }
