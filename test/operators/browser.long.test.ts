@@ -18,7 +18,7 @@ describe.skipIf(!isInstalled)('the inspector of a cluster in Chromium', () => {
       await page.getByLabel('Address').fill(`${romeo}@localhost`);
       await page.keyboard.press('Enter');
       await page.getByText('belongs to shard 1 on west').waitFor();
-      await browser.picture(page, 'cluster');
+      await browser.check(page, 'cluster');
       await page.getByRole('link', { name: 'Sessions' }).click();
       await page.getByRole('link', { name: `${romeo}@localhost/orchard` }).click();
       await page.getByText('At shard 1 on west').waitFor();
@@ -27,7 +27,7 @@ describe.skipIf(!isInstalled)('the inspector of a cluster in Chromium', () => {
       await page.getByText('at shard 0 on east').waitFor();
       await browser.picture(page, 'cluster-session');
       await page.getByRole('link', { name: 'Theorems' }).click();
-      await page.getByRole('link', { name: 'on this server' }).click();
+      await page.getByRole('link', { name: 'On this server' }).click();
       await page.locator('.lights .holds').first().waitFor();
       expect(browser.complaints).toEqual([]);
       await page.close();

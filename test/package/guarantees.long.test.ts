@@ -61,7 +61,7 @@ const sizeOf = (page: Page) =>
 describe.runIf(isInstalled)(
   `the first screen${isInstalled ? '' : " (skipped: Debian's chromium is not installed)"}`,
   () => {
-    const { open, picture, complaints } = browsing();
+    const { open, picture, check, complaints } = browsing();
     let address = '';
     beforeAll(async () => {
       const project = new Project();
@@ -137,7 +137,7 @@ describe.runIf(isInstalled)(
       await page.keyboard.press('End');
       expect(await page.locator('.is-missed code').innerText()).toContain('<status code="110"/>');
       expect([new URL(page.url()).hash, await sizeOf(page)]).toEqual(['#/guarantees/close/openfire/3', [1440, 900]]);
-      await picture(page, 'guarantees-xml');
+      await check(page, 'guarantees-xml');
     });
 
     test("a visitor takes over, keeps the room's answer past the deadline, and opens that as a trace", async () => {

@@ -4,10 +4,10 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { browsing, isInstalled } from './browsing.ts';
+import { browsing, isInstalled, looks } from './browsing.ts';
 
 describe.runIf(isInstalled)('actors in a browser', () => {
-  const { open, complaints, picture, origins } = browsing();
+  const { open, complaints, check, picture, origins } = browsing();
   let program: ChildProcess;
   let address: string;
 
@@ -28,12 +28,12 @@ describe.runIf(isInstalled)('actors in a browser', () => {
     await ended;
   });
 
-  test.each([['light', {}], ['dark', { colorScheme: 'dark' }], ['phone', { viewport: { width: 390, height: 844 } }]] as const)('they are listed, and move: %s', async (name, options) => {
+  test.each(looks)('they are listed, and move: %s', async (name, options) => {
     const page = await open(address, options);
     await page.locator('.row a', { hasText: 'some-route' }).waitFor();
     expect(await page.getByRole('button', { name: /^Actors/ }).getAttribute('aria-pressed')).toBe('true');
     await page.locator('.row', { hasText: 'front-door' }).locator('.chip', { hasText: 'door' }).first().waitFor();
-    await picture(page, `actors-list-${name}`);
+    await check(page, `actors-list-${name}`, false);
     await page.locator('.row a', { hasText: 'front-door' }).click();
     const card = page.locator('.opened .card').filter({ has: page.getByRole('heading', { name: 'door', exact: true }) });
     const entry = page.locator('.entry', { hasText: /KNOCK/ });
@@ -42,10 +42,9 @@ describe.runIf(isInstalled)('actors in a browser', () => {
     await card.locator('.levels .lit', { hasText: 'opened.wide' }).waitFor();
     await card.getByText('Come in!').or(card.locator('.levels .around', { hasText: 'opened' })).first().waitFor();
     await page.locator('.entry', { hasText: 'greet' }).first().waitFor();
-    await picture(page, `actors-opened-${name}`);
     await card.locator('svg [data-state="knocked"].lit').waitFor();
     await card.locator('svg [data-transition="closed/KNOCK/0"].lit').waitFor();
-    expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
+    await check(page, `actors-opened-${name}`, name === 'light');
     expect(complaints).toEqual([]);
     expect([...origins]).toEqual([new URL(address).origin]);
   });

@@ -17,7 +17,7 @@ const lineOf = (file: string, text: string): number => textOf(file).split(text)[
 const statusOf = (page: Page) => page.getByRole('region', { name: 'Your checkout' });
 
 describe.runIf(isInstalled)('the inspector of a checkout', () => {
-  const { open, complaints, picture } = browsing();
+  const { open, complaints, check } = browsing();
   let copy: CheckoutCopy;
   beforeAll(async () => {
     // The exercise fails within these first histories, so the default number shrinks to the same stories.
@@ -50,7 +50,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         expect(steps).toBeGreaterThan(1);
         expect(steps).toBeLessThanOrEqual(6);
       }
-      await picture(page, 'exercise');
+      await check(page, 'exercise');
       await expect.poll(() => copy.said()).toContain("Broken: Nobody's route closes");
 
       copy.save(WIRES);

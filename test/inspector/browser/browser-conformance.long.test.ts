@@ -35,8 +35,7 @@ describe.runIf(isInstalled)(isInstalled ? 'requirements in a browser' : 'require
     await page.locator('.requirement').first().waitFor();
     await page.getByLabel('Show', { exact: true }).selectOption('exceptions');
     expect(await page.locator('.requirement').first().innerText()).toMatch(/not here|gap|definition|out of scope/);
-    await browser.picture(page, 'conformance-phone');
-    expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
+    await browser.check(page, 'conformance-phone');
     expect(browser.complaints).toEqual([]);
   });
 });

@@ -5,12 +5,12 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { matrixOf } from '../../../src/inspector/data/matrix.ts';
 import { isWhole } from '../../effort.ts';
-import { browsing, isInstalled, showDetails } from './browsing.ts';
+import { browsing, isInstalled, looks, showDetails } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';
 
 describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the machines in a browser (skipped: Debian\'s chromium is not installed)', () => {
   let server: RunningServer;
-  const { open, picture, complaints, origins } = browsing();
+  const { open, check, complaints, origins } = browsing();
   beforeAll(async () => {
     ({ server } = await lookedAt());
   });
@@ -201,20 +201,18 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     expect(complaints).toEqual([]);
   });
 
-  test.each([
-    ['light', { colorScheme: 'light' }], ['dark', { colorScheme: 'dark' }],
-    ['phone', { viewport: { width: 390, height: 844 }, colorScheme: 'light' }],
-  ] as const)('the pages of the machines fit: %s', async (name, options) => {
+  test.each(looks)('the pages of the machines fit: %s', async (name, options) => {
     const page = await opened('#/machines/route', options);
     const fits = async (what: string, hash: string): Promise<void> => {
       await go(page, hash);
       await page.locator('article :is(.diagram svg, .matrix td, .gutter)').first().waitFor();
-      await picture(page, `machines-${name}-${what}`);
-      expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth'), what).toBe(0);
+      await check(page, `machines-${name}-${what}`, name === 'phone' && /transition|matrix|source/.test(what));
     };
     await fits('machine', '#/machines/session');
     await fits('state', '#/machines/route/open');
     await fits('transition', '#/machines/route/draining/answer.settled/0');
+    await showDetails(page);
+    await check(page, `machines-${name}-details`, name === 'light');
     await fits('wide', '#/machines/link');
     await fits('matrix', '#/machines/occupant/matrix');
     await fits('source', '#/machines/subscription/source');
@@ -222,7 +220,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     await go(page, '#/machines/subscription');
     await page.locator('.states button.cite').first().click();
     await panel(page).getByText('There are four primary subscription states').waitFor();
-    await picture(page, `machines-${name}-section`);
+    await check(page, `machines-${name}-section`, name === 'light');
     expect(await page.evaluate("(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)(document.querySelector('dialog.panel'))")).toBe(0);
     expect(complaints).toEqual([]);
   });

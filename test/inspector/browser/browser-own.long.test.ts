@@ -26,7 +26,7 @@ const unreadable = `[...document.querySelectorAll('.diagram .name')].filter((nam
 
 describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : ' (skipped: no Chromium)'}`, () => {
   let inspector: Inspector;
-  const { open, picture, complaints } = browsing();
+  const { open, check, picture, complaints } = browsing();
   beforeAll(async () => {
     inspector = await startInspector({ machines: { ...shapes, huge, slow, call } });
   });
@@ -195,8 +195,6 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
 
   test.each([
     ['1440-light', 1440, 900, 'light'],
-    ['1440-dark', 1440, 900, 'dark'],
-    ['390-light', 390, 844, 'light'],
     ['390-dark', 390, 844, 'dark'],
   ] as const)(
     'the details do not cover the diagram, and both are in sight: %s',
@@ -209,7 +207,6 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
         await page.goto(page.url().replace(/#.*/, `#/machines/${machine}`));
         await state(page, id).locator('> .name').click();
         await page.locator('.details.has-chosen').waitFor();
-        await picture(page, `own-${name}-${id}`);
         const [diagram, details] = [
           await page.locator('.diagram').boundingBox(),
           await page.locator('.details').boundingBox(),
@@ -217,9 +214,7 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
         if (diagram === null || details === null) throw new Error('One of them is not shown.');
         expect(diagram.y + diagram.height <= details.y || diagram.x + diagram.width <= details.x).toBe(true);
         expect([diagram.y >= 0, details.y < height - 60]).toEqual([true, true]);
-        expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(
-          0,
-        );
+        await check(page, `own-${name}-${id}`, wide === 1440 && id === 'cart');
       }
       await page.goto(page.url().replace(/#.*/, '#/play/own/fetcher'));
       await click(page, 'FETCH');

@@ -12,7 +12,7 @@ import { pageFiles } from '../../../src/inspector/http/files.ts';
 import { sheets } from '../../../src/inspector/data/sheets.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
 import type { Inspector } from '../../../src/inspector/server.ts';
-import { browsing, isInstalled } from './browsing.ts';
+import { browsing, isInstalled, looks } from './browsing.ts';
 import { inSight } from './in-sight.ts';
 
 /** Of an embedding program: a guard and a context that only its own code knows. */
@@ -43,7 +43,7 @@ describe.runIf(isInstalled)(
   isInstalled ? 'Play in a browser' : "Play in a browser (skipped: Debian's chromium is not installed)",
   () => {
     let inspector: Inspector;
-    const { open, picture, complaints, origins } = browsing();
+    const { open, check, complaints, origins } = browsing();
     beforeAll(async () => {
       inspector = await startInspector({ machines: { lamp } });
       // A checkout bundles the code at the first request, which no click should wait for.
@@ -194,7 +194,7 @@ describe.runIf(isInstalled)(
       await page.locator('.diagram [data-state="on"].lit').waitFor();
       await click(page, 'press');
       await taken(page).getByText('refused by the guard [context.uses < 3] in on').waitFor();
-      await picture(page, 'play-light-own');
+      await check(page, 'play-light-own', false);
       await click(page, 'after 1000');
       await page.getByRole('checkbox', { name: 'hasPower' }).uncheck();
       await click(page, 'press');
@@ -236,20 +236,10 @@ describe.runIf(isInstalled)(
       plain.closeAllConnections();
     });
 
-    test.each([
-      ['light', { colorScheme: 'light', viewport: { width: 1440, height: 1000 } }],
-      ['dark', { colorScheme: 'dark', viewport: { width: 1440, height: 1000 } }],
-      ['phone-light', { viewport: { width: 390, height: 844 }, colorScheme: 'light' }],
-      ['phone-dark', { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }],
-    ] as const)('the boards fit: %s', async (name, options) => {
+    test.each(looks)('the boards fit: %s', async (name, options) => {
       const page = await opened('#/play/route', options);
-      const fits = async (what: string): Promise<void> => {
-        await picture(page, `play-${name}-${what}`);
-        expect(
-          await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth'),
-          what,
-        ).toBe(0);
-      };
+      const fits = (what: string): Promise<void> =>
+        check(page, `play-${name}-${what}`, name === 'phone' && what !== 'stream');
       for (const event of ['answer.owed', 'drain.begun', 'answer.owed']) await click(page, event);
       await page.locator('.diagram svg').waitFor();
       await fits('machine');

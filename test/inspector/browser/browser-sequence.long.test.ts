@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
 import type { Peer } from '../../runtime/peer.ts';
+import { check, looks } from './browsing.ts';
 import { isInstalled, launch } from './chromium.ts';
 import { lookedAt, person } from '../looking.ts';
 
@@ -56,10 +57,9 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
 
   const arrow = (text: string): ReturnType<Page['locator']> => page.locator('.arrow-row').filter({ hasText: text });
 
-  test.each([
-    ['light', { colorScheme: 'light' }], ['dark', { colorScheme: 'dark' }], ['phone', { viewport: { width: 390, height: 844 }, colorScheme: 'light' }],
-  ] as const)('a session from its presence to its end is a diagram that fits: %s', async (name, options) => {
+  test.each(looks)('a session from its presence to its end is a diagram that fits: %s', async (name, options) => {
     await opened(options);
+    if (name === 'phone') await check(page, 'sequence-empty');
     juliet.send("<iq type='get' id='r'><query xmlns='jabber:iq:roster'/></iq><presence><priority>2</priority></presence>");
     await arrow('presence.available').waitFor();
     juliet.send("<message to='romeo@localhost' type='chat' id='w'><body>Wherefore art thou</body></message><presence to='verona@rooms.localhost/juliet'><x xmlns='http://jabber.org/protocol/muc'/></presence>");
@@ -73,7 +73,7 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
     await arrow('drain.begun').first().click();
     await page.locator('aside.arrow', { hasText: 'RFC 6120 §4.4' }).waitFor();
     await pictured(`${name}-end`);
-    expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
+    await check(page, `sequence-${name}`, name === 'light');
     expect(await page.textContent('main')).not.toContain('Wherefore');
     expect(complaints).toEqual([]);
   });

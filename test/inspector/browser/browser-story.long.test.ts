@@ -36,7 +36,7 @@ const goodbye = fc.asyncProperty(fc.constant(0), async () => {
 });
 
 describe.runIf(isInstalled)('the story of a failure in a browser', () => {
-  const { open, picture, complaints } = browsing();
+  const { open, check, complaints } = browsing();
   let inspector: Inspector;
   let directory: string;
   let given: string;
@@ -64,7 +64,7 @@ describe.runIf(isInstalled)('the story of a failure in a browser', () => {
     expect(await page.locator('.guarantees-steps li').count()).toBe(4);
     expect(await textsOf(page, '.resource-event')).toEqual(['stream.ended', 'session.ended', 'route.abandoned']);
     expect(await textsOf(page, '.is-missed')).toEqual(['Never came: You have left the room hall']);
-    await picture(page, 'story');
+    await check(page, 'story');
     await page.keyboard.press('ArrowLeft');
     expect([await statesOf(page), ...(await textsOf(page, '.is-new'))]).toEqual([
       'connected available open',

@@ -11,7 +11,7 @@ import type { TraceHeader, TraceStep } from '../../../src/core/traces/trace.ts';
 import { bundleOf } from '../../../src/inspector/http/bundle.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
 import type { Inspector } from '../../../src/inspector/server.ts';
-import { browsing, isInstalled } from './browsing.ts';
+import { browsing, isInstalled, looks } from './browsing.ts';
 
 const header: TraceHeader = { waystate: 'trace', version: 1, kind: 'session', title: 'A long day', replay: {} };
 const example = (name: string): string => readFileSync(join(import.meta.dirname, '../../../src/inspector/page/traces', `${name}.jsonl`), 'utf8');
@@ -81,7 +81,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     expect(await stateOf('route')).toBe('draining');
     await page.getByText('Sequence diagram up to this step').click();
     await page.locator('.sequence .arrow-row', { hasText: 'drain.begun' }).waitFor();
-    await web.picture(page, 'trace-sequence');
+    await web.check(page, 'trace-sequence');
     await page.waitForURL(/#\/traces\/given\/32$/);
     expect(web.complaints).toEqual([]);
   });
@@ -220,7 +220,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await page.locator('.card.m-route summary').first().click();
     await page.locator('.card.m-route svg').first().waitFor();
     expect(await page.getByRole('navigation', { name: 'Views' }).getByRole('link').allTextContents()).toEqual(['Traces', 'Machines']);
-    await web.picture(page, 'trace-shared');
+    await web.check(page, 'trace-shared', false);
     expect(web.complaints).toEqual([]);
     expect([...web.origins].filter((origin) => origin !== 'null' && origin !== 'file://')).toEqual([]);
   });
@@ -254,7 +254,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     expect(await page.locator('.is-first .done.differs').count()).toBe(0);
     await page.getByText('11 equal steps').click();
     await expect.poll(() => page.locator('.equal li').count()).toBe(11);
-    await web.picture(page, 'trace-compared');
+    await web.check(page, 'trace-compared');
     expect(web.complaints).toEqual([]);
   });
 
@@ -268,14 +268,9 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     expect(web.complaints).toEqual([]);
   });
 
-  test.each([
-    ['light', { colorScheme: 'light' }], ['dark', { colorScheme: 'dark' }], ['phone', { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }],
-  ] as const)('it fits: %s', async (name, options) => {
+  test.each(looks)('it fits: %s', async (name, options) => {
     const page = await web.open(`${inspector.address}#/traces`, options);
-    const fits = async (picture: string): Promise<void> => {
-      await web.picture(page, `trace-${name}-${picture}`);
-      expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
-    };
+    const fits = (picture: string): Promise<void> => web.check(page, `trace-${name}-${picture}`, name === 'light');
     await page.getByRole('button', { name: 'Open a file…' }).waitFor();
     await fits('list');
     await page.goto(`${new URL(inspector.address).origin}/#/traces/given/31`);

@@ -4,7 +4,7 @@ import { beforeEach, afterEach, describe, expect, test } from 'vitest';
 import type { Page } from 'playwright-core';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import type { Peer } from '../../runtime/peer.ts';
-import { browsing, isInstalled } from './browsing.ts';
+import { browsing, isInstalled, looks } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';
 
 const muc = "<x xmlns='http://jabber.org/protocol/muc'/>";
@@ -13,7 +13,7 @@ const muc = "<x xmlns='http://jabber.org/protocol/muc'/>";
 const roster = "<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq>";
 
 describe.runIf(isInstalled)('why, in a browser', () => {
-  const { open, complaints, picture } = browsing();
+  const { open, complaints, check, picture } = browsing();
   let server: RunningServer;
   let romeo: Peer;
   let juliet: Peer;
@@ -27,10 +27,7 @@ describe.runIf(isInstalled)('why, in a browser', () => {
 
   const at = (part: string): Promise<unknown> => page.evaluate(`location.hash = ${JSON.stringify(part)}`);
   const isLive = (): Promise<unknown> => page.locator('#status', { hasText: /^live$/ }).waitFor();
-  const fits = async (name: string): Promise<void> => {
-    await picture(page, name);
-    expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
-  };
+  const fits = (name: string): Promise<void> => check(page, name, /phone-(sight|closing)/.test(name));
 
   test('who begins is told where, and the rooms and contacts from before are there', async () => {
     romeo.send(`${roster}<presence/><presence to='verona@rooms.localhost/romeo'>${muc}</presence><presence to='juliet@localhost' type='subscribe'/>`);
@@ -145,9 +142,7 @@ describe.runIf(isInstalled)('why, in a browser', () => {
     expect(complaints).toEqual([]);
   });
 
-  test.each([
-    ['light', { colorScheme: 'light' }], ['dark', { colorScheme: 'dark' }], ['phone', { viewport: { width: 390, height: 844 }, colorScheme: 'light' }],
-  ] as const)('it fits: %s', async (name, options) => {
+  test.each(looks)('it fits: %s', async (name, options) => {
     romeo.send('<presence/>');
     page = await open(server.inspector ?? '', options);
     await page.getByText('romeo@localhost/orchard').waitFor();

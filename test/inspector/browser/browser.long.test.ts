@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { RunningServer } from '../../../src/server/running-server.ts';
+import { check, looks } from './browsing.ts';
 import { isInstalled, launch } from './chromium.ts';
 import { lookedAt, password, person } from '../looking.ts';
 
@@ -158,20 +159,15 @@ describe.runIf(isInstalled)(isInstalled ? 'in a browser' : 'in a browser (skippe
     expect(complaints).toEqual([]);
   });
 
-  test.each([
-    ['light', { colorScheme: 'light' }], ['dark', { colorScheme: 'dark' }],
-    ['phone', { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }],
-  ] as const)('every view fits: %s', async (name, options) => {
+  test.each(looks)('every view fits: %s', async (name, options) => {
     const romeo = await person(server, 'romeo', 'orchard');
     const juliet = await person(server, 'juliet', 'balcony');
     await opened(options);
     await page.getByText('romeo@localhost/orchard').waitFor();
     romeo.send("<presence/><message to='juliet@localhost' type='chat' id='a'><body>o</body></message><presence to='verona@rooms.localhost/romeo'><x xmlns='http://jabber.org/protocol/muc'/></presence>");
     juliet.send('<presence><priority>-1</priority></presence>');
-    const fits = async (picture: string): Promise<void> => {
-      await pictured(`${name}-${picture}`);
-      expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
-    };
+    const fits = (picture: string): Promise<void> =>
+      check(page, `${name}-${picture}`, name === 'light' && picture !== 'machines');
     await page.locator('.chip', { hasText: 'availableNegative' }).waitFor();
     await fits('live');
     await page.getByText('romeo@localhost/orchard').click();

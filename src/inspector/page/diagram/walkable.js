@@ -9,13 +9,21 @@ const idOf = (part) => part.getAttribute('data-transition') ?? part.getAttribute
 /** An arrow of an overview stands for all its transitions. @param {Element} part */
 const mergedWith = (part) => [...(part.closest('.overview .edge')?.querySelectorAll(parts) ?? [part])].map(idOf);
 
+/** A button's name begins with the text that it shows, so that it can be chosen by voice (WCAG 2.5.3).
+ *  @param {Element} part */
+function nameOf(part) {
+  const title = part.querySelector(':scope > title')?.textContent ?? idOf(part);
+  const texts = part.hasAttribute('data-transition') ? [...part.querySelectorAll('text')] : [];
+  return texts.length === 0 ? title : `${texts.map(({ textContent }) => textContent).join(' ')}. ${title}`;
+}
+
 /** Makes a diagram so.
  *  @param {SVGElement} diagram
  *  @param {(id: string, merged: readonly string[]) => void} choose told what was chosen, and all that it stands for */
 export function walkable(diagram, choose) {
   const all = /** @type {SVGElement[]} */ ([...diagram.querySelectorAll(parts)]);
   for (const part of all) {
-    part.setAttribute('aria-label', part.querySelector(':scope > title')?.textContent ?? idOf(part));
+    part.setAttribute('aria-label', nameOf(part));
     part.setAttribute('role', part.hasAttribute('data-transition') ? 'button' : 'group');
     part.setAttribute('tabindex', '-1');
   }

@@ -124,6 +124,9 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
       if (made === place) place = made.nextElementSibling;
       else list.insertBefore(made, place);
     }
+    // Without an arrow as its stop for Tab, the keyboard could not scroll it.
+    if (list.querySelector('[tabindex="0"]') === null) box.tabIndex = 0;
+    else box.removeAttribute('tabindex');
     const height = Math.max(0, (rows.at(-1)?.bottom ?? 0) + 2 * sizes.pad);
     placed(picture, { width, height });
     lines.replaceChildren(...lifelines.map(({ id, machine }) => lifelineElement(places.get(id) ?? 0, height, machine ?? '')));
@@ -187,6 +190,6 @@ export function sequenceView({ label = 'Sequence diagram' } = {}) {
     detail.replaceChildren(
       h('h3', {}, text), h('p.hint', {}, at === undefined ? '' : `${at > 1e12 ? clock(at) : `${at} ms`} · `, from === to ? named(to) : `${named(from)} → ${named(to)}`, ' ', cites(spec)),
       list,
-      ...(code === undefined ? [] : [h('pre', {}, h('code.xml', {}, code))]));
+      ...(code === undefined ? [] : [h('pre', { tabindex: 0 }, h('code.xml', {}, code))]));
   }
 }

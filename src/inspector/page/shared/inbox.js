@@ -7,7 +7,7 @@ import { chip, h, keyed, moment, setText } from './dom.js';
 export function inboxPart() {
   const title = h('h2', {});
   const about = h('span', {});
-  const list = h('ol', {});
+  const list = h('ol', { tabindex: 0 });
   const diagram = h('a', { href: '#/machines/inbox' }, 'Diagram');
   const element = h(
     'section.inbox',

@@ -43,8 +43,8 @@ export function requirementItem(requirement, isCited) {
     h('p', {}, h('b', {}, keyword), ' ', isCited && cites(sectionOf(requirement)), ` ${isCited ? id.replace(/^.* /, '') : ''} `, h('span.hint', {}, who), isOwn === true && h('span.hint', {}, ' · claimed by itself')),
     h('p', {}, sentence),
     not !== undefined && h('p.hint', {}, not),
-    where.length > 0 && h('p', {}, 'Code: ', ...where.flatMap((name) => [nameOf(name), ' '])),
-    shown.length > 0 && h('p', {}, 'Tests: ', ...shown.flatMap((name) => [nameOf(name), ' '])));
+    where.length > 0 && h('p.traced', {}, 'Code: ', ...where.flatMap((name) => [nameOf(name), ' '])),
+    shown.length > 0 && h('p.traced', {}, 'Tests: ', ...shown.flatMap((name) => [nameOf(name), ' '])));
 }
 
 /** A file, a state of a machine, or a theorem.

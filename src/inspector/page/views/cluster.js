@@ -146,7 +146,7 @@ function tableOf(title, heads, rows, stateOf = (state) => state) {
     h('h2', {}, title),
     h(
       'div.wide',
-      {},
+      { tabindex: 0 },
       h(
         'table',
         {},

@@ -23,7 +23,7 @@ export function showWhy(main, part, _tell) {
   const offered = h('datalist', { id: 'people' });
   const watcher = field('Who looks', 'juliet@localhost');
   const contact = field('Whom for', 'romeo@localhost');
-  const headline = h('h2.answer', { role: 'status' });
+  const headline = h('h2.answer', { 'aria-live': 'polite' });
   const chain = h('div', {});
   const watchers = h('ul.watchers', {});
   const form = h('form.pair', { submit: (/** @type {Event} */ event) => { event.preventDefault(); go(); } },

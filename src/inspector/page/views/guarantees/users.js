@@ -84,7 +84,7 @@ export function usersPanel(code, act) {
   /** @param {User} user */
   function laneOf(user) {
     const name = `to ${user}’s server`;
-    const list = h('ol', { 'aria-label': `Under way ${name}` });
+    const list = h('ol', { 'aria-label': `Under way ${name}`, tabindex: 0 });
     const click = () => button.ariaDisabled === 'false' && act([user, 'deliver']);
     /** @type {HTMLButtonElement} */
     const button = h('button', { type: 'button', 'aria-label': `Deliver ${name}`, click }, 'Deliver');

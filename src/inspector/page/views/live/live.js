@@ -76,7 +76,8 @@ export function showLive(main, part, tell) {
   const demo = h('p.hint.demo', { hidden: true }, demoText, ' ', demoButton);
   const begin = beginPanel(hasServer ? 'server' : live);
   const layout = h('div.live', {},
-    h('section.list', { 'aria-label': 'List' }, missing, demo, bar, h('div.tools', {}, search, sort, pause),
+    h('section.list', { 'aria-label': 'List' }, h('h1.unseen-title', {}, 'Live'), missing, demo, bar,
+      h('div.tools', {}, search, sort, pause),
       facets.element, rows, note, horizon, h('p.turn', {}, earlier, later)), begin, opened.element, messageSide);
   main.append(layout);
 

@@ -114,11 +114,11 @@ function entryOf(entry) {
     h('time', {}, clock(at)), h('b', {}, machine, part !== '' && h('small', {}, ` ${part}`)),
     h('span.what', {}, h('code', {}, eventName(type)), ' ',
       ignored ? h('small', {}, `ignored in ${from}`) : from === to ? h('small', {}, `stays ${to}`) : h('span.move', {}, from, ' → ', h('code.state', {}, to)),
-      ...effects.map(({ type: name }) => h('code.effect', {}, name))),
-    cites(spec)];
+      ...effects.map(({ type: name }) => h('code.effect', {}, name)))];
   const classes = `${hueOf(machine)}${ignored ? ' ignored' : ''}`;
-  return known.length === 0 ? h('li', { class: `entry ${classes}` }, ...line)
-    : h('li', { class: `entry has-facts ${classes}` }, h('details', {}, h('summary', {}, ...line), h('dl.facts', {}, ...known)));
+  return known.length === 0 ? h('li', { class: `entry ${classes}` }, ...line, cites(spec))
+    : h('li', { class: `entry has-facts ${classes}` },
+      h('details', {}, h('summary', {}, ...line), h('dl.facts', {}, ...known)), cites(spec));
 }
 
 /** @param {unknown} facts */

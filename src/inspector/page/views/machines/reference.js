@@ -71,7 +71,7 @@ function table([head = [], , ...rows], machine) {
     h('td', {}, ...(head[index] === 'Section' ? [cites(text)] : inline(text, machine)));
   return h(
     'div.wide',
-    {},
+    { tabindex: 0 },
     h(
       'table',
       {},

@@ -68,7 +68,7 @@ export function clientView(who, { act, room, parse }) {
     fault,
   );
   const away = h('p.play-acts', {}, again);
-  const log = h('ol.play-log', { 'aria-label': `What ${who} has said and heard` });
+  const log = h('ol.play-log', { 'aria-label': `What ${who} has said and heard`, tabindex: 0 });
   const element = h('section.play-client', { 'aria-label': who }, h('h2', {}, who), states, here, away, log);
   let recipients = '';
 

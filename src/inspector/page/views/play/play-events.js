@@ -27,7 +27,7 @@ export function eventList(play, machine, send) {
       { 'aria-label': `Events of ${machine}` },
       ...rows.filter(({ type }) => !isTimer(type)).map(({ item }) => item),
     ),
-    timers.length > 0 && h('h4', {}, 'Timers'),
+    timers.length > 0 && h('p.hint', {}, 'Timers'),
     h('ul', { 'aria-label': `Timers of ${machine}` }, ...timers.map(({ item }) => item)),
   );
   return {

@@ -78,6 +78,7 @@ function choice(side, id, next) {
     'p',
     {},
     h('b', {}, side),
+    h('h2', {}, 'Steps'),
     list,
     h(
       'button',
@@ -117,6 +118,7 @@ function differences(timelines, ids, sheets) {
             + `of ${plural(pairs.length, 'step')} ${different.length === 1 ? 'differs' : 'differ'}.`,
     ),
     h('p.hint', {}, 'Times and the ids of stanzas are not compared.'),
+    h('h2', {}, 'Steps'),
     list,
     differing > most && h('p.hint', {}, `${differing - most} more differences or more are not shown.`),
   ].filter((part) => part !== false);
