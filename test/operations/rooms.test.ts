@@ -29,6 +29,14 @@ test('a room is created, given members, configured and destroyed', async () => {
   });
   const found = async (search: string) => (await rooms.list({ search })).total;
   expect(await Promise.all(['', 'orch', 'hall@rooms', 'rooms'].map(found))).toEqual([2, 1, 1, 0]);
+  juliet.send(joining('gate', 'j'));
+  await until(juliet, 'code="201"');
+  const first = await rooms.list({ limit: 2 });
+  const pages = [first, await rooms.list({ limit: 1, after: first.next ?? '' })];
+  expect(pages.map(({ items, ...rest }) => ({ rooms: items.map((item) => item.room), ...rest }))).toEqual([
+    { rooms: ['garden@rooms.localhost', 'gate@rooms.localhost'], total: 3, next: 'gate@rooms.localhost' },
+    { rooms: ['hall@rooms.localhost'], total: 3 },
+  ]);
   await rooms.destroy({ room, reason: 'Winter' });
   await until(juliet, 'Winter');
   const refused = [

@@ -6,6 +6,7 @@ import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
 import type { AuditedChange } from '../../core/kernel/audit.ts';
+import type { RoomOperations } from '../../core/store/room-operations.ts';
 import type { RoomListing } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
@@ -75,8 +76,15 @@ export class Rooms {
   async list(): Promise<RoomSummary[]> {
     const address = this.#config.domain;
     const listings = await this.#server.calls.make<readonly RoomListing[]>({ type: 'rooms.list', address });
-    const all = listings.map(({ room, name, isPublic }) => ({ jid: room, name, public: isPublic }));
-    return all.sort((one, other) => (one.jid < other.jid ? -1 : 1));
+    return listings.map(summaryOf).sort((one, other) => (one.jid < other.jid ? -1 : 1));
+  }
+
+  /** The first rooms behind an address, how many all pages have, and the address behind which the next one begins. */
+  async page(after: string, limit: number): Promise<{ rooms: RoomSummary[]; total: number; next?: string }> {
+    const call = { type: 'rooms.page', address: this.#config.domain, after, limit: limit + 1 } as const;
+    const { listings, total } = await this.#server.calls.make<RoomOperations['room.page']['reply']>(call);
+    const last = listings.length > limit ? listings[limit - 1] : undefined;
+    return { rooms: listings.slice(0, limit).map(summaryOf), total, ...(last && { next: last.room }) };
   }
 
   async create(room: string, settings: RoomSettings): Promise<boolean> {
@@ -194,6 +202,8 @@ export class Rooms {
     }
   }
 }
+
+const summaryOf = ({ room, name, isPublic }: RoomListing): RoomSummary => ({ jid: room, name, public: isPublic });
 
 function elementOf(name: string, xmlns: string, children: readonly Element[], attributes = {}): Element {
   const element = new Element(name, { xmlns, ...attributes });

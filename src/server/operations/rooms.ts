@@ -3,13 +3,15 @@ import { BackendError } from '../calls/backend-error.ts';
 import { within } from '../calls/deadline.ts';
 import { memberChangeOf } from '../control/room-members.ts';
 import type { RoomSettings } from '../control/room-settings.ts';
-import { Rooms, affiliations, noRoom, type RoomDescription } from '../control/rooms.ts';
+import { Rooms, affiliations, noRoom, type RoomDescription, type RoomSummary } from '../control/rooms.ts';
 import { addressIn } from './addresses.ts';
 import { operation, type Context } from './operation.ts';
-import { cutPage, pageOf, paging } from './page.ts';
+import { cutPage, defaultPageLength, pageOf, paging } from './page.ts';
 import { boolean, integer, object, oneOf, text, type ValueOf } from './schema.ts';
 
 const timeoutMs = 30_000;
+/** A search reads so many rooms at a time, so that the requests of users come in between. */
+const searchedAtOnce = 1_000;
 const late = 'A node does not answer. It carries out a change when it does.';
 
 const roomName = text('The room, as lobby or lobby@rooms.example.org.', { minLength: 1 });
@@ -49,12 +51,10 @@ export const roomOperations = {
     output: pageOf(object({ room: address, name: settings.name, public: settings.public })),
     async run(context, { search = '', ...page }) {
       const wanted = search.trim().toLowerCase();
-      // Every room has the same domain, so it counts only in a search for an address.
-      const addressOf = (jid: string): string => (wanted.includes('@') ? jid : jid.slice(0, jid.indexOf('@')));
-      const found = (await roomsOf(context).list())
-        .filter(({ jid, name }) => addressOf(jid).includes(wanted) || name.toLowerCase().includes(wanted))
-        .map(({ jid, ...rest }) => ({ room: jid, ...rest }));
-      return cutPage(found, ({ room }) => room, page);
+      const rooms = roomsOf(context);
+      if (wanted !== '') return cutPage((await searchRooms(rooms, wanted)).map(itemOf), ({ room }) => room, page);
+      const { rooms: found, ...rest } = await rooms.page(page.after ?? '', page.limit ?? defaultPageLength);
+      return { items: found.map(itemOf), ...rest };
     },
   }),
   create: operation({
@@ -175,6 +175,23 @@ export const roomsOf = (context: Context): Rooms =>
   new Rooms({ ...context, calls: { make: (call) => within(timeoutMs, context.calls.make(call), late) } }, context);
 
 export const roomIn = (context: Context, name: string): string => addressIn(() => roomsOf(context).jidOf(name));
+
+const itemOf = ({ jid, ...rest }: RoomSummary) => ({ room: jid, ...rest });
+
+/** No index finds a part of a name, so a search reads the listing of every room. */
+async function searchRooms(rooms: Rooms, wanted: string): Promise<readonly RoomSummary[]> {
+  // Every room has the same domain, so it counts only in a search for an address.
+  const addressOf = (jid: string): string => (wanted.includes('@') ? jid : jid.slice(0, jid.indexOf('@')));
+  const matches = ({ jid, name }: RoomSummary) =>
+    addressOf(jid).includes(wanted) || name.toLowerCase().includes(wanted);
+  const found: RoomSummary[] = [];
+  for (let after: string | undefined = ''; after !== undefined;) {
+    const page = await rooms.page(after, searchedAtOnce);
+    found.push(...page.rooms.filter(matches));
+    after = page.next;
+  }
+  return found;
+}
 
 async function descriptionOf(context: Context, name: string): Promise<RoomDescription> {
   const room = roomIn(context, name);
