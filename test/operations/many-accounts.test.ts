@@ -81,6 +81,20 @@ test('after a failure half-way the same call does the rest, and no password is l
   expect(JSON.stringify(log.lines)).not.toContain(password);
 });
 
+test('a stop ends the call at the entry that it has reached', async () => {
+  let stopped: Promise<void> | undefined;
+  const store = watchedStore((request) => {
+    if (request.op !== 'account.create' || request.account !== 'bob@localhost') return;
+    stopped = server.stop();
+    throw new Error('the store is closed');
+  });
+  const { admin, server, errors } = await administered({ store });
+  const refusal = await refusalOf(admin.accounts.addMany({ accounts: entriesOf('ann', 'bob', 'cid') }));
+  await stopped;
+  expect(refusal).toMatch(/^service-unavailable: Entry 2 of .* before it are done/);
+  expect(errors()).toEqual([]);
+});
+
 test('the command line reads a JSON file, and quotes nothing of a wrong one', async () => {
   const data = temporaryFolder();
   await administered({ data });

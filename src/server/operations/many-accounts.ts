@@ -119,7 +119,8 @@ async function inTurn<Item, Result>(
   try {
     for (const item of items) {
       context.calls.requireRunning();
-      results.push(await work(item));
+      // A stop closes the store under the entry at work, which is no fault to log.
+      results.push(await work(item).catch((error: Error) => (context.calls.requireRunning(), Promise.reject(error))));
     }
     return results;
   } catch (error) {
