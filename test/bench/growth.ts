@@ -1,11 +1,14 @@
 /** How cost grows with size: `npm run bench -- --only growth`. The same work at sizes that are ten times apart, each in
  *  a server of its own whose accounts are there already (population.ts). What a unit costs is to stay the same: the
- *  exponent says whether it does. Waystate alone. @module */
+ *  exponent says whether it does. The curve `store` compares every operation and request on a small store and a large
+ *  one (growth/compare.ts). Waystate alone. @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Contestant } from './contestant.ts';
+import { compareStores } from './growth/compare.ts';
+import { databases } from './growth/filled.ts';
 import { BACKLOG_MORE, localparts } from './load/job.ts';
 import type { Accounts } from './load/job.ts';
 import { numbered } from './load/sequence.ts';
@@ -134,6 +137,10 @@ const { values: options } = parseArgs({
     most: { type: 'string', default: 'Infinity' },
     seconds: { type: 'string', default: '3' },
     profile: { type: 'boolean', default: false },
+    databases: { type: 'string', default: databases.join() },
+    rows: { type: 'string', default: '' },
+    rounds: { type: 'string', default: '5' },
+    keep: { type: 'string' },
   },
 });
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -216,10 +223,25 @@ async function profile(curve: Curve): Promise<void> {
   process.stdout.write(`\n## ${curve.name}, ${show(size)}\n\n${summarize(profiles)}\n\n`);
 }
 
+async function compare(): Promise<void> {
+  const accounts = Math.max(1_000, Math.min(100_000, Number(options.most)));
+  const terms = { accounts, only: new RegExp(options.rows), ms: Number(options.seconds) * 1000, folder, say };
+  const rounds = Math.max(1, Number(options.rounds));
+  for (const database of databases.filter((name) => options.databases.split(',').includes(name))) {
+    const tables = await compareStores({ ...terms, rounds, database, keep: options.keep ?? join(folder, 'kept') });
+    process.stdout.write(`\n${tables}\n`);
+  }
+}
+
 const wanted = options.curves?.split(',');
-const unknown = wanted?.find((name) => !curves.some((curve) => curve.name === name));
+const names = [...curves.map(({ name }) => name), 'store'];
+const unknown = wanted?.find((name) => !names.includes(name));
+const unknownDatabase = options.databases.split(',').find((name) => !databases.some((each) => each === name));
 if (unknown !== undefined) {
-  say(`no such curve: ${unknown}; there are ${curves.map(({ name }) => name).join(', ')}`);
+  say(`no such curve: ${unknown}; there are ${names.join(', ')}`);
+  process.exitCode = 1;
+} else if (unknownDatabase !== undefined) {
+  say(`no such database: ${unknownDatabase}; there are ${databases.join(', ')}`);
   process.exitCode = 1;
 } else {
   if (warning !== undefined) say(`careful: ${warning}`);
@@ -229,11 +251,12 @@ if (unknown !== undefined) {
     if (options.profile) await profile(curve);
     else rows.push(...(await draw(curve)));
   }
-  if (!options.profile)
+  if (rows.length > 0)
     process.stdout.write(
       `\n${table(
         ['measure', 'size: number of', 'sizes', 'unit', 'cost at each size', 'exponent', 'so it is'],
         rows,
       )}\n`,
     );
+  if (!options.profile && (wanted?.includes('store') ?? true)) await compare();
 }

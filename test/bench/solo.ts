@@ -13,7 +13,9 @@ const solo: Readonly<Record<string, string>> = {
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
   crowd: '[--members N] [--rounds N] [--previous]',
   files: '',
-  growth: '[--curves LIST] [--most SIZE] [--seconds S] [--profile]',
+  growth:
+    '[--curves LIST] [--most SIZE] [--seconds S] [--profile] '
+    + '[--databases LIST] [--rows PATTERN] [--rounds N] [--keep DIR]',
   hub: '[--cuts N] [--restarts N] [--messages N] [--rounds N]',
   import: '[--messages N] [--users N] [--formats LIST]',
   inspector: '[--rounds N] [--turns N] [--seconds S] [--profile DIR]',

@@ -62,7 +62,8 @@ export function cpuMicros(processes: Processes): number {
   return microsOf(withDescendants(processes));
 }
 
-function microsOf(pids: readonly number[]): number {
+/** As `cpuMicros`, of just these processes. */
+export function microsOf(pids: readonly number[]): number {
   const threads = pids
     .flatMap((pid) => unlessEnded(() => readdirSync(`/proc/${pid}/task`)).map((id) => `/proc/${pid}/task/${id}`));
   return threads.reduce((nanoseconds, thread) => nanoseconds + Number(wordsIn(`${thread}/schedstat`)[0] ?? 0), 0) / 1000;

@@ -36,6 +36,11 @@ export class Cluster {
     this.#settings = settings;
   }
 
+  /** The first process, while it runs. */
+  get pid(): number | undefined {
+    return this.#process?.pid;
+  }
+
   /** By the Unix socket. */
   url(database = 'waystate'): string {
     return `postgres:///${database}?host=${this.directory}&port=${this.port}&user=waystate`;
