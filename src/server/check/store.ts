@@ -2,6 +2,8 @@
  *  nothing and takes no lock, so it can run beside a server. @module */
 import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { parseBare } from '../../core/stanzas/jid.ts';
+import { existingAmong, readAccountPage } from '../../core/store/account-pages.ts';
 import { readOrigin, type StoreOrigin } from '../../core/store/origin.ts';
 import { counted } from '../../counted.ts';
 import type { StoreSummary } from '../../stores/tables.ts';
@@ -28,10 +30,9 @@ export async function checkStore(config: Config, opened?: OpenedStore): Promise<
   const problem = opened && ((await opened.problem?.()) ?? (await outageOf(opened)));
   if (problem !== undefined) return [...ofDirectory, error(problem)];
   try {
-    const { accounts: all, origin, risks } = await read(config, opened);
-    const accounts = all.filter((account) => account.endsWith(`@${config.domain}`));
+    const { accounts, total, origin, risks } = await read(config, opened);
     return [
-      ok(`${placeOf(config)} has ${counted(accounts.length, 'account')} of ${config.domain}`),
+      ok(`${placeOf(config)} has ${counted(total, 'account')} of ${config.domain}`),
       ...ofDirectory,
       ...risks.map((risk) => warning(risk)),
       ...checkDefaults(config, origin),
@@ -71,20 +72,42 @@ async function checkDirectory(data: string): Promise<readonly Finding[]> {
   ];
 }
 
-async function read(
-  { data, store, domain }: Config,
-  opened: OpenedStore | undefined,
-): Promise<StoreSummary & { readonly risks: readonly string[] }> {
-  const summary = opened && {
-    accounts: await opened.perform({ op: 'account.list', domain }),
-    origin: await readOrigin(opened),
+interface Summary extends StoreSummary {
+  /** How many accounts the domain has. `accounts` may have only those that the configuration names. */
+  readonly total: number;
+}
+
+async function read(config: Config, opened: OpenedStore | undefined): Promise<Summary & { risks: readonly string[] }> {
+  const { data, store, domain } = config;
+  const summary = opened && (await summaryOf(opened, config));
+  const ofDomain = ({ accounts: all, origin }: StoreSummary): Summary => {
+    const accounts = all.filter((account) => account.endsWith(`@${domain}`));
+    return { accounts, total: accounts.length, origin };
   };
-  if (store.url === undefined) return { ...(summary ?? peekSqlite(data)), risks: [] };
+  if (store.url === undefined) return { ...(summary ?? ofDomain(peekSqlite(data))), risks: [] };
   // Loaded only here: the modules bring the PostgreSQL driver with them.
   const { databaseOptions } = await import('../data/postgres.ts');
   const { peekPostgres, risksOf } = await import('../../stores/postgres/diagnostics.ts');
   const options = await databaseOptions(store.url, store);
-  return { ...(summary ?? (await peekPostgres(options))), risks: await risksOf(options) };
+  return { ...(summary ?? ofDomain(await peekPostgres(options))), risks: await risksOf(options) };
+}
+
+/** A running server is asked only for the accounts that the configuration names, since its users wait meanwhile. */
+async function summaryOf(store: OpenedStore, config: Config): Promise<Summary> {
+  const { domain, admins = [] } = config;
+  const named = [...admins, ...Object.values(groupsIn(config)).flat()].flatMap((name) => parseBare(name) ?? []);
+  const accounts = await existingAmong(store, new Set(named.filter((account) => account.endsWith(`@${domain}`))));
+  const { total } = await readAccountPage(store, { domain, search: '', after: '', limit: 1 });
+  return { accounts, total, origin: await readOrigin(store) };
+}
+
+function groupsIn(config: Config): ReturnType<typeof groupsOf> {
+  try {
+    return groupsOf(config);
+  } catch {
+    // A mistake in the file with groups is a finding about the configuration.
+    return {};
+  }
 }
 
 function checkDefaults(config: Config, origin: StoreOrigin): readonly Finding[] {
@@ -102,11 +125,6 @@ function checkAccounts(config: Config, accounts: readonly string[]): readonly Fi
   const fix = 'Correct the name, or create the account with waystate account add.';
   const admins = (config.admins ?? []).filter((admin) => !accounts.includes(admin));
   const findings = admins.map((admin) => warning(`The administrator ${admin} has no account.`, fix));
-  try {
-    const text = unknownMembersText(groupsOf(config), config.domain, accounts);
-    return text === undefined ? findings : [...findings, warning(`${text.replace(/^t/, 'T')}.`, fix)];
-  } catch {
-    // A mistake in the file with groups is a finding about the configuration.
-    return findings;
-  }
+  const text = unknownMembersText(groupsIn(config), config.domain, accounts);
+  return text === undefined ? findings : [...findings, warning(`${text.replace(/^t/, 'T')}.`, fix)];
 }

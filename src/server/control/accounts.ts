@@ -4,6 +4,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Caller } from '../../console/host.ts';
 import { addAccount, deleteAccount, setDisabled, setPassword, type Changed } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
+import { readEach } from '../../core/store/account-pages.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { succeeds } from '../calls/calls.ts';
@@ -45,7 +46,7 @@ export function accountsOf(server: ChangedServer, caller: Caller): Accounts {
     setDisabled: (account, isDisabled) => made(makeChange(server, caller, setDisabled, [account], isDisabled)),
     async listDisabled(domain) {
       const accounts = await store.perform({ op: 'account.list', domain });
-      const marks = await Promise.all(accounts.map((account) => store.perform(readDisabled(account))));
+      const marks = await readEach(accounts, (account) => store.perform(readDisabled(account)));
       return accounts.filter((_, index) => isDisabledMark(marks[index] ?? null));
     },
     remove: (account) => made(makeChange(server, caller, deleteAccount, account)),

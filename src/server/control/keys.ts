@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Status } from '../../cluster/node/status.ts';
+import { readEach } from '../../core/store/account-pages.ts';
 import { isLocked, keysIn, surveyKeys } from '../../core/store/keys.ts';
 import type { KeyGroup, ScramFamily } from '../../core/store/keys.ts';
 import type { Store } from '../../core/store/store.ts';
@@ -10,8 +11,6 @@ import type { Config } from '../../config/config.ts';
 
 /** A status is wanted most when the store doesn't answer, so it waits no longer for the survey. */
 const surveyMs = 3_000;
-/** How many accounts are read at a time. */
-const batchSize = 256;
 
 /** The part of a status that counts accounts without keys; empty if there are none, or the store doesn't tell. */
 export async function keyStatus(store: Store, { domain, auth, ldap, jwt }: Config): Promise<Pick<Status, 'keys'>> {
@@ -42,10 +41,6 @@ export async function lackingKeys(
     account,
     Object.keys(keysIn(await store.perform({ op: 'credentials.read', account }))),
   ];
-  const lacking: AccountKeys[] = [];
-  for (let from = 0; from < accounts.length; from += batchSize) {
-    const batch = await Promise.all(accounts.slice(from, from + batchSize).map(keysOf));
-    lacking.push(...batch.filter(([, families]) => wanted.some((family) => !families.includes(family))));
-  }
-  return lacking;
+  const all = await readEach(accounts, keysOf);
+  return all.filter(([, families]) => wanted.some((family) => !families.includes(family)));
 }

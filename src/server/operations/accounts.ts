@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { addAccount, deleteAccount, setDisabled, setPassword } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
-import { accountPageOf, readAccountPage, type AccountPage, type AccountRange } from '../../core/store/account-pages.ts';
+import { readAccountPageWith, type AccountPage, type AccountRange } from '../../core/store/account-pages.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { BackendError } from '../calls/backend-error.ts';
@@ -162,13 +162,14 @@ export const accountOperations = {
 /** Without case and accents, so that "jose" finds José. */
 const folded = (name: string): string => name.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
 
-/** The store searches the addresses. Only a match among the display names needs the list of all accounts. */
-async function searchAccounts({ store, groups }: Context, range: AccountRange): Promise<AccountPage> {
+/** The store searches the addresses, and the display names are in memory. */
+function searchAccounts({ store, groups }: Context, range: AccountRange): Promise<AccountPage> {
   const words = folded(range.search).split(/\s+/);
   const matches = (name: string): boolean => words.every((word) => name.includes(word));
-  const byName = new Map(range.search === '' ? [] : [...groups.names()].filter(([, name]) => matches(folded(name))));
-  if (byName.size === 0) return readAccountPage(store, range);
-  return accountPageOf(await store.perform({ op: 'account.list', domain: range.domain }), range, byName);
+  const byName: BareJid[] = [];
+  if (range.search !== '')
+    for (const [account, name] of groups.names()) if (matches(folded(name))) byName.push(account as BareJid);
+  return readAccountPageWith(store, range, byName);
 }
 
 /** Names are stored in lower case, and people paste whole addresses. */

@@ -1,0 +1,50 @@
+/** What concerns a few accounts doesn't have the store list all of them, and what concerns all leaves room for users.
+ *  @module */
+import { expect, test, vi } from 'vitest';
+import { parseConfig } from '../../src/config/config.ts';
+import { readAccountPageWith, readEach } from '../../src/core/store/account-pages.ts';
+import { checkStore } from '../../src/server/check/store.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { temporaryFolder } from '../embedded/embedded.ts';
+import { credentials, jid } from '../stores/fixtures.ts';
+
+const at = (names: string) => names.split(' ').map((name) => jid(`${name}@localhost`));
+
+async function watched() {
+  const store = memoryStore();
+  for (const account of at('anna bob cleo dan joan'))
+    await store.perform({ op: 'account.create', account, credentials: credentials() });
+  const perform = vi.spyOn(store, 'perform');
+  return { store, asked: () => perform.mock.calls.map(([{ op }]) => op) };
+}
+
+test('a search that also matches display names pages through both kinds without a list', async () => {
+  const { store, asked } = await watched();
+  const page = (after: string) =>
+    readAccountPageWith(store, { domain: 'localhost', search: 'an', after, limit: 2 }, at('dan bob gone'));
+  expect(await page('')).toEqual({ accounts: at('anna bob'), total: 4 });
+  expect(await page('bob@localhost')).toEqual({ accounts: at('dan joan'), total: 4 });
+  expect(asked()).not.toContain('account.list');
+});
+
+test('the check of a running server counts the accounts, and finds those that are missing, without a list', async () => {
+  const { store, asked } = await watched();
+  const settings = { data: temporaryFolder(), admins: at('anna eve'), groups: { team: at('bob fred') } };
+  const findings = await checkStore(parseConfig(JSON.stringify(settings), 'waystate.json'), store);
+  const texts = findings.map(({ text }) => text).join('\n');
+  expect(texts).toContain('has 5 accounts of localhost');
+  expect(texts.match(/\w+@localhost/g)).toEqual(at('eve fred'));
+  expect(asked()).not.toContain('account.list');
+});
+
+test('a read of all accounts has only a batch under way', async () => {
+  const accounts = Array.from({ length: 1_000 }, (_, n) => jid(`user${n}@localhost`));
+  let [open, most] = [0, 0];
+  const read = await readEach(accounts, async (account) => {
+    most = Math.max(most, (open += 1));
+    await Promise.resolve();
+    open -= 1;
+    return account;
+  });
+  expect([read, most]).toEqual([accounts, 256]);
+});
