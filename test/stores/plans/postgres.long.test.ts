@@ -5,6 +5,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { checkHubStore } from '../../../properties/index.ts';
 import { readOrigin } from '../../../src/core/store/origin.ts';
 import { postgresHubStore } from '../../../src/stores/hub/postgres.ts';
+import type { GroupedStore } from '../../../src/stores/postgres/store.ts';
 import { storeContract } from '../contract.ts';
 import { create, juliet, romeo } from '../fixtures.ts';
 import { withPostgres } from '../postgres/suite.ts';
@@ -96,7 +97,7 @@ withPostgres('plans', (cluster, open) => {
   });
 
   test('every statement has run, every scan of a growing table has its reason, and every reason its scan', async () => {
-    const store = await open();
+    const store = (await open()) as GroupedStore;
     await Promise.all([store.domains(), readOrigin(store)]);
     const hub = await postgresHubStore(cluster.url());
     const emptied = () => cluster.sql('TRUNCATE hub_states, hub_messages, hub_members');
