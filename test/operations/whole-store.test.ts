@@ -27,7 +27,7 @@ test('a search that also matches display names pages through both kinds without 
   expect(asked()).not.toContain('account.list');
 });
 
-test('the check of a running server counts the accounts, and finds those that are missing, without a list', async () => {
+test('the check of a running server counts the accounts, and finds the missing ones, without a list', async () => {
   const { store, asked } = await watched();
   const settings = { data: temporaryFolder(), admins: at('anna eve'), groups: { team: at('bob fred') } };
   const findings = await checkStore(parseConfig(JSON.stringify(settings), 'waystate.json'), store);
