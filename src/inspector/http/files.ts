@@ -48,6 +48,11 @@ export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind)
     const page = files.get(`/machines/${name}.md`);
     if (page) files.set(`/machines/${name}.md`, { ...page, body: Buffer.from(`${outdated}${page.body.toString()}`) });
   }
+  // The page takes the style of all drawings from machines.css, so a copy in each would only be loaded to be dropped.
+  for (const [path, file] of files) {
+    if (path.startsWith('/machines/') && path.endsWith('.svg'))
+      files.set(path, { ...file, body: Buffer.from(file.body.toString().replace(/<style>[^<]*<\/style>/, '')) });
+  }
   const first = files.get('/');
   const marks = [live !== 'server' && `data-live="${live}" `, hasOwn && 'data-own ', isWatched && 'data-watched '];
   const known = marks.filter(Boolean).join('');

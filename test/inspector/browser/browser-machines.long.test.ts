@@ -1,4 +1,5 @@
 /** The machines and the texts of sections, in a real browser. @module */
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Page } from 'playwright-core';
 import { catalogue } from '../../../machines/catalogue.ts';
@@ -28,6 +29,8 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
   test('a transition that is clicked shows its guard, its effects, and the text of its section beside the diagram', async () => {
     const page = await opened('#/machines/route');
     await showDetails(page);
+    const [saved] = await Promise.all([page.waitForEvent('download'), page.getByText('Save SVG').click()]);
+    expect(readFileSync(await saved.path(), 'utf8')).toMatch(/^<svg [^>]*><style>[^<]*--hue[^]*drain\.begun/);
     await page.locator('[data-transition="draining/answer.settled/0"] .event').click();
     await details(page).getByText('isLast').waitFor();
     await details(page).getByText('closeRoute').waitFor();

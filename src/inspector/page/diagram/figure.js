@@ -124,7 +124,7 @@ export function diagramFigure(machine, choose = () => {}, { isMain = false } = {
     const text = await drawingText(machine, collapsed).catch((error) => {
       return machine.startsWith('own/') ? Promise.reject(error) : drawingText(machine);
     });
-    return { svg: svgOf(text), file: () => text };
+    return { svg: svgOf(text), file: () => (text.includes('<style>') ? text : fileOf(svgOf(text), style)) };
   }
 
   /** @param {string} [anchor] the state that is to stay in view */
@@ -218,7 +218,7 @@ async function ownSheet(name) {
   return sheet;
 }
 
-/** An overview as a file that carries its style. @type {(svg: Node, style: CSSStyleSheet | null) => string} */
+/** A drawing as a file that carries its style. @type {(svg: Node, style: CSSStyleSheet | null) => string} */
 function fileOf(svg, style) {
   const copy = /** @type {Element} */ (svg.cloneNode(true));
   copy.prepend(svgPart('style', {}, [...(style?.cssRules ?? [])].map(({ cssText }) => cssText).join('\n')));
