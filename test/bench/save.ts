@@ -1,5 +1,6 @@
 /** `npm run bench -- --only save`: the time from saving a machine until the inspector's page shows the change, in a
  *  copy of the checkout. Each save comes while the guarantees of the one before are running. @module */
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { launch } from '../inspector/browser/chromium.ts';
@@ -18,6 +19,21 @@ const views = [
   ['an example trace', '#/traces/example%3Aarticle', '.resource svg'],
 ] as const;
 
+/** The processor time in ms of the inspector, its bundler and the browser, by process. It needs Linux. */
+function processorTimes(pid = String(process.pid)): (readonly [pid: string, ms: number])[] {
+  const read = (file: string): string => readFileSync(`/proc/${pid}/${file}`, 'utf8');
+  try {
+    if (read('cmdline').includes('vitest')) return [];
+    const [user, system] = read('stat').replace(/.*\) /, '').split(' ').slice(11);
+    const children = readdirSync(`/proc/${pid}/task`).flatMap((id) => read(`task/${id}/children`).match(/\d+/g) ?? []);
+    const own = pid === String(process.pid) ? [] : [[pid, 10 * (Number(user) + Number(system))] as const];
+    return [...own, ...children.flatMap((child) => processorTimes(child))];
+  } catch {
+    // A process or a thread has ended meanwhile.
+    return existsSync(`/proc/${pid}`) ? processorTimes(pid) : [];
+  }
+}
+
 await using copy = await inspectCopy();
 await using browser = await launch();
 const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
@@ -28,15 +44,18 @@ for (const [view, hash, drawing] of views) {
   await page.goto(new URL(hash, page.url()).href);
   if (view === 'Details') await page.getByRole('button', { name: 'Details', exact: true }).click();
   await page.locator(drawing).first().waitFor();
-  const times: number[] = [];
+  const [times, costs]: [number[], number[]] = [[], []];
   while (times.length < Number(values.saves)) {
     await sleep(BETWEEN_SAVES_MS);
+    const before = new Map(processorTimes());
     const [state, begun] = [`added${(saves += 1)}`, performance.now()];
     copy.save('machines/route.ts', ['\n  states: {\n', `\n  states: {\n    ${state}: {},\n`]);
     const isDrawn = `[...document.querySelectorAll('${drawing}')].some((svg) => svg.textContent.includes('${state}'))`;
-    while (!(await page.evaluate(isDrawn))) await sleep(20);
+    while (!(await page.evaluate(isDrawn))) await sleep(50);
     times.push(performance.now() - begun);
+    costs.push(processorTimes().reduce((sum, [pid, ms]) => sum + ms - (before.get(pid) ?? 0), 0));
   }
-  rows.push([view, median(times).toFixed(0), Math.max(...times).toFixed(0)]);
+  rows.push([view, ...[median(times), Math.max(...times), median(costs)].map((ms) => ms.toFixed(0))]);
 }
-process.stdout.write(`${table(['shown', 'ms, median', 'ms, most'], [...rows, ['mark', '', '< 2000']])}\n`);
+const head = ['shown', 'ms, median', 'ms, most', 'processor ms, median'];
+process.stdout.write(`${table(head, [...rows, ['mark', '', '< 2000', '']])}\n`);
