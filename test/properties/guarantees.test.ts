@@ -33,6 +33,7 @@ const withoutBody: Tamper = (xml) => [xml.replace(/<body>.*<\/body>/, '')];
 // What passes between the two servers stays as it is, since they count it.
 const isLocal = ({ from, to }: Stanza): boolean => from.includes('verona') && to.includes('verona');
 const isMessage = (stanza: Stanza): boolean => stanza.name === 'message' && isLocal(stanza);
+const isFromUser = (stanza: Stanza): boolean => isMessage(stanza) && !stanza.from.includes('@rooms.');
 const isPresence = (type: string, isOfRoom: boolean) => (stanza: Stanza) =>
   stanza.name === 'presence' && stanza.type === type && stanza.from.includes('@rooms.') === isOfRoom && isLocal(stanza);
 
@@ -79,7 +80,7 @@ test.for<[string, typeof first, Tamper, RegExp]>([
   ['sends no headline', first, where((each) => isMessage(each) && each.type === 'headline', never), /^arrivals/],
   ['sends each message twice', first, where(isMessage, twice), /^once/],
   ['drops the body', first, where(isMessage, withoutBody), /^unchanged/],
-  ['lets a message overtake another', first, where(isMessage, overtaking()), /^in order/],
+  ['lets a message overtake another', first, where(isFromUser, overtaking()), /^in order/],
   ['welcomes nobody', second, where(isPresence('', true), never), /^welcomes/],
   ['keeps a room’s goodbye', second, where(isPresence('unavailable', true), never), /^goodbyes of rooms/],
   ['repeats a room’s goodbye', second, where(isPresence('unavailable', true), twice), /^more presence: from garden/],

@@ -2,7 +2,7 @@
  *  @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyCall } from '../../../src/core/call.ts';
+import type { Call } from '../../../src/core/call.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { BackendError } from '../../../src/server/calls/backend-error.ts';
 import { operator } from '../../../src/server/operations/operation.ts';
@@ -66,7 +66,7 @@ function submissionOf(world: World, act: ActOf<'announce' | 'call'>, number: num
 
 type PlainCall = Exclude<ActOf<'call'>['what'], `${string} ${'twice' | 'contact'}`>;
 
-function callOf(world: World, act: ActOf<'call'>, what: PlainCall, id: string): AnyCall {
+function callOf(world: World, act: ActOf<'call'>, what: PlainCall, id: string): Call {
   const { account, domain } = deviceOf(world, act.about);
   const address = account as BareJid;
   const contact = otherOf(world, { by: act.about, to: act.about }).account as BareJid;
@@ -80,8 +80,7 @@ function callOf(world: World, act: ActOf<'call'>, what: PlainCall, id: string): 
     case 'history':
       return { type: 'archive.read', address, xml: `<query xmlns="${NS.archive}"/>` };
     case 'rooms':
-      if (act.about % 3 === 1) return { type: 'rooms.page', address: domain, after: '', limit: 1 };
-      return { type: act.about % 3 === 0 ? 'rooms.list' : 'rooms.count', address: domain };
+      return { type: 'rooms.list', address: domain };
     case 'link':
       return { type: 'link.test', address: world.sites.find((site) => site.domain !== domain)?.domain ?? domain };
     case 'roster': {
@@ -225,6 +224,11 @@ export const byOperator: Performers<OfOperator> = {
     const call = callOf(world, act, act.what, id);
     const { core, driver, operated } = site.server;
     noteAnswer(world, site, call.type, operated.calls.make(call));
+    if (act.what === 'rooms') {
+      const page = { type: 'rooms.page', address: site.domain, after: '', limit: 1 } as const;
+      for (const each of [page, { type: 'rooms.count', address: site.domain } as const])
+        noteAnswer(world, site, each.type, operated.calls.make(each));
+    }
     // An administrator's list of sessions asks the connections too, in whatever state they are.
     if (act.what === 'sessions') for (const { stream } of core.sessions?.() ?? []) driver.connectionOf(stream);
   },
