@@ -42,7 +42,7 @@ export class Obligations<Counted extends Kind> {
     this.#assertion(kind, subject, actual).toEqual([]);
   }
 
-  /** How the story of a play ends that has thrown. An assertion throws at once, so it is that of the last obligation. */
+  /** The ending of a play that has thrown. An assertion throws at once, so it is that of the last obligation. */
   endingOf(error: unknown): Ending {
     const isAssertion = error instanceof Error && error.name === 'AssertionError';
     return isAssertion && this.#last !== undefined ? endingOf(this.#last) : endingOfAssertion(error);

@@ -121,19 +121,28 @@ export class Narrator {
     const moves: StoryMachines['moves'][number][] = [];
     let hasBegun = false;
     for (const { transitions, begun = [] } of steps) {
-      for (const { machine, event, from, to, effects, ignored } of transitions.filter(isOwn)) {
-        if (ignored || typeof from !== 'string' || typeof to !== 'string') continue;
+      for (const { machine, event, effects, ignored, ...move } of transitions.filter(isOwn)) {
+        if (ignored) continue;
+        const [from, to] = [pathOf(move.from), pathOf(move.to)];
         moves.push({ machine, event: { type: event.type }, from, to, effects: effects.map(({ type }) => ({ type })) });
         if (SHOWN_MACHINES.includes(machine)) states[machine] = to;
       }
       for (const { machine, state } of begun.filter(isOwn)) {
-        if (SHOWN_MACHINES.includes(machine)) states[machine] = String(state);
+        if (SHOWN_MACHINES.includes(machine)) states[machine] = pathOf(state);
         hasBegun = true;
       }
     }
     return hasBegun || moves.length > 0 ? moves : undefined;
   }
 }
+
+/** A state as its path, such as `visiting.leaving`. */
+const pathOf = (state: unknown): string =>
+  typeof state === 'object' && state !== null
+    ? Object.entries(state)
+        .map(([name, inner]) => `${name}.${pathOf(inner)}`)
+        .join(' & ')
+    : String(state);
 
 const inOrder = (states: Readonly<Record<string, string>>): StoryMachines['states'] =>
   Object.fromEntries(SHOWN_MACHINES.flatMap((name) => (name in states ? [[name, states[name] as string]] : [])));

@@ -74,7 +74,7 @@ describe.runIf(isInstalled)('the story of a failure in a browser', () => {
     await expect.poll(() => statesOf(page)).toBe('connected available open');
     await page.getByText(/^\d+ internal steps$/).click();
     await page.getByText(`verona.test: c1 sends presence to ${ROOM}/j`).click();
-    await page.locator('.moment .done', { hasText: 'visit' }).first().waitFor();
+    await page.locator('.story-internal .moment').getByText('Input').waitFor();
     await page.getByRole('link', { name: 'Open them in the whole trace' }).click();
     await page.locator('.happens', { hasText: 'c1 sends presence to hall' }).waitFor();
     await page.getByRole('link', { name: 'Read it as a story' }).click();

@@ -2,7 +2,8 @@
 import { h } from '../../shared/dom.js';
 
 /** A stanza with its meaning. `fate` is set for one that should have come, and says why it has not.
- *  @typedef {{ readonly text: string, readonly xml?: string, readonly isNew?: boolean, readonly fate?: string }} Item */
+ *  @typedef {{ readonly text: string, readonly xml?: string, readonly isNew?: boolean,
+ *    readonly fate?: string }} Item */
 
 /** A stanza that no client shows has an item only as XML.
  *  @param {Item} item
