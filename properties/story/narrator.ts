@@ -121,7 +121,10 @@ export class Narrator {
     const moves: StoryMachines['moves'][number][] = [];
     let hasBegun = false;
     for (const { transitions, begun = [] } of steps) {
-      for (const { machine, event, effects, ignored, ...move } of transitions.filter(isOwn)) {
+      // A stream is not named by its JID. Its moves belong here if the route moves with them, since they may be why.
+      const hasRoute = transitions.some((each) => each.machine === 'route' && isOwn(each));
+      const own = transitions.filter((each) => isOwn(each) || (hasRoute && each.machine === 'stream'));
+      for (const { machine, event, effects, ignored, ...move } of own) {
         if (ignored) continue;
         const [from, to] = [pathOf(move.from), pathOf(move.to)];
         moves.push({ machine, event: { type: event.type }, from, to, effects: effects.map(({ type }) => ({ type })) });
