@@ -4,10 +4,8 @@ import { resourceDiagrams } from '../../resource/diagrams.js';
 import { routeMovedByPresence } from '../../resource/fired.js';
 import { cites, h, setText } from '../../shared/dom.js';
 import { titled } from '../../shared/names.js';
-import { machines } from '../../shared/sheets.js';
 import { momentOf } from '../traces/moment.js';
-import { addressOf, read } from '../traces/trace-source.js';
-import { TraceFault, storyIn } from '../traces/trace.js';
+import { addressOf } from '../traces/trace-source.js';
 import { choice, stepBar } from './controls.js';
 import { readingCard, readingHeader } from './reading.js';
 
@@ -20,28 +18,15 @@ const MOST_INTERNAL = 200;
 /** The row of steps may cut off a label of more characters. */
 const LONGEST_LABEL = 70;
 
-/** Reads a trace, and shows its story at the last step.
- *  @param {string} id
- *  @param {AbortSignal} signal ends the listening for keys
- *  @throws {TraceFault} if there is no such trace, or it has no story */
-export async function failureOf(id, signal) {
-  const [timeline, sheets] = await Promise.all([read(id, () => {}), machines()]);
-  const story = storyIn(timeline.header);
-  if (story === undefined) throw new TraceFault(`The trace ${id} has no story.`);
-  const view = storyView(story, timeline, { id, sheets, signal });
-  view.go(Infinity);
-  return view.element;
-}
-
 /** @param {Story} story
  *  @param {Timeline} timeline its trace
  *  @param {{ readonly id: string, readonly sheets: ReadonlyMap<string, MachineSheet>, readonly signal: AbortSignal,
- *    readonly moved?: (at: number) => void }} options `moved` is told of each step that the reader chooses */
+ *    readonly moved: (at: number) => void }} options `moved` is told of each step that the reader chooses */
 export function storyView(story, timeline, { id, sheets, signal, moved }) {
   const last = story.steps.length - 1;
   const owners = story.clients.filter(({ name }) => story.steps.some((step) => machinesIn(step, name)));
   const view = { at: 0, whose: story.about ?? owners[0]?.name ?? '' };
-  const steps = stepBar((at) => (go(at), moved?.(at)), signal);
+  const steps = stepBar((at) => (go(at), moved(at)), signal);
   const tabs = choice(
     'Whose machines',
     owners.map(({ name }) => [name, owners.length > 3 ? name : `${name}’s machines`]),
