@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { catalogue } from '../../machines/catalogue.ts';
-import { evaluate } from '../../src/machine-formats/expression.ts';
 import { formats } from '../../src/machine-formats/formats.ts';
 import { goldenOf, goldenText } from '../../src/machine-formats/golden.ts';
 import { pathOf } from '../../src/machine-formats/plain.ts';
