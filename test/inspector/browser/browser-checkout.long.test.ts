@@ -22,6 +22,8 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
   beforeAll(async () => {
     // The exercise fails within these first histories, so the default number shrinks to the same stories.
     copy = await inspectCopy({ WAYSTATE_SEED: '1', WAYSTATE_RUNS: '4' });
+    // The first request starts the bundler, which on a busy machine takes longer than a page may.
+    await served('/checkout.json');
     return () => copy[Symbol.asyncDispose]();
   });
 
