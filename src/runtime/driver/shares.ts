@@ -59,9 +59,10 @@ export class Shares implements Sharing {
     if (this.#lines.some((line) => line.has(sharer))) return;
     const now = this.now();
     this.#began ??= now;
+    // First, so that the rest of a burst comes before the commit and the writes that its beginning asks for.
+    this.#goOnSoon();
     if (now - this.#began >= turnMs) this.#wait(sharer, now);
     else this.#work(sharer, now);
-    this.#goOnSoon();
   }
 
   #wait(sharer: Sharer, now: number): void {

@@ -35,6 +35,20 @@ test('shares: a little is done at once, and who has much works in turn with othe
   expect(did.slice(3)).toEqual(['flood', 'other flood', 'flood', 'flood']);
 });
 
+test('shares: the rest of a burst comes before the commit that its beginning has asked for', async () => {
+  const shares = new Shares(loopAt(() => 0));
+  const did: string[] = [];
+  shares.take({
+    paidUntil: 0,
+    work() {
+      if (did.length === 0) setImmediate(() => did.push('commit'));
+      return did.push('piece') < 3;
+    },
+  });
+  await turn();
+  expect(did).toEqual(['piece', 'piece', 'piece', 'commit']);
+});
+
 test('shares: a turn ends though more could be done, and nobody is forgotten', async () => {
   let now = 0;
   const shares = new Shares(loopAt(() => now));
