@@ -1,11 +1,15 @@
 /** What concerns a few accounts doesn't have the store list all of them, and what concerns all leaves room for users.
  *  @module */
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../src/config/config.ts';
+import { SharedGroups } from '../../src/core/groups.ts';
 import { readAccountPageWith, readEach } from '../../src/core/store/account-pages.ts';
+import { createServer } from '../../src/index.ts';
 import { checkStore } from '../../src/server/check/store.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { Client } from '../bench/load/client.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
+import { freePort } from '../network/free-port.ts';
 import { credentials, jid } from '../stores/fixtures.ts';
 
 const at = (names: string) => names.split(' ').map((name) => jid(`${name}@localhost`));
@@ -47,4 +51,16 @@ test('a read of all accounts has only a batch under way', async () => {
     return account;
   });
   expect([read, most]).toEqual([accounts, 256]);
+});
+
+test('without groups, a registration does not go through the display names', async () => {
+  const [port, logLevel] = [await freePort(), 'error' as const];
+  const ports = { c2s: port, c2sTls: false, http: false, https: false } as const;
+  const server = await createServer({ memory: true, openRegistration: true, insecurePlain: true, ports, logLevel });
+  onTestFinished(() => server.stop());
+  const fill = vi.spyOn(SharedGroups.prototype, 'fill');
+  onTestFinished(() => fill.mockRestore());
+  await new Client({ port, domain: 'localhost', tls: false }).register('anna');
+  expect((await server.admin.accounts.list({})).total).toBe(1);
+  expect(fill).not.toHaveBeenCalled();
 });

@@ -38,7 +38,8 @@ export class CoreChangeHost implements ChangeHost {
   }
 
   regroup(): undefined {
-    regroupAll(this.#kernel);
+    // A filling hashes all display names, and without groups a new account changes nothing.
+    if (Object.keys(this.#kernel.groups.wanted).length > 0) regroupAll(this.#kernel);
   }
 
   *revokeSessions(account: BareJid, lockout: Lockout): Task {
