@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { KeyAndCertificate } from '../../src/runtime/tls/certificate.ts';
 import { freePort } from '../network/free-port.ts';
 
-const START_MS = 30_000;
+const START_MS = 120_000;
 const STOP_MS = 20_000;
 
 /** How to start one server. */
