@@ -170,7 +170,8 @@ test('a redacted trace of retractions in a room without an archive replays as it
   }
   await venue.send('paris', enter('paris'));
   const hidden = (value: unknown) => redacted(value, { keepBodies: false });
-  const core = createCore({ ...worldConfig, archive: {}, secret: 'redacted', isRedacted: true }, to.features);
+  const config = { ...worldConfig, archive: {}, indexesRooms: true, secret: 'redacted', isRedacted: true };
+  const core = createCore(config, to.features);
   const effects = step.mock.calls.flatMap(([recorded, at]) => {
     const input = hidden(recorded) as { element?: string };
     return core.step({ ...input, ...(input.element && { element: parse(input.element) }) } as never, at);
