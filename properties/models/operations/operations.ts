@@ -53,6 +53,7 @@ const remove: Step = async (state, name) => {
   if (state.room !== undefined) state.room.affiliation = 'none';
   state.account = undefined;
   state.connected.clear();
+  state.withToken.clear();
 };
 
 const create: Step = async (state, name, random) => {
