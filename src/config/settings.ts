@@ -761,7 +761,7 @@ export interface ServerSettings {
          *  `["message.sent","session.started","session.ended","room.joined","room.left"]`. */
         readonly events?:
           readonly ('message.sent' | 'session.started' | 'session.ended' | 'room.joined' | 'room.left')[] | undefined;
-        /** Whether the event of a message has its text. Default: `false`. */
+        /** Whether the event of a message has its text, attachments and data. Default: `false`. */
         readonly text?: boolean | undefined;
         /** The most events in one request. Default: `250`. */
         readonly batchSize?: number | undefined;

@@ -1,6 +1,13 @@
 /** What a caller may do. Each operation needs one scope, and nobody can give a token a scope that they lack. @module */
 
-export const allScopes = ['admin', 'messages:send', 'messages:read', 'contacts'] as const;
+export const allScopes = [
+  'admin',
+  'messages:send',
+  'messages:read',
+  'contacts',
+  'messages:edit',
+  'messages:erase',
+] as const;
 
 export type Scope = (typeof allScopes)[number];
 

@@ -1,8 +1,43 @@
 /** The events that a server reports to an application, by webhooks and to listeners: data only. Not here: who makes
  *  them (kernel/events.ts), who sends them (src/server/webhooks). @module */
 
+/** A file that a message links to. The sender has stated all of it, and the server has not fetched the file. */
+export interface Attachment {
+  /** An `http` or `https` address. */
+  readonly url: string;
+  readonly name?: string | undefined;
+  /** Such as `image/jpeg`. */
+  readonly mediaType?: string | undefined;
+  /** In bytes. */
+  readonly size?: number | undefined;
+  readonly description?: string | undefined;
+}
+
+/** What a message says. Webhooks have all of it only with `webhooks.text`, and `replyTo` always. */
+export interface ChatContent {
+  /** The text. */
+  readonly body?: string | undefined;
+  readonly attachments?: readonly Attachment[] | undefined;
+  /** The application's own JSON object. */
+  readonly data?: Readonly<Record<string, unknown>> | undefined;
+  /** The application's name for the kind of its `data`. */
+  readonly dataType?: string | undefined;
+  /** The `id` of the message that it answers; in a room, its `archiveId`. */
+  readonly replyTo?: string | undefined;
+}
+
+/** How a correction or a retraction names its message. Only the author's has these, and a moderator's retraction. */
+export interface ChatEdit {
+  /** The `id` of the message that it corrects. */
+  readonly replaces?: string | undefined;
+  /** The `id` of the message that it takes back; in a room, its `archiveId`. */
+  readonly retracts?: string | undefined;
+  /** The `archiveId` of the first version of that message. Unlike an `id`, no other message has it. */
+  readonly original?: string | undefined;
+}
+
 /** A message that the server has accepted. Addresses are bare JIDs. */
-export interface MessageEventData {
+export interface MessageEventData extends ChatContent, ChatEdit {
   /** The sender; in a room, the user behind the nick. */
   readonly from: string;
   /** The recipient, or the room. */
@@ -17,8 +52,12 @@ export interface MessageEventData {
   readonly absent: readonly string[];
   /** Whether there is something to read, encrypted or not. A reaction or an invitation may have nothing. */
   readonly hasText: boolean;
-  /** The text. Webhooks have it only with `webhooks.text`. */
-  readonly body?: string | undefined;
+  /** Set if it has `attachments`, also where webhooks leave them out. */
+  readonly hasAttachments?: true | undefined;
+  /** In place of `replaces`, where no archive has confirmed the author: the id may be that of another's message. */
+  readonly claimsToReplace?: string | undefined;
+  /** The same in place of `retracts`. */
+  readonly claimsToRetract?: string | undefined;
   /** Its id in the archive of the recipient or the room; for a recipient elsewhere, in that of the sender. */
   readonly archiveId?: string;
 }

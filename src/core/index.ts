@@ -14,6 +14,7 @@ export type { AccountLimits, ArchiveConfig, CallsConfig, ComponentConfig, Contac
 export type { InvitationsConfig, ReloadableConfig } from './config.ts';
 export type { Call, CallResult } from './call.ts';
 export type { ChatEvent, ChatEventData, ChatEventType } from './chat-event.ts';
+export type { Attachment, ChatContent, ChatEdit } from './chat-event.ts';
 export type { MessageEventData, RoomEventData, SessionEventData } from './chat-event.ts';
 export type { OfferedOperation } from './operation.ts';
 export type { CallAnswer, EnteringMessage, LinkFailureReport } from './kernel/observer.ts';

@@ -875,8 +875,29 @@ export interface ServerAdmin {
       readonly from: string;
       /** A user, as juliet or juliet\@example.org; or a room, as team\@rooms.example.org. */
       readonly to: string;
-      /** The text. */
-      readonly body: string;
+      /** The text. It may be left out with "attachments" or "data". */
+      readonly body?: string | undefined;
+      /** The files that it links to. */
+      readonly attachments?:
+        | readonly {
+            /** The http or https address of the file. */
+            readonly url: string;
+            /** The name of the file. */
+            readonly name?: string | undefined;
+            /** Its type, such as image/jpeg. */
+            readonly mediaType?: string | undefined;
+            /** Its size in bytes. */
+            readonly size?: number | undefined;
+            /** What it shows or contains. */
+            readonly description?: string | undefined;
+          }[]
+        | undefined;
+      /** The application's own JSON object. */
+      readonly data?: Readonly<Record<string, unknown>> | undefined;
+      /** The name that the application has for this kind of "data". */
+      readonly dataType?: string | undefined;
+      /** The id of the message that it answers; in a room, its archiveId. */
+      readonly replyTo?: string | undefined;
       /** For 24 hours, a request with the same key, sender and recipient sends nothing new. */
       readonly idempotencyKey?: string | undefined;
       /** In a room, the name that it appears under; the sender's name unless given. */
@@ -888,6 +909,78 @@ export interface ServerAdmin {
       readonly isDuplicate: boolean;
       /** Its stanza id in the recipient's archive, if this server has that. */
       readonly archiveId?: string | undefined;
+    }>;
+    /** Replaces the whole content of an archived message, in the name of its author. The archives keep the
+     *  earlier versions. */
+    readonly correct: (input: {
+      /** The account that sends it, as shop or shop\@example.org. */
+      readonly from: string;
+      /** A user, as juliet or juliet\@example.org; or a room, as team\@rooms.example.org. */
+      readonly to: string;
+      /** The id or the archiveId of the message, or of one of its corrections. */
+      readonly id: string;
+      /** The text. It may be left out with "attachments" or "data". */
+      readonly body?: string | undefined;
+      /** The files that it links to. */
+      readonly attachments?:
+        | readonly {
+            /** The http or https address of the file. */
+            readonly url: string;
+            /** The name of the file. */
+            readonly name?: string | undefined;
+            /** Its type, such as image/jpeg. */
+            readonly mediaType?: string | undefined;
+            /** Its size in bytes. */
+            readonly size?: number | undefined;
+            /** What it shows or contains. */
+            readonly description?: string | undefined;
+          }[]
+        | undefined;
+      /** The application's own JSON object. */
+      readonly data?: Readonly<Record<string, unknown>> | undefined;
+      /** The name that the application has for this kind of "data". */
+      readonly dataType?: string | undefined;
+      /** The id of the message that it answers; in a room, its archiveId. */
+      readonly replyTo?: string | undefined;
+      /** For 24 hours, a request with the same key, sender and recipient sends nothing new. */
+      readonly idempotencyKey?: string | undefined;
+    }) => Promise<{
+      /** The id of the message. All requests with one key get the same. */
+      readonly id: string;
+      /** True if an earlier attempt had sent it. */
+      readonly isDuplicate: boolean;
+      /** Its stanza id in the recipient's archive, if this server has that. */
+      readonly archiveId?: string | undefined;
+    }>;
+    /** Takes an archived message back, in the name of its author. A room's archive drops its content; the
+     *  archives of a chat keep it. A repeated request sends nothing new. */
+    readonly retract: (input: {
+      /** The account that sends it, as shop or shop\@example.org. */
+      readonly from: string;
+      /** A user, as juliet or juliet\@example.org; or a room, as team\@rooms.example.org. */
+      readonly to: string;
+      /** The id or the archiveId of the message, or of one of its corrections. */
+      readonly id: string;
+    }) => Promise<{
+      /** The id of the message. All requests with one key get the same. */
+      readonly id: string;
+      /** True if an earlier attempt had sent it. */
+      readonly isDuplicate: boolean;
+      /** Its stanza id in the recipient's archive, if this server has that. */
+      readonly archiveId?: string | undefined;
+    }>;
+    /** Removes the content of a message and of its corrections from all archives of this server, whoever has
+     *  written it, and tells clients that it is retracted. It can be repeated. */
+    readonly erase: (input: {
+      /** Its author, who may be a user of another server. */
+      readonly from: string;
+      /** A user, as juliet or juliet\@example.org; or a room, as team\@rooms.example.org. */
+      readonly to: string;
+      /** The id or the archiveId of the message, or of one of its corrections. */
+      readonly id: string;
+    }) => Promise<{
+      /** How many versions of the message still had their content. */
+      readonly erased: number;
     }>;
     /** Lists the archived messages of an account or a room, newest first, with corrections and retractions,
      *  and without receipts, markers and reactions. Reading marks nothing as read or delivered. */
@@ -917,12 +1010,35 @@ export interface ServerAdmin {
         readonly id?: string | undefined;
         /** Its text. That of an encrypted message is missing, or a placeholder. */
         readonly body?: string | undefined;
+        /** The files that it links to. */
+        readonly attachments?:
+          | readonly {
+              /** The http or https address of the file. */
+              readonly url: string;
+              /** The name of the file. */
+              readonly name?: string | undefined;
+              /** Its type, such as image/jpeg. */
+              readonly mediaType?: string | undefined;
+              /** Its size in bytes. */
+              readonly size?: number | undefined;
+              /** What it shows or contains. */
+              readonly description?: string | undefined;
+            }[]
+          | undefined;
+        /** The application's own JSON object. */
+        readonly data?: Readonly<Record<string, unknown>> | undefined;
+        /** The name that the application has for this kind of "data". */
+        readonly dataType?: string | undefined;
+        /** The id of the message that it answers; in a room, its archiveId. */
+        readonly replyTo?: string | undefined;
         /** In a room, the name that it appeared under. */
         readonly nick?: string | undefined;
-        /** For a correction, the id of the message that it corrects. */
+        /** For a correction, the id of the earlier message of the same author that it corrects. */
         readonly replaces?: string | undefined;
         /** For a retraction, the id of the message that it takes back; in a room, its archiveId. */
         readonly retracts?: string | undefined;
+        /** For a correction or a retraction, the archiveId of the first version of that message. */
+        readonly original?: string | undefined;
       }[];
       /** The value of "after" for the next, older page. The last page has none. */
       readonly next?: string | undefined;
@@ -950,7 +1066,7 @@ export interface ServerAdmin {
         readonly unread: number;
         /** True if more messages may be unread than were counted. */
         readonly isCapped: boolean;
-        /** The last message that is not retracted, with its corrected text. */
+        /** The last message that is not retracted, with its corrected content. */
         readonly last: {
           /** Its stanza id in this archive (XEP-0359). */
           readonly archiveId: string;
@@ -966,12 +1082,35 @@ export interface ServerAdmin {
           readonly id?: string | undefined;
           /** Its text. That of an encrypted message is missing, or a placeholder. */
           readonly body?: string | undefined;
+          /** The files that it links to. */
+          readonly attachments?:
+            | readonly {
+                /** The http or https address of the file. */
+                readonly url: string;
+                /** The name of the file. */
+                readonly name?: string | undefined;
+                /** Its type, such as image/jpeg. */
+                readonly mediaType?: string | undefined;
+                /** Its size in bytes. */
+                readonly size?: number | undefined;
+                /** What it shows or contains. */
+                readonly description?: string | undefined;
+              }[]
+            | undefined;
+          /** The application's own JSON object. */
+          readonly data?: Readonly<Record<string, unknown>> | undefined;
+          /** The name that the application has for this kind of "data". */
+          readonly dataType?: string | undefined;
+          /** The id of the message that it answers; in a room, its archiveId. */
+          readonly replyTo?: string | undefined;
           /** In a room, the name that it appeared under. */
           readonly nick?: string | undefined;
-          /** For a correction, the id of the message that it corrects. */
+          /** For a correction, the id of the earlier message of the same author that it corrects. */
           readonly replaces?: string | undefined;
           /** For a retraction, the id of the message that it takes back; in a room, its archiveId. */
           readonly retracts?: string | undefined;
+          /** For a correction or a retraction, the archiveId of the first version of that message. */
+          readonly original?: string | undefined;
         };
         /** The name of the room, if it has one. */
         readonly name?: string | undefined;
@@ -1239,8 +1378,11 @@ export interface ServerAdmin {
     readonly create: (input: {
       /** What the log calls the program: up to 64 letters, digits, spaces and punctuation marks. */
       readonly name: string;
-      /** What the token may do: admin, messages:send, messages:read, contacts. */
-      readonly scopes?: readonly ('admin' | 'messages:send' | 'messages:read' | 'contacts')[] | undefined;
+      /** What the token may do: admin, messages:send, messages:read, contacts, messages:edit,
+       *  messages:erase. */
+      readonly scopes?:
+        | readonly ('admin' | 'messages:send' | 'messages:read' | 'contacts' | 'messages:edit' | 'messages:erase')[]
+        | undefined;
     }) => Promise<{
       /** The ID of the token. It is no secret. */
       readonly id: string;
@@ -1260,8 +1402,11 @@ export interface ServerAdmin {
         readonly id: string;
         /** What the log calls the program: up to 64 letters, digits, spaces and punctuation marks. */
         readonly name: string;
-        /** What the token may do: admin, messages:send, messages:read, contacts. */
-        readonly scopes: readonly ('admin' | 'messages:send' | 'messages:read' | 'contacts')[];
+        /** What the token may do: admin, messages:send, messages:read, contacts, messages:edit,
+         *  messages:erase. */
+        readonly scopes: readonly (
+          'admin' | 'messages:send' | 'messages:read' | 'contacts' | 'messages:edit' | 'messages:erase'
+        )[];
         /** Who has created it. */
         readonly by: string;
         /** When it was created. */
@@ -1305,7 +1450,7 @@ export const verbsBySubject = {
   invitations: ['create', 'list', 'revoke'],
   rooms: ['list', 'create', 'describe', 'configure', 'members', 'occupants', 'setMember', 'destroy'],
   links: ['list', 'test', 'block', 'unblock', 'blocked'],
-  messages: ['explain', 'send', 'history'],
+  messages: ['explain', 'send', 'correct', 'retract', 'erase', 'history'],
   conversations: ['list'],
   contacts: ['set', 'remove', 'list'],
   server: ['health', 'check', 'warnings', 'enableWebhooks', 'clearLoginDelay', 'announce', 'reports', 'audit'],

@@ -1,9 +1,12 @@
 /** The events of a server. A listener runs after the core's step, so it may call the server, and its failure hurts
  *  nobody. @module */
-import { chatEventTypes, type ChatEventType } from '../core/chat-event.ts';
+import { chatEventTypes, type ChatEvent, type ChatEventType } from '../core/chat-event.ts';
 import type { Fate, Observer } from '../core/kernel/observer.ts';
+import { keepsArchives } from '../core/store/archive-operations.ts';
 import { pack, unpack } from '../core/xml/packed.ts';
 import type { Log } from '../runtime/log.ts';
+import { checkedEvent, hasClaim } from '../server/conversations/events.ts';
+import type { ServerParts } from '../server/server-parts.ts';
 import { viewOf, type Message } from './messages.ts';
 
 /** The events, each with what its listeners get.
@@ -25,12 +28,29 @@ const observers: { readonly [E in keyof ServerEvents]: (emit: (value: ServerEven
   accountRemoved: (emit) => ({ onRemoval: ({ account, outcome }) => void (outcome === 'removed' && emit(account)) }),
 };
 
-type ObserverOf = (emit: (value: unknown) => void) => Observer;
+interface Listened extends Pick<ServerParts, 'store' | 'secret'> {
+  readonly observe: (observer: Observer) => () => void;
+  readonly log: Log;
+}
 
-/** Each listener gets a copy, which it may change. */
+/** `emit` also takes the promise of a value. */
+type ObserverOf = (emit: (value: unknown) => void, server: Listened) => Observer;
+
+/** Each listener gets a copy, which it may change. Edits wait for the archive, one after the other. */
 const chatObserver =
   (type: ChatEventType): ObserverOf =>
-  (emit) => ({ onEvent: (event) => void (event.type === type && emit(JSON.parse(JSON.stringify(event)))) });
+  (emit, { store, secret }) => {
+    let lastEdit: Promise<unknown> = Promise.resolve();
+    return {
+      onEvent(event) {
+        if (event.type !== type) return;
+        const copy = JSON.parse(JSON.stringify(event)) as ChatEvent;
+        if (!hasClaim(copy) || secret === undefined || !keepsArchives(store)) return emit(copy);
+        // If the store fails, the listener gets the claim as such.
+        emit((lastEdit = lastEdit.then(() => checkedEvent({ store, secret }, copy)).catch(() => copy)));
+      },
+    };
+  };
 
 const observersByEvent: ReadonlyMap<string, ObserverOf> = new Map<string, ObserverOf>([
   ...Object.entries(observers),
@@ -42,11 +62,8 @@ const copyOf = (stanza: Message['stanza']): Message['stanza'] => unpack(structur
 /** Adds a listener.
  *  @returns the function that removes it
  *  @internal */
-export function listen(
-  { observe, log }: { readonly observe: (observer: Observer) => () => void; readonly log: Log },
-  event: string,
-  listener: (value: never) => unknown,
-): () => void {
+export function listen(server: Listened, event: string, listener: (value: never) => unknown): () => void {
+  const { observe, log } = server;
   const observerOf = observersByEvent.get(event);
   if (observerOf === undefined)
     throw new TypeError(`there is no event '${event}'; these are: ${[...observersByEvent.keys()].join(', ')}`);
@@ -58,6 +75,7 @@ export function listen(
         void Promise.resolve(value as never)
           .then(listener)
           .catch(failed),
+      server,
     ),
   );
 }

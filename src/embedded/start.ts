@@ -98,7 +98,7 @@ function serverOf(started: Started): EmbeddedServer {
     archive: serverArchive(config, calls),
     sendMessage: (message) => sendMessage(domain, calls, message),
     send: (stanza) => parts.runtime.send(unlessJoin(stanzaOf(stanza), config)),
-    on: (event: string, listener: (value: never) => unknown) => listen({ observe, log }, event, listener),
+    on: (event: string, listener: (value: never) => unknown) => listen({ ...parts, observe, log }, event, listener),
     observe,
     async metrics() {
       if (own.metrics !== true && !hasHealthPort(config)) throw new Error('Pass metrics: true to createServer.');

@@ -1,11 +1,12 @@
 /** A server with a backend that uses it over HTTP, and the stanzas of its users. @module */
-import type { EmbeddedServerOptions, ServerAdmin } from '../../src/index.ts';
+import type { EmbeddedServerOptions, MessageEventData, ServerAdmin } from '../../src/index.ts';
 import { withConsole, type Client } from '../console/client.ts';
 import { drain } from '../embedded/embedded.ts';
 import { checked } from '../operations/live-server.ts';
+import { Receiver } from '../webhooks/receiver.ts';
 import type { Connection } from '../world/connection.ts';
 
-export const scopes = ['messages:send', 'messages:read', 'contacts'] as const;
+export const scopes = ['messages:send', 'messages:read', 'contacts', 'messages:edit', 'messages:erase'] as const;
 
 export const limits = { stanzasPerSecond: 10_000, closeTimeoutMs: 20 };
 
@@ -35,6 +36,27 @@ export async function withBackend(options: EmbeddedServerOptions = {}, name = 'b
   const client = started.stranger.with({ authorization: `Bearer ${token}` });
   return { ...started, client, ...backendOf(client) };
 }
+
+/** The same with an endpoint and a listener, which get the events of messages. */
+export async function withWebhooks(settings = { text: true }) {
+  const receiver = await Receiver.open();
+  const started = await withBackend({ webhooks: { ...receiver.settings, concurrency: 1, ...settings } });
+  const heard: MessageEventData[] = [];
+  started.server.on('message.sent', ({ data }) => heard.push(data));
+  return { ...started, receiver, heard };
+}
+
+/** The content of an item or an event, without its other members. */
+export const contentIn = (message: object): object =>
+  Object.fromEntries(
+    Object.entries(message).filter(([name]) => /^(body|attachments|data|dataType|replyTo)$/.test(name)),
+  );
+
+export const correction = (id: string, body = 'corrected'): string =>
+  `<body>${body}</body><replace xmlns="urn:xmpp:message-correct:0" id="${id}"/>`;
+
+export const retraction = (id = ''): string =>
+  `<retract xmlns="urn:xmpp:message-retract:1" id="${id}"/><body>gone</body>`;
 
 export const marker = (id = '', name = 'displayed'): string => `<${name} xmlns="urn:xmpp:chat-markers:0" id="${id}"/>`;
 

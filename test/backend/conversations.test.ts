@@ -3,10 +3,9 @@ import { expect, test } from 'vitest';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { drain, joining, until } from '../embedded/embedded.ts';
 import { jid } from '../stores/fixtures.ts';
-import { display, marker, publish, say, withBackend } from './backend.ts';
+import { display, marker, publish, retraction, say, withBackend } from './backend.ts';
 
 const [toJuliet, toRomeo, hall] = ['juliet@localhost', 'romeo@localhost', 'hall@rooms.localhost'];
-const retraction = (id = ''): string => `<retract xmlns="urn:xmpp:message-retract:1" id="${id}"/><body>gone</body>`;
 const omemo = (rest: string): string =>
   `<encrypted xmlns="eu.siacs.conversations.axolotl"><header sid="1"/>${rest}</encrypted>`;
 
@@ -41,9 +40,9 @@ test('only her markers mark a chat as read, and only messages count', async () =
 
   const page = (after?: unknown) => call('messages.history', { account: 'juliet', with: 'romeo', limit: 4, after });
   const { items, next } = await page();
-  expect(items).toMatchObject([{ id: '8' }, { retracts: '3' }, { from: toJuliet }, { replaces: '3', body: 'three' }]);
+  expect(items).toMatchObject([{ id: '8' }, { retracts: '3' }, { replaces: '3', body: 'three' }, { id: '3' }]);
   const older = await page(next);
-  expect([older.items.map(({ body }) => body), older['next']]).toEqual([['tree', 'hers', 'two', 'one'], undefined]);
+  expect([older.items.map(({ body }) => body), older['next']]).toEqual([['hers', 'two', 'one'], undefined]);
   await expect(page('1-0')).rejects.toThrow(/^400/);
 });
 

@@ -60,4 +60,33 @@ export async function sendAndRead(backends: readonly [Backend, Backend], client:
   await setBlock('unblock');
   expect(await other.send(offer)).toMatchObject({ isDuplicate: false });
   for (const account of [shop, juliet]) expect(await bodies({ account })).toEqual(['offer', 'shipped', 'paid']);
+  for (const to of [juliet, room]) await edit(backends, client, to);
+}
+
+/** Corrects, retracts and erases a message, each at both backends. */
+async function edit(backends: readonly [Backend, Backend], client: Connection, to: string): Promise<void> {
+  const [{ send, call }, other] = backends;
+  const parties = { from: shop, to };
+  const before = await other.lines(juliet);
+  const { id, archiveId: original } = await send({ ...parties, body: 'price 100' });
+  async function once(name: string, input: object, element: string): Promise<void> {
+    const answers = await Promise.all(backends.map((each) => each.call(name, { ...parties, ...input })));
+    expect(answers.filter(({ isDuplicate }) => !isDuplicate)).toHaveLength(1);
+    expect((await until(client, element)).attrs.id).toBe(answers[0]?.['id']);
+  }
+  const history = async (account: string) =>
+    (await other.call('messages.history', { account, with: to === room ? to : account === shop ? to : shop })).items;
+  await once('messages.correct', { id: original, body: 'price 120', idempotencyKey: 'price' }, '<replace');
+  expect((await history(juliet))[0]).toMatchObject({ body: 'price 120', replaces: id, original });
+  expect((await other.lines(juliet))[0]).toMatch(/ price 120$/);
+  await once('messages.retract', { id }, '<retract');
+  expect((await history(juliet))[0]).toMatchObject({ retracts: to === room ? original : id, original });
+  expect(await other.lines(juliet)).toEqual(before);
+  expect(await call('messages.erase', { ...parties, id })).toEqual({ erased: to === room ? 0 : 2 });
+
+  const second = await send({ ...parties, data: { price: 130 } });
+  expect(await other.call('messages.erase', { ...parties, id: second.archiveId })).toEqual({ erased: 1 });
+  await until(client, '<retract');
+  for (const account of [shop, juliet]) expect(JSON.stringify(await history(account))).not.toContain('price');
+  expect(await other.lines(juliet)).toEqual(before);
 }

@@ -8,6 +8,8 @@ import { scopes, withBackend } from './backend.ts';
 
 const granted = {
   'messages:send': ['messages.send'],
+  'messages:edit': ['messages.correct', 'messages.retract'],
+  'messages:erase': ['messages.erase'],
   'messages:read': ['messages.history', 'conversations.list'],
   contacts: ['contacts.set', 'contacts.remove', 'contacts.list'],
 };

@@ -1,11 +1,11 @@
 /** A summary equals what a client shows that has seen every entry in order, whenever earlier ones were made. @module */
-import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ArchiveIds } from '../../src/core/archive/ids.ts';
-import { entryOf, type Entry } from '../../src/server/conversations/entries.ts';
+import { entriesOf } from '../../src/server/conversations/entries.ts';
 import { summarize, type Summary } from '../../src/server/conversations/summary.ts';
-import { juliet, romeo } from '../stores/fixtures.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { create, juliet, romeo } from '../stores/fixtures.ts';
 
 const ids = new ArchiveIds('secret', juliet);
 const contents = {
@@ -23,21 +23,26 @@ const step = fc.record({
 
 test('a summary does not depend on when the conversation was listed before', async () => {
   const property = fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
-    const entries: Entry[] = [];
+    const store = memoryStore();
+    await create(store.perform);
     const shown: { id: number; from: string; isRetracted?: true; correction?: number }[] = [];
     let [readUpTo, displayed, known]: [number, string | undefined, Summary | undefined] = [0, undefined, undefined];
-    for (const [index, { kind, from, back, isListed }] of steps.entries()) {
-      const [id, target] = [index + 1, shown.at(-1 - back)];
+    let count = 0;
+    for (const { kind, from, back, isListed } of steps) {
+      const target = shown.at(-1 - back);
+      // The store numbers its entries from 1, since they have no time.
+      const id = kind === 'position' ? 0 : (count += 1);
       if (kind !== 'position') {
         const xml = `<message from="${from}" id="${id}">${contents[kind](target?.id ?? 0)}</message>`;
-        entries.unshift(entryOf({ id, at: id, peer: romeo, xml }, juliet));
+        await store.perform({ op: 'archive.append', entries: [{ owner: juliet, at: 0, peer: romeo, xml }] });
       } else if (target !== undefined && target.id > readUpTo) displayed = ids.idOf((readUpTo = target.id));
-      if (kind === 'message') shown.push({ id, from });
+      if (kind === 'message' || (kind === 'correction' && target?.from !== from)) shown.push({ id, from });
       if (kind === 'marker' && from === juliet && target?.from === romeo) readUpTo = Math.max(readUpTo, target.id);
       if (kind === 'correction' && target?.from === from) target.correction = id;
       if (kind === 'retraction' && target?.from === from) target.isRetracted = true;
       if (!isListed) continue;
-      known = await summarize(Readable.from(entries), { reader: juliet, ids, displayed, known });
+      const entries = entriesOf({ store, secret: 'secret' }, { owner: juliet });
+      known = await summarize(entries, { reader: juliet, ids, displayed, known });
       const left = shown.filter(({ isRetracted }) => !isRetracted);
       const [unread, last] = [left.filter((each) => each.from === romeo && each.id > readUpTo), left.at(-1)];
       expect([known.unread, known.last?.id, known.last?.correction]).toEqual([

@@ -6,6 +6,7 @@ import type { EventStore } from '../../src/core/store/event-operations.ts';
 import type { Store } from '../../src/core/store/store.ts';
 import { disabledMarkOf } from '../../src/server/webhooks/disabled.ts';
 import type { Failure } from '../../src/server/webhooks/endpoint.ts';
+import type { SenderParts } from '../../src/server/webhooks/sender.ts';
 import { Poller } from '../../src/server/webhooks/start.ts';
 import { webhookProblem } from '../../src/server/webhooks/status.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
@@ -43,7 +44,7 @@ class Scene {
   constructor(settings: Partial<WebhookSettings> = {}) {
     this.poller = new Poller({
       settings: { ...defaults, ...settings },
-      store: this.store,
+      store: this.store as SenderParts['store'],
       endpoint: { post: (id, body) => this.#post(id, body), close() {} },
       disabledMark: this.mark,
       secret: 'secret',

@@ -12,6 +12,11 @@ import { report, warn } from '../terminal/output.ts';
 
 const dashed = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
+/** `--data` is the data directory. */
+const optionNameOf = ({ name }: Member): string => (name === 'data' ? 'messageData' : name);
+
+const listFile = 'A JSON file with the list; - is standard input.';
+
 /** Adds a command for each subject and verb. */
 export function addOperations(admin: Command): void {
   for (const [subject, verbs] of Object.entries(operations)) {
@@ -22,12 +27,12 @@ export function addOperations(admin: Command): void {
 }
 
 function addOperation(command: Command, name: string, operation: Operation): void {
-  const { title, description, input, isDestructive } = operation;
+  const { title, description, input, isDestructive, lastArgument } = operation;
   command.summary(title.replace(/^./, (letter) => letter.toLowerCase())).description(description);
   const members = membersOf(input);
   const secret = members.find(({ schema }) => schema.writeOnly === true);
-  const positional = members.filter((member) => member.isRequired && member !== secret);
-  const optional = members.filter((member) => !member.isRequired && member !== secret);
+  const positional = members.filter((each) => (each.isRequired || each.name === lastArgument) && each !== secret);
+  const optional = members.filter((member) => !positional.includes(member) && member !== secret);
   for (const member of positional) command.addArgument(argumentOf(member));
   for (const option of optional.flatMap(optionsOf)) command.addOption(option);
   if (secret !== undefined) addSources(command, secret);
@@ -36,7 +41,7 @@ function addOperation(command: Command, name: string, operation: Operation): voi
     const options = command.opts<AdminOptions & Readonly<Record<string, unknown>>>();
     const given = Object.fromEntries([
       ...positional.map((member, index) => [member.name, command.processedArgs[index]] as const),
-      ...optional.map((member) => [member.name, options[member.name]] as const),
+      ...optional.map((member) => [member.name, options[optionNameOf(member)]] as const),
     ]) as Readonly<Record<string, unknown>>;
     const { options: keys, ...args } = configArguments(command);
     // An option of the operation may have the name of a key, such as `domain`.
@@ -54,17 +59,19 @@ function helpOf({ schema: { description = '', enum: values, default: preset } }:
 
 function argumentOf(member: Member): Argument {
   const { name, schema } = member;
-  if (isEntryList(member))
-    return new Argument(`<${dashed(name)}-file>`, `${helpOf(member)} A JSON file with the list; - is standard input.`);
+  if (isEntryList(member)) return new Argument(`<${dashed(name)}-file>`, `${helpOf(member)} ${listFile}`);
   if (schema.type === 'array') return new Argument(`<${dashed(name)}...>`, helpOf(member));
-  return new Argument(`<${dashed(name)}>`, helpOf(member)).argParser((text) => valueOf(text, schema));
+  const word = member.isRequired ? `<${dashed(name)}>` : `[${dashed(name)}]`;
+  return new Argument(word, helpOf(member)).argParser((text) => valueOf(text, schema));
 }
 
 function optionsOf(member: Member): readonly Option[] {
   const { name, schema } = member;
-  const [flag, help] = [`--${dashed(name)}`, helpOf(member)];
+  const [flag, help] = [`--${dashed(optionNameOf(member))}`, helpOf(member)];
   if (schema.type === 'boolean')
     return [new Option(flag, help), new Option(`--no-${dashed(name)}`, `The opposite of ${flag}.`)];
+  if (isEntryList(member)) return [new Option(`${flag} <file>`, `${help} ${listFile}`)];
+  if (schema.type === 'object') return [new Option(`${flag} <json>`, help).argParser((text) => valueOf(text, schema))];
   if (schema.type === 'array') return [new Option(`${flag} <text...>`, help)];
   const option = new Option(`${flag} <${schema.type === 'integer' ? 'number' : 'text'}>`, help);
   return [option.argParser((text) => valueOf(text, schema))];

@@ -25,6 +25,9 @@ export type PendingEvent = ChatEvent<'message.sent'> | string;
 /** The name of the note for an end event. No address has a line feed, so no other note of its debtor has this name. */
 export const endNoteName = ({ session }: SessionEventData): string => `end\n${session}`;
 
+/** What webhooks leave out without `webhooks.text`. Whoever has the address of a file can read it. */
+const withoutText = { body: undefined, attachments: undefined, data: undefined, dataType: undefined };
+
 const endTypeOf = (data: SessionEventData): ChatEventType => ('room' in data ? 'room.left' : 'session.ended');
 
 const ownerOf = (data: SessionEventData | RoomEventData): BareJid =>
@@ -101,7 +104,7 @@ export class Events {
 
   #jsonOf(event: ChatEvent): string {
     const isWhole = event.type !== 'message.sent' || this.#host.config.events?.text === true;
-    return JSON.stringify(isWhole ? event : { ...event, data: { ...event.data, body: undefined } });
+    return JSON.stringify(isWhole ? event : { ...event, data: { ...event.data, ...withoutText } });
   }
 }
 

@@ -9,10 +9,11 @@ import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import type { PendingEvent } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import { childElements, messageTypeOf, ownChildren } from '../stanzas/stanza.ts';
+import { childElements, messageTypeOf } from '../stanzas/stanza.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
 import type { Task } from '../store/task.ts';
 import { isPassing, isReceipt, isText } from './content.ts';
+import { contentOf, hasContent, meaningOf } from './meaning.ts';
 
 type MessageEvent = ChatEvent<'message.sent'>;
 
@@ -21,7 +22,8 @@ const isTextElement = (child: Element | string): boolean => typeof child !== 'st
 /** Whether a message has an event. Errors, chat states, receipts and markers have none. */
 export function hasEvent({ events }: Kernel, message: Element): boolean {
   if (!events.wants('message.sent') || message.attrs.type === 'error') return false;
-  return message.children.some(isTextElement) || !(isPassing(message) || childElements(message).some(isReceipt));
+  if (message.children.some(isTextElement) || hasContent(message)) return true;
+  return !(isPassing(message) || childElements(message).some(isReceipt));
 }
 
 /** The event of a message that has one. */
@@ -32,8 +34,16 @@ export function messageEvent(
 ): MessageEvent {
   const { id } = message.attrs;
   const hasText = message.children.some(isTextElement);
-  const body = ownChildren(message, 'body')[0]?.getText();
-  return events.create('message.sent', { from, to, type: messageTypeOf(message), id, nick, absent, hasText, body });
+  const data = { from, to, type: messageTypeOf(message), id, nick, absent, hasText };
+  return events.create('message.sent', Object.assign(data, readingOf(message)));
+}
+
+/** The content of a message, and what it claims to change (src/server/conversations/events.ts checks that). */
+function readingOf(message: Element): Partial<MessageEventData> {
+  const [content, { kind, target }] = [contentOf(message), meaningOf(message)];
+  const all = content.attachments === undefined ? content : { ...content, hasAttachments: true as const };
+  if (kind === 'correction') return { ...all, claimsToReplace: target };
+  return kind === 'retraction' ? { ...all, claimsToRetract: target } : all;
 }
 
 /** The event of a message from or for an account; undefined if it has none, or another part of the server makes it. */

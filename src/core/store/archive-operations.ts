@@ -113,3 +113,6 @@ export interface ArchivingStore extends Store {
     request: { readonly op: O } & ArchivingOperations[O]['request'],
   ): Promise<ArchivingOperations[O]['reply']>;
 }
+
+/** Whether a store keeps archives. */
+export const keepsArchives = <S extends object>(store: S): store is S & ArchivingStore => 'keepsArchives' in store;

@@ -188,6 +188,9 @@ const dotsFor = (text: string): string => (text.trim() === '' ? text : '.'.repea
 
 function attributesOf({ name: of, attrs }: Element, namespace: string, rule: Rule): Record<string, string> {
   if (namespace === NS.upload) return withoutFile(attrs, rule);
+  // The address of an attachment is a part of what people write.
+  const address = namespace === NS.urlData ? 'target' : namespace === NS.references ? 'uri' : '';
+  if (address in attrs && rule !== 'keep') return { ...attrs, [address]: dotsFor(attrs[address] ?? '') };
   // The identifier of a client is not told to anybody, and what is none is refused (XEP-0388 §2.3).
   if (namespace === NS.sasl2 && of === 'user-agent') return { ...attrs, ...(attrs.id !== undefined && { id: /^[\da-f-]{36}$/i.test(attrs.id) ? attrs.id.replaceAll(/[^-]/g, '0') : REDACTED }) };
   const isReference = retractions.has(namespace) && of !== 'retracted';

@@ -92,6 +92,15 @@ export const NS = {
   fastening: 'urn:xmpp:fasten:0',
   correction: 'urn:xmpp:message-correct:0',
   moderation: 'urn:xmpp:message-moderate:1', // XEP-0425
+  outOfBand: 'jabber:x:oob', // XEP-0066
+  urlData: 'http://jabber.org/protocol/url-data', // XEP-0103
+  json: 'urn:xmpp:json:0', // XEP-0335
+  references: 'urn:xmpp:reference:0', // XEP-0372
+  mediaSharing: 'urn:xmpp:sims:1', // XEP-0385
+  jsonMessage: 'urn:xmpp:json-msg:0', // XEP-0432
+  fileMetadata: 'urn:xmpp:file:metadata:0', // XEP-0446
+  fileSharing: 'urn:xmpp:sfs:0', // XEP-0447
+  reply: 'urn:xmpp:reply:0', // XEP-0461
   saslCb: 'urn:xmpp:sasl-cb:0', // XEP-0440
   reactions: 'urn:xmpp:reactions:0', // XEP-0444
   invitedRegistration: 'urn:xmpp:ibr-token:0', // XEP-0445

@@ -14,8 +14,9 @@ import { runTask } from '../../core/store/run-task.ts';
 import { unbounded } from '../../core/store/server-list.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import type { OperatedServer } from '../operations/operation.ts';
+import type { Conversation } from './archived.ts';
 import { readCache, writeCache, type Cache, type Summaries } from './cache.ts';
-import { entriesOf, type Conversation } from './entries.ts';
+import { entriesOf } from './entries.ts';
 import { summarize, type Summary } from './summary.ts';
 
 /** Of an account's chats, only so many are listed: those with the newest entries. */
@@ -84,7 +85,7 @@ async function refreshed(
     const known = kept !== undefined && kept.oldest >= first ? kept : undefined;
     if (known !== undefined && known.upTo >= last && known.displayed === displayed) return [address, known];
     const ids = new ArchiveIds(secret, conversation.owner);
-    return [address, await summarize(entriesOf(store, conversation), { reader, ids, displayed, known })];
+    return [address, await summarize(entriesOf({ store, secret }, conversation), { reader, ids, displayed, known })];
   }
   const summaries = [];
   for (let from = 0; from < candidates.length; from += concurrency)

@@ -39,8 +39,8 @@ class References {
   readonly #reading: Reading;
   /** A stanza id is kept as its number, so that nobody can imitate it with an id of their own (XEP-0333 §4.3). */
   readonly #markers = new Set<number | string>();
-  /** By author and id: the number of the newest correction. */
-  readonly #edits = new Map<string, number | 'retracted'>();
+  /** By the number of a message: that of its newest correction. */
+  readonly #edits = new Map<number, number | 'retracted'>();
 
   constructor(reading: Reading) {
     this.#reading = reading;
@@ -66,17 +66,14 @@ class References {
 
   /** Notes what an entry says about older ones.
    *  @returns what newer ones have made of it */
-  take({ archived, author, kind, names, target }: Entry): number | 'retracted' | undefined {
-    const keyOf = (name: string): string => `${author} ${name}`;
+  take({ archived: { id }, author, kind, target, edited }: Entry): number | 'retracted' | undefined {
     if (kind === 'marker' && author === this.#reading.reader) this.addMarker(target);
-    if (kind === 'retraction') this.#edits.set(keyOf(target), 'retracted');
-    if (kind !== 'message' && kind !== 'correction') return undefined;
-    // Clients name either the original or its previous correction.
-    const keys = [...names, ...(kind === 'correction' ? [target] : [])].map(keyOf);
-    const edits = keys.flatMap((key) => this.#edits.get(key) ?? []);
-    const edit = edits.includes('retracted') ? 'retracted' : edits[0];
-    for (const key of keys) this.#edits.delete(key);
-    if (kind === 'correction') this.#edits.set(keyOf(target), edit ?? archived.id);
+    const edit = this.#edits.get(id);
+    this.#edits.delete(id);
+    if (edited === undefined) return edit;
+    const original = edited.original.id;
+    if (kind === 'retraction' || edit === 'retracted') this.#edits.set(original, 'retracted');
+    else if (!this.#edits.has(original)) this.#edits.set(original, edit ?? id);
     return edit;
   }
 }

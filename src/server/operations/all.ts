@@ -4,6 +4,7 @@ import { accountOperations } from './accounts.ts';
 import { contactOperations } from './contacts.ts';
 import { conversationOperations, history } from './conversations.ts';
 import { deviceOperations } from './devices.ts';
+import { editOperations } from './edits.ts';
 import { groupOperations } from './groups.ts';
 import { invitationOperations } from './invitations.ts';
 import { linkOperations } from './links.ts';
@@ -26,7 +27,7 @@ export const operations = {
   invitations: invitationOperations,
   rooms: roomOperations,
   links: linkOperations,
-  messages: { ...messageOperations, send, history },
+  messages: { ...messageOperations, send, ...editOperations, history },
   conversations: conversationOperations,
   contacts: contactOperations,
   server: { ...serverOperations, ...noticeOperations },

@@ -3,17 +3,19 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import type { Profile } from '../../core/kernel/shard-request.ts';
+import { contentOf } from '../../core/messages/meaning.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import { ownChildren } from '../../core/stanzas/stanza.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { inTime } from '../calls/deadline.ts';
-import { userOf } from '../control/addresses.ts';
 import { noRoom } from '../control/rooms.ts';
-import { entriesOf, entryOf, mostScanned, type Conversation, type Entry } from '../conversations/entries.ts';
-import { conversationsOf, isRoom, mostChats, roomFor, type ArchiveServer } from '../conversations/list.ts';
+import { entryOf, type Conversation, type Unchecked } from '../conversations/archived.ts';
+import { editOf, entriesOf, mostScanned } from '../conversations/entries.ts';
+import { conversationsOf, isRoom, mostChats, roomFor } from '../conversations/list.ts';
 import { mostUnread, type Summary } from '../conversations/summary.ts';
-import { accountIn, accountName, addressIn, existingAccountIn, noAccount } from './addresses.ts';
+import { accountIn, accountName, existingAccountIn, noAccount } from './addresses.ts';
+import { archivesOf, peerIn } from './archives.ts';
+import { shownContent } from './content.ts';
 import { timeText } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
 import { cutPage, defaultPageLength, pageOf, paging } from './page.ts';
@@ -32,18 +34,24 @@ const message = object(
   },
   {
     id: text('The id that its sender gave it.'),
-    body: text('Its text. That of an encrypted message is missing, or a placeholder.'),
+    ...shownContent,
     nick: text('In a room, the name that it appeared under.'),
-    replaces: text('For a correction, the id of the message that it corrects.'),
+    replaces: text('For a correction, the id of the earlier message of the same author that it corrects.'),
     retracts: text('For a retraction, the id of the message that it takes back; in a room, its archiveId.'),
+    original: text('For a correction or a retraction, the archiveId of the first version of that message.'),
   },
 );
 
 type Message = ValueOf<typeof message>;
 
-function messageOf({ archived, stanza, author, kind, target }: Entry, owner: BareJid, ids: ArchiveIds): Message {
+/** @param version the entry that has its content */
+function messageOf(
+  { archived, stanza, author }: Unchecked,
+  version: Unchecked,
+  owner: BareJid,
+  ids: ArchiveIds,
+): Message {
   const { id, type, from = '', to = '' } = stanza.attrs;
-  const body = kind === 'retraction' ? undefined : ownChildren(stanza, 'body')[0]?.getText();
   const nick = type === 'groupchat' ? parseJid(from)?.resource : undefined;
   return {
     archiveId: ids.idOfMessage(archived),
@@ -52,30 +60,15 @@ function messageOf({ archived, stanza, author, kind, target }: Entry, owner: Bar
     to: parseJid(to)?.bare ?? owner,
     ...(id !== undefined && { id }),
     ...(nick !== undefined && { nick }),
-    ...(body !== undefined && { body }),
-    ...(kind === 'correction' && { replaces: target }),
-    ...(kind === 'retraction' && { retracts: target }),
-    xml: archived.xml,
+    ...(version.kind !== 'retraction' && contentOf(version.stanza)),
+    xml: version.archived.xml,
   };
-}
-
-function archivesOf({ store, secret, config, log }: Context): ArchiveServer {
-  const { archive } = config();
-  if (secret === undefined || !('keepsArchives' in store) || !(archive?.accounts || archive?.rooms))
-    throw new BackendError('feature-not-implemented', 'Archives are off.');
-  return { store: store as FullStore, secret, config, log };
 }
 
 async function joinedRoomsOf({ calls }: Context, address: BareJid): Promise<readonly string[]> {
   const profile = await inTime(calls.make<Profile | null>({ type: 'account.describe', address, withContacts: false }));
   if (profile === null) throw noAccount(address);
   return profile.rooms ?? [];
-}
-
-/** The server itself, or a gateway, can be the other side too. */
-function peerIn(name: string, domain: string): BareJid {
-  const service = name === domain || name.startsWith('@') ? parseJid(name.replace(/^@/, '')) : undefined;
-  return service?.bare ?? addressIn(() => userOf(name, domain));
 }
 
 async function conversationIn(context: Context, name?: string, other?: string): Promise<Conversation> {
@@ -111,21 +104,22 @@ export const history = operation({
     { next: text('The value of "after" for the next, older page. The last page has none.') },
   ),
   async run(context, { account, with: other, after, limit = defaultPageLength }) {
-    const { store, secret } = archivesOf(context);
+    const archives = archivesOf(context);
     const conversation = await conversationIn(context, account, other);
-    const ids = new ArchiveIds(secret, conversation.owner);
+    const ids = new ArchiveIds(archives.secret, conversation.owner);
     const before = after === undefined ? undefined : ids.numberOf(after);
     if (after !== undefined && before === undefined)
       throw new BackendError('bad-request', '"after" is not the "next" of a page of this archive.');
     const items: Message[] = [];
     let [scanned, length, previous] = [0, 0, 0];
-    for await (const entry of entriesOf(store, { ...conversation, ...(before !== undefined && { before }) })) {
-      const isListed = entry.kind !== 'marker' && entry.kind !== 'other';
+    for await (const entry of entriesOf(archives, { ...conversation, ...(before !== undefined && { before }) })) {
+      const isListed = entry.kind === 'message' || entry.edited !== undefined;
       const isFull = isListed && (items.length >= limit || length >= mostCharacters);
       if (isFull || (scanned += 1) > mostScanned) return { items, next: ids.idOf(previous) };
       previous = entry.archived.id;
       if (!isListed) continue;
-      items.push(messageOf(entry, conversation.owner, ids));
+      const edit = entry.edited && editOf(entry, entry.edited, ids);
+      items.push({ ...messageOf(entry, entry, conversation.owner, ids), ...edit });
       length += entry.archived.xml.length;
     }
     return { items };
@@ -138,8 +132,8 @@ type Last = NonNullable<Summary['last']>;
 async function lastMessageOf(store: FullStore, owner: BareJid, ids: ArchiveIds, { id, correction = id }: Last) {
   const wanted = { ids: [id, correction], isLast: false, limit: 2, maxLength: Number.MAX_SAFE_INTEGER };
   const page = await store.perform({ op: 'archive.read', owner, ...wanted });
-  const [original, corrected] = page?.messages.map((each) => messageOf(entryOf(each, owner), owner, ids)) ?? [];
-  return original && corrected ? { ...original, body: corrected.body, xml: corrected.xml } : original;
+  const [original, corrected] = page?.messages.map((each) => entryOf(each, owner)) ?? [];
+  return original && messageOf(original, corrected ?? original, owner, ids);
 }
 
 /** Sorts the newest first. The numbers of imported messages don't follow their times. */
@@ -161,7 +155,7 @@ export const conversationOperations = {
           type: oneOf('Whether it is with one user or in a room.', ['chat', 'room']),
           unread: integer(`How many messages are unread, up to ${mostUnread}.`),
           isCapped: boolean('True if more messages may be unread than were counted.'),
-          last: { ...message, description: 'The last message that is not retracted, with its corrected text.' },
+          last: { ...message, description: 'The last message that is not retracted, with its corrected content.' },
         },
         { name: text('The name of the room, if it has one.') },
       ),

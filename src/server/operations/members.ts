@@ -43,5 +43,13 @@ export const entriesOf = (value: unknown): readonly (readonly [string, unknown])
 export function valueOf(text: string, { type }: Schema<unknown>): unknown {
   if (type === 'integer') return /^\s*-?\d+\s*$/.test(text) ? Number(text) : text;
   if (type === 'boolean' && ['1', 'true', '0', 'false'].includes(text)) return text === '1' || text === 'true';
-  return text;
+  return type === 'object' ? jsonIn(text) : text;
+}
+
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
 }

@@ -42,7 +42,7 @@ export interface Context extends OperatedServer, Caller {}
 
 /** An operation. Its input and its output are JSON objects. The members of the input are texts, numbers, booleans or
  *  lists of texts, so that each can be a flag and a field of a form. An operation with a list of objects has no
- *  form, and the command line reads that list from a file. */
+ *  form, and the command line reads that list from a file. Only an operation with a scope may take an object. */
 export interface Operation<Input = never, Output = unknown> {
   /** What menus call it, in the imperative: `Disable an account`. */
   readonly title: string;
@@ -61,6 +61,8 @@ export interface Operation<Input = never, Output = unknown> {
     targets?(input: Input, output: Output): readonly string[];
     details?(input: Input, output: Output): AuditedChange['details'];
   };
+  /** An optional member of the input that the command line takes as its last argument, and not as an option. */
+  readonly lastArgument?: string;
   /** Whether it deletes data for good, so that people are asked to confirm it. */
   readonly isDestructive?: boolean;
   /** Whether it is of use while the store is away. Any other is then refused, with the cause. */

@@ -111,6 +111,7 @@ function sentenceOf({ kind, path: [name], missing }: Fault, input: Schema<unknow
   if (values !== undefined) return `"${name}" must be one of: ${values.join(', ')}.`;
   if (items?.enum !== undefined) return `"${name}" must be a list of: ${items.enum.join(', ')}.`;
   if (items?.type === 'object') return `"${name}" must be a list of at most ${maxItems} objects.`;
+  if (type === 'object') return `"${name}" must be a JSON object.`;
   if (type === 'boolean') return `"${name}" must be true or false.`;
   if (type === 'integer') {
     const from = minimum === undefined ? '' : ` from ${minimum}`;

@@ -50,13 +50,20 @@ export const listOf = <T>(description: string, items: Schema<T>, more?: Keywords
   ...more,
 });
 
+/** An object with any members. */
+export const anyObject = (description: string): Schema<Readonly<Record<string, unknown>>> => ({
+  type: 'object',
+  description,
+});
+
 /** An object with no other members than these. */
 export function object<const Required extends Members, const Optional extends Members = Record<never, never>>(
   required: Required,
   optional?: Optional,
 ): Schema<
-  & { readonly [K in keyof Required]: ValueOf<Required[K]> }
-  & { readonly [K in keyof Optional]?: ValueOf<Optional[K]> | undefined }
+  { readonly [K in keyof Required]: ValueOf<Required[K]> } & {
+    readonly [K in keyof Optional]?: ValueOf<Optional[K]> | undefined;
+  }
 > {
   return {
     type: 'object',

@@ -5,6 +5,8 @@ import type { WebhookSettings } from '../../config/config-webhooks.ts';
 import { eventsOf } from '../../core/store/event-operations.ts';
 import type { EventBatch, EventPage, EventStore, StoredEvent } from '../../core/store/event-operations.ts';
 import type { Log } from '../../runtime/log.ts';
+import type { Archives } from '../conversations/archived.ts';
+import { checkedEvents } from '../conversations/events.ts';
 import { Backlog, type Waiting } from './backlog.ts';
 import { batchMaker, firstRowToLeave, groupsOf, halvesOf } from './batches.ts';
 import type { DisabledMark } from './disabled.ts';
@@ -13,7 +15,7 @@ import { howToEnable, type WebhookStatus } from './status.ts';
 
 export interface SenderParts {
   readonly settings: WebhookSettings;
-  readonly store: EventStore;
+  readonly store: EventStore & Archives['store'];
   readonly endpoint: Endpoint;
   readonly disabledMark: DisabledMark;
   /** The core's secret. */
@@ -144,8 +146,8 @@ export class Sender {
       this.#listedAt = performance.now();
     }
     const read = await store.perform({ op: 'event.read', maxLength: pageLength });
+    const { numbers, batches, rest } = await this.#cut(read);
     if (!this.#isActive) return false;
-    const { numbers, batches, rest } = this.#cut(read);
     await this.#replace(numbers, batches);
     for (const batch of batches) this.#backlog.add(batch);
     this.#unbatched = rest;
@@ -153,7 +155,7 @@ export class Sender {
   }
 
   /** While the endpoint is busy the last group goes on filling, so a slower endpoint gets larger batches. */
-  #cut(read: EventPage): { numbers: number[]; batches: EventBatch[]; rest: StoredEvent[] } {
+  async #cut(read: EventPage): Promise<{ numbers: number[]; batches: EventBatch[]; rest: StoredEvent[] }> {
     const { batchSize, backlogLimit } = this.#parts.settings;
     const size = Math.min(batchSize, backlogLimit);
     const events = eventsOf(read.rows);
@@ -162,7 +164,7 @@ export class Sender {
     const isTaken = ({ number }: { readonly number: number }): boolean => number < firstLeft;
     return {
       numbers: read.rows.filter(isTaken).map(({ number }) => number),
-      batches: groupsOf(events.filter(isTaken), size).map(this.#makeBatch),
+      batches: groupsOf(await checkedEvents(this.#parts, events.filter(isTaken)), size).map(this.#makeBatch),
       rest: events.filter((event) => !isTaken(event)),
     };
   }

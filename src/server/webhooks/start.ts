@@ -2,6 +2,7 @@
  *  sends them all, so those of a node that never returns are sent too. Not here: the sending (sender.ts). @module */
 import { signingKeysOf, type WebhookSettings } from '../../config/config-webhooks.ts';
 import { invariant } from '../../core/invariant.ts';
+import { keepsArchives } from '../../core/store/archive-operations.ts';
 import { keepsEvents } from '../../core/store/event-operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import { within } from '../calls/deadline.ts';
@@ -31,7 +32,10 @@ export async function startWebhooks(
   store: Store,
   { coreConfig: { secret, domain }, log, atStop }: EngineParts,
 ): Promise<Engine> {
-  invariant(keepsEvents(store) && secret !== undefined, 'a server with webhooks keeps events, and has a secret');
+  invariant(
+    keepsEvents(store) && keepsArchives(store) && secret !== undefined,
+    'webhooks have a full store and a secret',
+  );
   const endpoint = httpEndpoint(settings.url, await signingKeysOf(settings), settings.timeoutMs);
   const disabledMark = disabledMarkOf(store, domain, settings.url);
   const isLeader = (): boolean => engine.isFirst?.() !== false;

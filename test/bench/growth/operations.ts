@@ -33,6 +33,11 @@ const after =
     return made;
   };
 
+/** A message that has just been sent. */
+async function sent({ subject, account: from, contact: to }: Given): Promise<object> {
+  return { from, to, id: (await subject.perform<{ id: string }>('messages.send', { from, to, body: 'Hi' })).id };
+}
+
 /** The id of what another operation has created. */
 const idOf =
   (operation: string, input: Input): Input =>
@@ -89,6 +94,9 @@ const inputs: Readonly<Record<string, Input>> = {
   'messages.explain': ({ account }) => ({ to: `${account}@localhost` }),
   'messages.send': ({ account, contact, fresh }) => ({ from: account, to: contact, body: 'Hi', idempotencyKey: fresh }),
   'messages.send, to a room': ({ account, room }) => ({ from: account, to: room, body: 'Hi' }),
+  'messages.correct': async (given) => ({ ...(await sent(given)), body: 'Hello' }),
+  'messages.retract': sent,
+  'messages.erase': sent,
   'messages.history': ({ account, contact }) => ({ account, with: contact }),
   'conversations.list': ofAccount,
   'contacts.set': ({ account, stranger }) => ({ account, contact: stranger }),

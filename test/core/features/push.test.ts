@@ -263,6 +263,7 @@ const CALL = '<propose xmlns="urn:xmpp:jingle-message:0" id="1"/>';
 const kinds = [
   ['text', 1, BODY, 'chat'],
   ['encrypted text', 1, '<encrypted xmlns="urn:xmpp:omemo:2"/>', 'chat'],
+  ['a photo without a caption', 1, '<x xmlns="jabber:x:oob"><url>https://a.example/b</url></x>', 'chat'],
   ['a call', 1, CALL, 'chat'],
   ['a direct invitation', 1, '<x xmlns="jabber:x:conference" jid="a@b"/>', 'normal'],
   ['a mediated invitation', 1, `<x xmlns="${NS.mucUser}"><invite from="a@b"/></x>`, 'normal'],

@@ -2,6 +2,7 @@
  *  (push.ts). @module */
 import type { Element } from 'ltx';
 import { isText } from '../../messages/content.ts';
+import { hasLastingContent } from '../../messages/meaning.ts';
 import { messageNameOf } from '../../messages/report.ts';
 import { formElement, textIn } from '../../stanzas/forms.ts';
 import { childElements, ownChildren } from '../../stanzas/stanza.ts';
@@ -39,7 +40,8 @@ export function isWorthwhile(message: Element): boolean {
     const room = from.split('/')[0];
     if (children.some(({ attrs }) => attrs.xmlns === NS.delay && attrs.from === room)) return false;
   } else if (children.some((child) => isCall(child) || isInvitation(child))) return true;
-  return children.some(isText) && !children.some(({ attrs: { xmlns = '' } }) => amendments.test(xmlns));
+  const isReadable = children.some(isText) || hasLastingContent(message);
+  return isReadable && !children.some(({ attrs: { xmlns = '' } }) => amendments.test(xmlns));
 }
 
 /** The text that a service may learn of a message; undefined if it has none, or is encrypted. */

@@ -5,6 +5,7 @@ import type { ArchivedMessage, ArchiveEntry } from '../../store/archive-operatio
 import { importedNumber, runQuery } from '../../archive/lookup.ts';
 import { finOf, metadataOf, queryForm, writePage } from '../../archive/query.ts';
 import { hasWords, isLasting } from '../../messages/content.ts';
+import { hasLastingContent } from '../../messages/meaning.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { childElements, ownChildren } from '../../stanzas/stanza.ts';
 import { StoreFailure, ask } from '../../store/task.ts';
@@ -28,8 +29,9 @@ export const isArchiving = ({
 export const isForArchive = (message: Element): boolean =>
   isLasting(message) || ownChildren(message, 'subject').length > 0;
 
-/** Whether newcomers are sent a message: it has something to read, and is no change of the subject. */
-export const isForHistory = (message: Element): boolean => hasWords(message) && !isSubjectChange(message);
+/** Whether newcomers are sent a message: it has something to read or a file, and is no change of the subject. */
+export const isForHistory = (message: Element): boolean =>
+  (hasWords(message) || hasLastingContent(message)) && !isSubjectChange(message);
 
 /** Whether a room keeps a message for newcomers. An archived room replays only what its archive takes, or a restart
  *  would change the history. */

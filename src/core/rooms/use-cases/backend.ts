@@ -17,7 +17,7 @@ import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
 import { broadcast } from './messages.ts';
 import { receiveOwner } from './owner.ts';
 
-const isFromServer = (surroundings: Surroundings, received: Received): boolean =>
+export const isFromServer = (surroundings: Surroundings, received: Received): boolean =>
   surroundings.privilegeOf?.(received) === 'server';
 
 /** Whether a stanza is the server's request for a new room. */

@@ -1,8 +1,9 @@
 /** Removes the text of a message from all that a room replays: the history, the archive and the subject. Corrections
  *  repeat the text, so they go with it. Spec: XEP-0424 §4, §5, XEP-0425 §4. Not here: who may ask for that
  *  (retraction.ts). @module */
-import { Element, parse } from 'ltx';
-import { childElements, childIn, ownText } from '../../stanzas/stanza.ts';
+import { parse, type Element } from 'ltx';
+import { namesOf, tombstoneOf } from '../../messages/meaning.ts';
+import { childIn, ownText } from '../../stanzas/stanza.ts';
 import type { ArchiveQuery } from '../../store/archive-operations.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
@@ -52,11 +53,20 @@ export function* erase(room: Room, id: string, tombstone: readonly Element[], au
   return versions.size > 0 || isSubject;
 }
 
+/** Erases exactly these archived messages. {@link erase} must follow, which fills the history again. */
+export function* eraseEach(room: Room, ids: readonly string[], tombstone: readonly Element[]): Task {
+  for (const id of ids) {
+    const number = yield* numberOf(room, id);
+    const [kept] = number === undefined ? [] : yield* read(room, { ids: [number], isLast: false });
+    if (kept !== undefined) yield* replaceInArchive(room, kept, tombstone);
+    room.history.forget(id);
+  }
+}
+
 /** The stanza id of the message that an author names. Older clients name it by an id of their own (XEP-0359 §2.2). */
 export function stanzaIdFor(room: Room, { id: occupantId }: Occupant, name: string): string {
   const isNamed = ({ id, author, message }: Kept): boolean =>
-    author === occupantId
-    && [id, message.attrs.id, childIn(message, 'origin-id', NS.stanzaIds)?.attrs.id].includes(name);
+    author === occupantId && [id, ...namesOf(message)].includes(name);
   return historyOf(room).findLast(isNamed)?.id ?? name;
 }
 
@@ -115,10 +125,8 @@ function versionsOf(id: string, messages: readonly Kept[]): readonly Kept[] {
 function* replaceInArchive(room: Room, { id, message }: Kept, tombstone: readonly Element[]): Task {
   const number = yield* numberOf(room, id);
   if (number === undefined || childIn(message, 'retracted', NS.retraction) !== undefined) return;
-  const replacement = new Element('message', message.attrs);
-  const occupantId = childElements(message).filter(({ attrs }) => attrs.xmlns === NS.occupantIds);
-  replacement.children = [...occupantId, ...tombstone];
-  yield* ask({ op: 'archive.replace', owner: room.jid.bare, id: number, xml: serialize(replacement) });
+  const xml = serialize(tombstoneOf(message, tombstone));
+  yield* ask({ op: 'archive.replace', owner: room.jid.bare, id: number, xml });
 }
 
 /** Whether an archived message has set the current subject. */

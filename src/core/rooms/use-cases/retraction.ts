@@ -1,17 +1,18 @@
-/** Requests to retract a message, by its author or by a moderator, in the current and the former protocol version.
- *  Spec: XEP-0424, XEP-0425. Not here: where the text is removed (erase.ts), what waits meanwhile (service.ts).
- *  @module */
+/** Requests to retract a message, by its author, a moderator or backend code, in the current and the former protocol
+ *  version. Spec: XEP-0424, XEP-0425. Not here: where the text is removed (erase.ts), what waits meanwhile
+ *  (service.ts). @module */
 import { Element } from 'ltx';
-import { childIn, ownText } from '../../stanzas/stanza.ts';
+import { childElements, childIn, ownChildren, ownText } from '../../stanzas/stanza.ts';
 import { stampOf } from '../../stanzas/time.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { answer, refuse } from '../state/answer.ts';
-import { isUnarchivedId, messageIdOf, occupantIdElement } from '../state/identifiers.ts';
+import { isUnarchivedId, messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
 import { everybody, occupantAt, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 import { subjectElement } from '../state/subject.ts';
-import { erase, stanzaIdFor } from './erase.ts';
+import { isFromServer, receiveBackend } from './backend.ts';
+import { erase, eraseEach, stanzaIdFor } from './erase.ts';
 import { broadcast, claimsModeration, receiveGroupchat } from './messages.ts';
 
 /** The task for a retraction or a moderation; undefined for any other stanza. */
@@ -19,8 +20,10 @@ export function retractionOf(room: Room, received: Received): Task<readonly Sent
   const { stanza, from, to } = received;
   if (to.resource !== undefined || room.isLocked) return undefined;
   if (stanza.name === 'iq' && stanza.attrs.type === 'set') {
+    const [payload] = childElements(stanza);
+    if (payload?.attrs.xmlns === NS.roomsBackend) return retractionForBackend(room, received, payload);
     const request = requestIn(stanza, 'moderate', NS.moderation, NS.moderation0);
-    return request && moderate(room, received, request);
+    return request && moderateForOccupant(room, received, request);
   }
   if (stanza.name !== 'message' || stanza.attrs.type !== 'groupchat') return undefined;
   const request = requestIn(stanza, 'retract', NS.retraction, NS.retraction0);
@@ -34,6 +37,23 @@ interface Request {
   /** Names the message. */
   readonly id: string;
   readonly reason: string;
+  /** The stanza ids of corrections that the room may not find by itself. */
+  readonly versions?: readonly string[];
+}
+
+/** Backend code retracts with a post in the author's name, and erases as a moderator. It has checked the author. */
+function retractionForBackend(room: Room, received: Received, payload: Element): Task<readonly Sent[]> | undefined {
+  if (!isFromServer(room.surroundings, received)) return undefined;
+  if (payload.name === 'erase') {
+    const versions = ownChildren(payload, 'version').map(({ attrs }) => attrs.id ?? '');
+    const { bare: user } = received.from;
+    const moderator = { user, by: room.jid.bare, id: occupantIdOf(room.key, user) };
+    return moderate(room, received, { id: payload.attrs.id ?? '', reason: '', versions }, moderator);
+  }
+  const [message] = payload.name === 'post' && 'author' in payload.attrs ? ownChildren(payload, 'message') : [];
+  const request = message && requestIn(message, 'retract', NS.retraction, NS.retraction0);
+  const send = (): readonly Sent[] => receiveBackend(room, received, payload);
+  return request && retractAndSend(room, request.id, retractedMark(message, received.at), send);
 }
 
 /** The former versions wrap the request in `<apply-to/>`, which has the id (XEP-0422). */
@@ -48,23 +68,44 @@ function requestIn(stanza: Element, name: string, current: string, former: strin
 /** The retraction goes to the occupants even if the room has no such message: they check its author (XEP-0424 §5). */
 function* retract(room: Room, received: Received, author: Occupant, { id }: Request): Task<readonly Sent[]> {
   const { stanza, at } = received;
-  const { subject } = room;
   stanza.attrs.id ??= messageIdOf(at, (room.identified += 1));
-  const tombstone = [new Element('retracted', { xmlns: NS.retraction, id: stanza.attrs.id, stamp: stampOf(at) })];
-  yield* erase(room, stanzaIdFor(room, author, id), tombstone, author);
-  return [...receiveGroupchat(room, received), ...(room.subject === subject ? [] : [newSubject(room)])];
+  const send = (): readonly Sent[] => receiveGroupchat(room, received);
+  return yield* retractAndSend(room, stanzaIdFor(room, author, id), retractedMark(stanza, at), send, author);
+}
+
+const retractedMark = ({ attrs: { id } }: Element, at: number): Element =>
+  new Element('retracted', { xmlns: NS.retraction, id, stamp: stampOf(at) });
+
+function* retractAndSend(
+  room: Room,
+  id: string,
+  mark: Element,
+  send: () => readonly Sent[],
+  author?: Occupant,
+): Task<readonly Sent[]> {
+  const { subject } = room;
+  yield* erase(room, id, [mark], author);
+  return [...send(), ...(room.subject === subject ? [] : [newSubject(room)])];
+}
+
+/** `by` is the address under which the occupants see the moderator. */
+type Moderator = Pick<Occupant, 'user' | 'id'> & { readonly by: string };
+
+function* moderateForOccupant(room: Room, received: Received, request: Request): Task<readonly Sent[]> {
+  const occupant = occupantAt(room, received.from);
+  if (occupant === undefined || roleOf(occupant) !== 'moderator') return refuse(received, 'forbidden');
+  const { user, id, nick } = occupant;
+  return yield* moderate(room, received, request, { user, id, by: occupantJid(room, nick) });
 }
 
 /** All occupants are told, and then the moderator gets the result (XEP-0425 §3). */
-function* moderate(room: Room, received: Received, request: Request): Task<readonly Sent[]> {
-  const { from, at } = received;
-  const moderator = occupantAt(room, from);
-  if (moderator === undefined || roleOf(moderator) !== 'moderator') return refuse(received, 'forbidden');
+function* moderate(room: Room, received: Received, request: Request, moderator: Moderator): Task<readonly Sent[]> {
+  const { at } = received;
+  const { by } = moderator;
   const { subject } = room;
   const reason = request.reason.slice(0, room.surroundings.limits.fieldCharacters);
   const noticeId = messageIdOf(at, (room.identified += 1));
   const inBothVersions = (name: string, id: string, stamp?: { stamp: string }): readonly [Element, Element] => {
-    const by = occupantJid(room, moderator.nick);
     const current = new Element(name, { xmlns: NS.retraction, id, ...stamp });
     current.c('moderated', { xmlns: NS.moderation, by }).cnode(occupantIdElement(moderator.id));
     const former = new Element('moderated', { xmlns: NS.moderation0, by });
@@ -72,7 +113,9 @@ function* moderate(room: Room, received: Received, request: Request): Task<reado
     if (reason !== '') for (const each of [current, former]) each.c('reason').t(reason);
     return [current, former];
   };
-  const isErased = yield* erase(room, request.id, inBothVersions('retracted', noticeId, { stamp: stampOf(at) }));
+  const marks = inBothVersions('retracted', noticeId, { stamp: stampOf(at) });
+  yield* eraseEach(room, request.versions ?? [], marks);
+  const isErased = yield* erase(room, request.id, marks);
   // An unarchived message may have left the history while occupants still show it.
   if (!isErased && !isUnarchivedId(request.id)) return refuse(received, 'item-not-found');
   const notice = new Element('message', { from: room.jid.bare, type: 'groupchat', id: noticeId });

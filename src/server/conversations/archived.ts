@@ -1,0 +1,87 @@
+/** Reads the entries of an archive, each with what it claims to be. Not here: whether a correction or a retraction is
+ *  its author's to make (originals.ts), and the entries as readers get them (entries.ts). @module */
+import { parse, type Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { ArchiveIds } from '../../core/archive/ids.ts';
+import { importedNumber } from '../../core/archive/lookup.ts';
+import { meaningOf, namesOf, type Meaning } from '../../core/messages/meaning.ts';
+import { defaultSizes } from '../../core/sizes.ts';
+import { parseJid } from '../../core/stanzas/jid.ts';
+import { childIn } from '../../core/stanzas/stanza.ts';
+import type { ArchivedMessage, ArchiveQuery, ArchivingStore } from '../../core/store/archive-operations.ts';
+import { runTask } from '../../core/store/run-task.ts';
+import { NS } from '../../core/xml/namespaces.ts';
+
+/** A room's archive, or the part of an account's archive with one peer. */
+export type Conversation = Pick<ArchiveQuery, 'owner' | 'with'>;
+
+/** The archives of a server. */
+export interface Archives {
+  readonly store: ArchivingStore;
+  /** What the ids of archived messages are made with. */
+  readonly secret: string;
+}
+
+export type Unchecked = Meaning & {
+  readonly archived: ArchivedMessage;
+  readonly stanza: Element;
+  /** The bare address of who has sent it. Imported messages of a room may only have that of the room. */
+  readonly author: BareJid;
+  /** The ids that its sender has given it. */
+  readonly names: readonly string[];
+};
+
+/** Most conversations are read up to their last few messages, so pages begin small. */
+const pageLimits = { first: 8, most: 512 };
+
+export function entryOf(archived: ArchivedMessage, owner: BareJid): Unchecked {
+  const stanza = parse(archived.xml);
+  const author = archived.sender ?? parseJid(stanza.attrs.from ?? '')?.bare ?? owner;
+  return { archived, stanza, author, names: namesOf(stanza), ...meaningOf(stanza) };
+}
+
+/** Whether an entry is of a room's archive. An account's archive has no `groupchat`. */
+export const isOfRoom = ({ stanza }: Unchecked): boolean => stanza.attrs.type === 'groupchat';
+
+/** What is equal in the entries of one person, and in no others. Behind the address of a room are many people, and a
+ *  nick can change hands (XEP-0308 §4, XEP-0421 §4). */
+export function identityOf(entry: Unchecked, owner: BareJid): string {
+  const { stanza, author } = entry;
+  const { from = '' } = stanza.attrs;
+  const isOfOccupant = isOfRoom(entry) || (author !== owner && childIn(stanza, 'x', NS.mucUser) !== undefined);
+  const isAuthorUnknown = isOfOccupant && from.split('/', 1)[0] === author;
+  return isAuthorUnknown ? `${from}\n${childIn(stanza, 'occupant-id', NS.occupantIds)?.attrs.id}` : author;
+}
+
+/** The conversation to which an entry belongs. */
+export const conversationOf = (entry: Unchecked, owner: BareJid): Conversation =>
+  isOfRoom(entry) ? { owner } : { owner, with: parseJid(entry.archived.peer)?.bare ?? entry.archived.peer };
+
+/** The entries of a range: the newest first, or with `isLast: false` the oldest first. */
+export async function* scan(
+  store: ArchivingStore,
+  range: Conversation & Partial<Pick<ArchiveQuery, 'before' | 'after' | 'start' | 'end' | 'isLast'>>,
+): AsyncGenerator<Unchecked, undefined> {
+  let query: ArchiveQuery = { isLast: true, ...range, limit: pageLimits.first, maxLength: defaultSizes.pageLength };
+  for (;;) {
+    const page = await store.perform({ op: 'archive.read', ...query });
+    const messages = (query.isLast ? page?.messages.toReversed() : page?.messages) ?? [];
+    for (const archived of messages) yield entryOf(archived, range.owner);
+    const id = messages.at(-1)?.id;
+    // Without a page the message `before` has expired, and the older ones with it.
+    if (page?.more !== true || id === undefined) return;
+    const limit = Math.min(8 * query.limit, pageLimits.most);
+    query = { ...query, ...(query.isLast ? { before: id } : { after: id }), limit };
+  }
+}
+
+/** The entry of a conversation with this number, unless it has expired. */
+export async function entryAt(store: ArchivingStore, conversation: Conversation, id: number) {
+  const wanted = { ids: [id], isLast: false, limit: 1, maxLength: defaultSizes.pageLength };
+  const archived = (await store.perform({ op: 'archive.read', ...conversation, ...wanted }))?.messages[0];
+  return archived && entryOf(archived, conversation.owner);
+}
+
+/** The number of a stanza id in an archive; undefined if the id is none of that archive. */
+export const numberOf = async ({ store, secret }: Archives, owner: BareJid, id: string): Promise<number | undefined> =>
+  new ArchiveIds(secret, owner).numberOf(id) ?? (await runTask(store, importedNumber(owner, id)));
