@@ -22,6 +22,8 @@ export interface JwtSettings {
   readonly jwksUrl?: string;
   readonly nameClaim: string;
   readonly ignoreCase: boolean;
+  /** Whether the claim may be an e-mail address, whose account has its percent-encoded form as a name. */
+  readonly emailNames?: boolean;
   /** The most bytes of a token; 8,192 unless given. */
   readonly maxTokenBytes?: number;
   /** For how long after its token's expiry a login stays valid. */
@@ -75,6 +77,8 @@ export function jwtOf(
   if (missing.length > 0)
     refuse(`lacks ${missing.join(' and ')}`, `Every token is checked against these keys.${ofAudience}`);
   checkKeySource(jwt, refuse);
+  if (jwt.emailNames === true && jwt.nameClaim === 'jid')
+    refuse('contradicts jwt.nameClaim', 'The claim jid is read as an XMPP address.', 'emailNames');
   if (sources.some(({ value }) => value['ldap'] !== undefined)) refuse('contradicts ldap', 'Keep one of them.');
   const takenNames = "Turn that off: people could take the names of the application's users.";
   if (registration || openRegistration) refuse('contradicts registration', takenNames);

@@ -416,6 +416,9 @@ export interface ServerSettings {
         /** Accept capital letters in that claim. Set it only if no two users' names differ in case alone,
          *  because they would share an account. Default: `false`. */
         readonly ignoreCase?: boolean | undefined;
+        /** Accept an e-mail address in that claim. Its account is the address, percent-encoded, as
+         *  juliet%40example.org. Any other name with %40 is then refused. */
+        readonly emailNames?: boolean | undefined;
         /** The most bytes of a token. The default of limits.maxStanzaBytesUnauthenticated grows with it.
          *  Default: `8192`. */
         readonly maxTokenBytes?: number | undefined;

@@ -127,10 +127,10 @@ export class JwtVerifier implements BearerVerifier {
   }
 
   #signerOf({ fingerprint }: VerificationKey): string {
-    const { issuer, audience, audienceClaim = 'aud', nameClaim, ignoreCase } = this.#rules;
-    // The default is left out, so that stored login tokens keep their signer.
-    const ofAudience = audienceClaim === 'aud' ? [] : [audienceClaim];
-    const terms = JSON.stringify([fingerprint, issuer, audience, nameClaim, ignoreCase, ...ofAudience]);
+    const { issuer, audience, audienceClaim = 'aud', nameClaim, ignoreCase, emailNames } = this.#rules;
+    // Defaults are left out, so that stored login tokens keep their signer.
+    const optional = [...(audienceClaim === 'aud' ? [] : [audienceClaim]), ...(emailNames ? [{ emailNames }] : [])];
+    const terms = JSON.stringify([fingerprint, issuer, audience, nameClaim, ignoreCase, ...optional]);
     return hash('sha256', terms, 'base64url').slice(0, 16);
   }
 }
