@@ -7,6 +7,7 @@ export const allScopes = [
   'contacts',
   'messages:edit',
   'messages:erase',
+  'conversations',
 ] as const;
 
 export type Scope = (typeof allScopes)[number];

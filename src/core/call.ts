@@ -56,6 +56,19 @@ export interface Submitted {
   readonly isDuplicate: boolean;
 }
 
+/** The call of the operation `conversations.markRead`. The value is null. */
+export interface ReadPosition {
+  readonly type: 'position.publish';
+  /** Who has read. */
+  readonly address: BareJid;
+  /** The other user, or the room. */
+  readonly with: BareJid;
+  /** Whose archive has the last message that she has read, under this stanza id and this number. */
+  readonly owner: BareJid;
+  readonly archiveId: string;
+  readonly number: number;
+}
+
 /** A question about all rooms. `address` is the server's domain. */
 export type RoomsCall =
   /** The value has the first `limit` rooms behind the address `after` as `listings`, and the `total` of all pages. */
@@ -63,7 +76,7 @@ export type RoomsCall =
   /** The value counts the `rooms` that `limits.rooms` applies to, and the `remote` ones among them. */
   | { readonly type: 'rooms.count'; readonly address: string };
 
-export type AnyCall = Call | Submission | RoomsCall;
+export type AnyCall = Call | Submission | ReadPosition | RoomsCall;
 
 /** What has come of a {@link Call}: its value, or why it was refused. */
 export type CallResult =

@@ -156,6 +156,16 @@ export interface ServerAdmin {
       /** Why accounts can't log in, or no password opens them. */
       readonly warnings?: readonly string[] | undefined;
     }>;
+    /** Gives the account into which a JWT with this subject logs in. It creates nothing. */
+    readonly find: (input: {
+      /** The value of the claim sub, or of the one in jwt.nameClaim. */
+      readonly subject: string;
+    }) => Promise<{
+      /** The address with which the client logs in. */
+      readonly account: string;
+      /** False until the first login, or until the account is added. */
+      readonly exists: boolean;
+    }>;
     /** Makes a link with which the user sets a new password, once. It replaces an earlier link. The old
      *  password works until the link is used. */
     readonly passwordLink: (input: {
@@ -1120,6 +1130,34 @@ export interface ServerAdmin {
       /** The value of "after" for the next page. The last page has none. */
       readonly next?: string | undefined;
     }>;
+    /** Creates a hidden, archived room for its members only, and invites them. No user owns it. A request
+     *  with the same id gives the same room: it adds the members that the room lacks, and changes nothing
+     *  else. With the key jwt, it creates the accounts of members who have never logged in. */
+    readonly create: (input: {
+      /** Your application's name for it, such as order-17. Capital letters make another. */
+      readonly id: string;
+      /** Accounts of this server, each as juliet or juliet\@example.org. */
+      readonly members: readonly string[];
+      /** The name that clients show. */
+      readonly name?: string | undefined;
+      /** Who sees the addresses of occupants. Encryption needs "anyone". */
+      readonly whois?: 'moderators' | 'anyone' | undefined;
+    }) => Promise<{
+      /** The address of the room. */
+      readonly room: string;
+      /** False if an earlier request had created it. */
+      readonly isNew: boolean;
+    }>;
+    /** Moves an account's read position forward, as her clients do (XEP-0490). Her other clients are told,
+     *  and the other side is not. */
+    readonly markRead: (input: {
+      /** The account, as juliet or juliet\@example.org. */
+      readonly account: string;
+      /** The other user or \@domain; or the whole address of a room. */
+      readonly with: string;
+      /** The last message that she has seen, from her history or list; the newest unless given. */
+      readonly archiveId?: string | undefined;
+    }) => Promise<Readonly<Record<string, never>>>;
   };
   /** The operations on the contacts. */
   readonly contacts: {
@@ -1379,9 +1417,17 @@ export interface ServerAdmin {
       /** What the log calls the program: up to 64 letters, digits, spaces and punctuation marks. */
       readonly name: string;
       /** What the token may do: admin, messages:send, messages:read, contacts, messages:edit,
-       *  messages:erase. */
+       *  messages:erase, conversations. */
       readonly scopes?:
-        | readonly ('admin' | 'messages:send' | 'messages:read' | 'contacts' | 'messages:edit' | 'messages:erase')[]
+        | readonly (
+            | 'admin'
+            | 'messages:send'
+            | 'messages:read'
+            | 'contacts'
+            | 'messages:edit'
+            | 'messages:erase'
+            | 'conversations'
+          )[]
         | undefined;
     }) => Promise<{
       /** The ID of the token. It is no secret. */
@@ -1402,17 +1448,16 @@ export interface ServerAdmin {
         readonly id: string;
         /** What the log calls the program: up to 64 letters, digits, spaces and punctuation marks. */
         readonly name: string;
-        /** What the token may do: admin, messages:send, messages:read, contacts, messages:edit,
-         *  messages:erase. */
-        readonly scopes: readonly (
-          'admin' | 'messages:send' | 'messages:read' | 'contacts' | 'messages:edit' | 'messages:erase'
-        )[];
+        /** Its scopes among admin, messages:send, messages:read, contacts. */
+        readonly scopes: readonly ('admin' | 'messages:send' | 'messages:read' | 'contacts')[];
         /** Who has created it. */
         readonly by: string;
         /** When it was created. */
         readonly created: string;
         /** False if its administrator has been removed or disabled, or has another password. */
         readonly isValid: boolean;
+        /** Its other scopes, if it has any. */
+        readonly moreScopes?: readonly string[] | undefined;
       }[];
       /** How many items all pages have together. */
       readonly total: number;
@@ -1440,6 +1485,7 @@ export const verbsBySubject = {
     'setPassword',
     'setName',
     'addMany',
+    'find',
     'passwordLink',
     'passwordLinks',
     'revokePasswordLink',
@@ -1451,7 +1497,7 @@ export const verbsBySubject = {
   rooms: ['list', 'create', 'describe', 'configure', 'members', 'occupants', 'setMember', 'destroy'],
   links: ['list', 'test', 'block', 'unblock', 'blocked'],
   messages: ['explain', 'send', 'correct', 'retract', 'erase', 'history'],
-  conversations: ['list'],
+  conversations: ['list', 'create', 'markRead'],
   contacts: ['set', 'remove', 'list'],
   server: ['health', 'check', 'warnings', 'enableWebhooks', 'clearLoginDelay', 'announce', 'reports', 'audit'],
   tokens: ['create', 'list', 'revoke'],

@@ -6,7 +6,14 @@ import { checked } from '../operations/live-server.ts';
 import { Receiver } from '../webhooks/receiver.ts';
 import type { Connection } from '../world/connection.ts';
 
-export const scopes = ['messages:send', 'messages:read', 'contacts', 'messages:edit', 'messages:erase'] as const;
+export const scopes = [
+  'messages:send',
+  'messages:read',
+  'contacts',
+  'messages:edit',
+  'messages:erase',
+  'conversations',
+] as const;
 
 export const limits = { stanzasPerSecond: 10_000, closeTimeoutMs: 20 };
 

@@ -11,7 +11,7 @@ import { Client } from '../console/client.ts';
 import { chat, drain, until } from '../embedded/embedded.ts';
 import { freePorts } from '../network/free-port.ts';
 import { backendOf, scopes, withBackend } from './backend.ts';
-import { juliet, room, sendAndRead, shop, team } from './scenarios.ts';
+import { createAndMark, juliet, room, sendAndRead, shop, team } from './scenarios.ts';
 
 const writes = ['idempotency.claim', 'archive.append', 'idempotency.complete'];
 
@@ -51,6 +51,7 @@ test('with workers each key has one message, also when a worker is killed among 
   const backend = backendOf(new Client(`http://127.0.0.1:${port}`, { authorization: `Bearer ${token}` }));
   const client = await served.online(juliet);
   await sendAndRead([backend, backend], client);
+  await createAndMark([backend, backend]);
   client.drop();
 
   for (const shard of [1, 0]) {
@@ -59,10 +60,17 @@ test('with workers each key has one message, also when a worker is killed among 
       [juliet, room].map((to) => ({ from: shop, to, body, idempotencyKey: body })),
     );
     const attempts = orders.map((order) => backend.send(order).catch(() => undefined));
+    const create = (id: string) => backend.call('conversations.create', { id, members: [shop, juliet] });
+    const creations = texts.slice(0, 8).map((id) => create(id).catch(() => undefined));
     await Promise.race(attempts);
     await served.replace(shard, 'SIGKILL');
     await Promise.all(orders.map((order) => eventually(() => backend.send(order)).toHaveProperty('archiveId')));
-    await Promise.all(attempts);
+    await Promise.all([...attempts, ...creations]);
+    for (const id of texts.slice(0, 8)) {
+      const created = `conversation+${id}@rooms.localhost`;
+      await eventually(() => create(id)).toMatchObject({ room: created });
+      expect(await performAt(control, 'rooms.members', { room: created })).toMatchObject({ total: 2 });
+    }
     for (const archive of [{ account: shop }, { account: juliet }, { with: room }]) {
       const bodies = await backend.bodies({ ...archive, limit: 1_000 });
       expect(bodies.filter((body) => body?.startsWith(`${shard}.`)).sort()).toEqual(texts.toSorted());
@@ -97,6 +105,7 @@ withNodes('a backend', ({ database, nats }) => {
   test('sends once, whichever node it asks, and also after one has left', async () => {
     const [a, b] = await startNodes();
     await sendAndRead([a, b], await a.online(juliet));
+    await createAndMark([a, b]);
     await a.server.stop();
     for (const to of [juliet, room])
       expect(await b.send({ from: shop, to, body: 'paid', idempotencyKey: 'paid' })).toMatchObject({

@@ -90,3 +90,19 @@ async function edit(backends: readonly [Backend, Backend], client: Connection, t
   for (const account of [shop, juliet]) expect(JSON.stringify(await history(account))).not.toContain('price');
   expect(await other.lines(juliet)).toEqual(before);
 }
+
+/** Requests at the same time create one conversation, and a position that one backend has set holds for the other.
+ *  @param backends as for {@link sendAndRead} */
+export async function createAndMark(backends: readonly [Backend, Backend]): Promise<void> {
+  const [{ send, call }, other] = backends;
+  const order = { id: 'order', members: [shop, juliet] };
+  const answers = await Promise.all([...backends, ...backends].map((each) => each.call('conversations.create', order)));
+  expect(answers.map((each) => each['isNew']).sort()).toEqual([false, false, false, true]);
+  const to = 'conversation+order@rooms.localhost';
+  const { archiveId } = await send({ from: shop, to, body: 'one' });
+  await send({ from: shop, to, body: 'two' });
+  await call('conversations.markRead', { account: juliet, with: to, archiveId });
+  expect(await other.lines(juliet)).toContain('conversation+order 1 two');
+  await other.call('conversations.markRead', { account: juliet, with: to });
+  expect(await other.lines(juliet)).toContain('conversation+order 0 two');
+}

@@ -12,8 +12,9 @@ const granted = {
   'messages:erase': ['messages.erase'],
   'messages:read': ['messages.history', 'conversations.list'],
   contacts: ['contacts.set', 'contacts.remove', 'contacts.list'],
+  conversations: ['accounts.find', 'conversations.create', 'conversations.markRead'],
 };
-const scoped = Object.values(granted).flat();
+const scoped = [...operationsByName.keys()].filter((name) => Object.values(granted).flat().includes(name));
 
 /** No operation takes the input, so none runs. */
 async function permitted(client: Client, names: readonly string[]): Promise<readonly string[]> {
@@ -41,5 +42,7 @@ test('a token has only its scopes, and administrators can neither use the others
 
   await expect(tokenOf({ name: 'x', scopes: ['read' as never] })).rejects.toThrow('must be a list of: admin, ');
   await expect(tokenOf({ name: 'x', scopes: [] })).rejects.toThrow('A token needs a scope.');
-  expect((await server.admin.tokens.list()).items.at(-1)).toMatchObject({ name: 'plain', scopes: ['admin'] });
+  const { items } = await server.admin.tokens.list();
+  expect(items.at(-1)).toMatchObject({ name: 'plain', scopes: ['admin'] });
+  expect(items).toContainEqual(expect.objectContaining({ scopes: [], moreScopes: ['conversations'] }));
 });

@@ -42,7 +42,9 @@ test('drawn histories give a core every input, order and call', async () => {
 }, 120_000);
 
 test('the model of operations has a step for each operation and each call of the control socket that writes', () => {
-  const operations = [...operationsByName].flatMap(([name, { audit }]) => (audit === undefined ? [] : name));
+  const operations = [...operationsByName].flatMap(([name, { audit, scope, writes }]) =>
+    audit !== undefined || (scope === 'conversations' && writes === true) ? name : [],
+  );
   const calls = Object.keys(accountsAt('')).filter((name) => !['list', 'listDisabled', 'lacking'].includes(name));
   expect(Object.keys(steps).sort()).toEqual([...operations, ...calls.map((name) => `control.${name}`)].sort());
 });

@@ -6,6 +6,7 @@ import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
 import { DOMAIN, JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
+import { createConversation, markRead } from './conversations.ts';
 import { OTHER_DOMAIN, State } from './state.ts';
 
 /** Operations read the real clock, so the simulated one runs ahead of it: no login token looks expired. */
@@ -51,6 +52,7 @@ const setDisabled: Step = async (state, name, random) => {
 const remove: Step = async (state, name) => {
   if (!(await change(state, name, {}, () => state.control.remove(account)))) return;
   if (state.room !== undefined) state.room.affiliation = 'none';
+  state.conversation?.delete(account);
   state.account = undefined;
   state.connected.clear();
   state.withToken.clear();
@@ -170,6 +172,8 @@ export const steps: Readonly<Record<string, Step>> = {
     await state.operate(name, { room: ROOM }, unless(state.room));
     state.room = undefined;
   },
+  'conversations.create': createConversation,
+  'conversations.markRead': markRead,
   'links.block': setBlocked,
   'links.unblock': setBlocked,
   async 'server.announce'(state, name, random) {
@@ -197,9 +201,9 @@ export const operationsTakeEffect: Model = {
   number: 'T8',
   name: 'an operation does what it says, and nothing else',
   statement:
-    'An operation is refused exactly if its object is missing, or exists already. Afterwards every list shows its '
-    + 'effect, in pages of any length; the sessions that it concerns have ended, and no others; and a client can log '
-    + 'in, enter a room and reach another server exactly if it may.',
+    'An operation is refused exactly if its object is missing, or exists already; only a conversation can be '
+    + 'created again. Afterwards every list shows its effect, in pages of any length; the sessions that it concerns '
+    + 'have ended, and no others; and a client can log in, enter a room and reach another server exactly if it may.',
   spec: ['XEP-0133 §4', 'XEP-0045 §10', 'XEP-0484 §3.6'],
   histories: 50,
   async play(run) {

@@ -4,6 +4,7 @@ import { accountsOf } from '../../../src/server/control/accounts.ts';
 import type { Accounts } from '../../../src/server/control/accounts.ts';
 import { BackendError } from '../../../src/server/calls/backend-error.ts';
 import type { Page } from '../../../src/server/operations/page.ts';
+import { operator } from '../../../src/server/operations/operation.ts';
 import { perform } from '../../../src/server/operations/perform.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
@@ -13,6 +14,7 @@ import { DOMAIN, JULIET, ROOM } from '../cast.ts';
 import { Stage } from '../stage.ts';
 
 export const [, OTHER_DOMAIN] = DOMAINS;
+export const CONVERSATION = `conversation+order@rooms.${DOMAIN}`;
 
 type Output = Readonly<Record<string, string>>;
 
@@ -20,6 +22,8 @@ export class State extends Stage {
   /** Juliet's account. Her devices know one password. */
   account: { isDisabled: boolean; isPasswordKnown: boolean } | undefined = { isDisabled: false, isPasswordKnown: true };
   room: { name: string; membersOnly: boolean; affiliation: string } | undefined;
+  /** The members of the one conversation. */
+  conversation: Set<string> | undefined;
   /** Whether Romeo is in the one group, and his display name. */
   group: { hasRomeo: boolean } | undefined;
   displayName: string | undefined;
@@ -53,9 +57,16 @@ export class State extends Stage {
   /** @param refusal the condition with which the operation must be refused; false where it must succeed
    *  @returns undefined after a refusal */
   async operate(name: string, input: object, refusal: string | false = false): Promise<Output | undefined> {
-    const answer = await this.finish(this.#ask<Output>(name, input).catch((error: BackendError) => error));
-    this.run.expect(`the refusal of ${name}`, answer instanceof BackendError && answer.condition, refusal);
-    return answer instanceof BackendError ? undefined : answer;
+    return (await this.operateAtOnce(1, name, input, refusal))[0];
+  }
+
+  /** The same for several equal requests that overlap. */
+  async operateAtOnce(times: number, name: string, input: object, refusal: string | false) {
+    const ask = () => this.#ask<Output>(name, input).catch((error: BackendError) => error);
+    return (await this.finish(Promise.all(Array.from({ length: times }, ask)))).map((answer) => {
+      this.run.expect(`the refusal of ${name}`, answer instanceof BackendError && answer.condition, refusal);
+      return answer instanceof BackendError ? undefined : answer;
+    });
   }
 
   /** Reads a list page by page. */
@@ -68,7 +79,7 @@ export class State extends Stage {
 
   /** @param limit the items of a page */
   async judgeLists(limit: number): Promise<void> {
-    const { account, room, run } = this;
+    const { account, room, conversation, run } = this;
     const expect = async (name: string, fields: string, expected: unknown[], input = {}): Promise<void> => {
       const items = await this.list(name, { ...input, limit });
       const rows = items.map((item) => fields.replace(/\w+/g, (field) => `${item[field]}`));
@@ -86,7 +97,8 @@ export class State extends Stage {
       expect('groups.list', 'members', [this.group && `${Number(this.group.hasRomeo)}`]),
       expect('sessions.list', 'session state transport ip', sessions),
       account && expect('devices.list', 'session', devices, { account: JULIET }),
-      expect('rooms.list', 'room name', [room && `${ROOM} ${room.name}`]),
+      expect('rooms.list', 'room name', [room && `${ROOM} ${room.name}`, conversation && `${CONVERSATION} `]),
+      conversation && expect('rooms.members', 'account', [...conversation], { room: CONVERSATION }),
       room && expect('rooms.members', 'account affiliation', members, { room: ROOM }),
       expect('links.blocked', 'domain', [this.isBlocked && OTHER_DOMAIN]),
       expect('invitations.list', 'name', [...this.invitations.keys()]),
@@ -123,6 +135,6 @@ export class State extends Stage {
   }
 
   #ask<T>(name: string, input: object): Promise<T> {
-    return perform(this.site.server.operated, { by: 'operator' }, name, input) as Promise<T>;
+    return perform(this.site.server.operated, operator('operator'), name, input) as Promise<T>;
   }
 }

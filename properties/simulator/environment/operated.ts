@@ -25,13 +25,15 @@ interface Process extends Pick<OperatedServer, 'store' | 'log'> {
   readonly loop: Pick<EventLoop, 'thread'>;
   readonly entropy: (length: number) => Uint8Array;
   readonly config: Config;
+  readonly secret: string;
   readonly core: Core;
   readonly driver: StartableDriver;
   readonly throttle: LoginThrottle;
 }
 
 /** Runtime, engine and certificates lack what only `server.health` and `messages.explain` read. */
-export function operatedOf({ config, core, driver, throttle, store, log, loop, entropy }: Process): OperatedServer {
+export function operatedOf(process: Process): OperatedServer {
+  const { config, secret, core, driver, throttle, store, log, loop, entropy } = process;
   const deriveCredentials: OperatedServer['deriveCredentials'] = async (password) => {
     const keysOf = (family: ScramFamily): Promise<ScramKeys> =>
       loop.thread(scramKeys(family, password, Buffer.from(entropy(8)), 1));
@@ -58,5 +60,5 @@ export function operatedOf({ config, core, driver, throttle, store, log, loop, e
   });
   const lastLogins = new LastLogins(store, log);
   const audit = new AuditTrail(store, config.domain, log);
-  return { ...parts, config: () => config, calls: new Calls(parts), askNodes, lastLogins, audit, groups, log };
+  return { ...parts, config: () => config, calls: new Calls(parts), askNodes, lastLogins, audit, groups, log, secret };
 }

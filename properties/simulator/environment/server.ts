@@ -175,7 +175,8 @@ export class Server {
       { ...options, ...guard, savesSessions, confirmsWrites: true, core: running },
       this.#clock,
     );
-    this.operated = operatedOf({ config, core: this.core, driver: this.driver, throttle, store, log, loop, entropy });
+    const operated = { config, secret, throttle, store, log, loop, entropy };
+    this.operated = operatedOf({ ...operated, core: this.core, driver: this.driver });
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };
     this.#surroundings = (kind) => ({ ...surroundingsOf(listening, liveness, kind, false), ...parts.observer });

@@ -229,6 +229,12 @@ export const byOperator: Performers<OfOperator> = {
       for (const each of [page, { type: 'rooms.count', address: site.domain } as const])
         noteAnswer(world, site, each.type, operated.calls.make(each));
     }
+    if (act.what === 'history') {
+      // Nobody writes from this address, so the position changes no notification that is owed.
+      const [address, peer] = [call.address as BareJid, `nobody@${site.domain}` as BareJid];
+      const read = { type: 'position.publish', address, with: peer, owner: address, archiveId: id, number: 1 } as const;
+      noteAnswer(world, site, read.type, operated.calls.make(read));
+    }
     // An administrator's list of sessions asks the connections too, in whatever state they are.
     if (act.what === 'sessions') for (const { stream } of core.sessions?.() ?? []) driver.connectionOf(stream);
   },

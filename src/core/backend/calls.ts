@@ -27,6 +27,7 @@ import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { readArchive } from './archive.ts';
 import { sendAndAwaitFate } from './fates.ts';
+import { publishPosition } from './read-position.ts';
 import { submitMessage } from './submit.ts';
 
 type CallOf<T extends Call['type']> = Extract<Call, { type: T }>;
@@ -71,6 +72,8 @@ function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
       return sendAndAwaitFate(kernel, parse(call.xml), call.timeoutMs);
     case 'message.submit':
       return submitMessage(kernel, call);
+    case 'position.publish':
+      return withAccount(kernel, call.address, () => publishPosition(kernel, addressOf(call), call));
     case 'room.request':
       return askRoom(kernel, call);
     case 'roster.set':
@@ -98,7 +101,7 @@ function valueOf(kernel: Kernel, call: AnyCall): Task<unknown> {
   }
 }
 
-function addressOf({ address }: Call): Jid {
+function addressOf({ address }: AnyCall): Jid {
   const jid = parseJid(address);
   invariant(jid !== undefined, `'${address}' is no address for a call`);
   return jid;

@@ -25,6 +25,16 @@ export const isCounted = ({ domain, rooms }: CoreConfig, creator: string): boole
 /** All other servers share one limit: one per domain would not hold, since subdomains cost nothing. */
 export const remoteLimitOf = (limits: RoomLimits): number => limits.roomsOfRemoteUsers ?? Math.floor(limits.rooms / 2);
 
+/** How the localparts of an application's conversations begin. Only the server creates such a room, so that no client
+ *  can be there first and own it. */
+export const conversationPrefix = 'conversation+';
+
+/** The error for a user who would create a room under a name that is the server's; undefined for another name. */
+export const nameRefusal = ({ local }: Jid): StanzaError | undefined =>
+  local?.startsWith(conversationPrefix) === true
+    ? new StanzaError('not-allowed', 'There is no such conversation, and only the application can create it.')
+    : undefined;
+
 /** The error for a user who may not create rooms at all; undefined for one who may. */
 export function creatorRefusal(config: CoreConfig, creator: Jid, source: Source | undefined): StanzaError | undefined {
   const { rooms } = config;

@@ -23,7 +23,7 @@ import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
 import { isCreation } from './use-cases/backend.ts';
 import { Archiving } from './archiving.ts';
-import { creatorRefusal, isCounted, limitRefusal } from './creation.ts';
+import { creatorRefusal, isCounted, limitRefusal, nameRefusal } from './creation.ts';
 import { RoomDirectory } from './directory.ts';
 import { endVisits, forgetUser } from './forget.ts';
 import { packRoom, type MovedRoom } from './moved-room.ts';
@@ -310,7 +310,7 @@ class Rooms implements Service, RoomsAtHome {
     const isJoin = childIn(stanza, 'x', NS.muc) !== undefined;
     if (isJoin) {
       const { config } = this.#kernel;
-      const forbidden = creatorRefusal(config, from, sourceOf(stanza));
+      const forbidden = nameRefusal(to) ?? creatorRefusal(config, from, sourceOf(stanza));
       if (forbidden !== undefined) return this.#inbox.send(refuse(received, forbidden));
       const counts = this.#countsFor(received);
       if (counts === undefined) return;

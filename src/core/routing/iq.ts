@@ -171,6 +171,17 @@ function serve(kernel: Kernel, asker: Asker, iq: Element, to: Jid | undefined): 
   })();
 }
 
+/** Answers a request of type `set` that backend code makes in an account's name, to that account. */
+export function* answerOwnRequest(kernel: Kernel, from: Jid, payload: Element): Task<IqAnswer> {
+  const handler = handlerOf(kernel, payload, 'set', 'own');
+  if (handler === undefined) return new StanzaError('service-unavailable');
+  const request: IqRequest = { type: 'set', payload, from, resource: undefined, account: from.bare, source: 'program' };
+  const given = handler.answer(kernel, request);
+  const answer = isTask(given) ? yield* given : given;
+  handler.afterwards?.(kernel, request, answer);
+  return answer;
+}
+
 /** Whether a first-level element is a request to the sender's own account that is one write to the store (streams/queue.ts). */
 export function isWrite(kernel: Kernel, resource: Resource, iq: Element): boolean {
   if (iq.name !== 'iq' || iq.attrs.type !== 'set' || iq.attrs.to !== undefined) return false;

@@ -95,6 +95,14 @@ export class Rooms {
     return isNew;
   }
 
+  /** Creates a persistent room unless the server has, and adds the members that it lacks. It makes no audit record.
+   *  @returns whether the room is new
+   *  @throws (rejects) BackendError `conflict` if a user has created the room */
+  async ensure(room: string, settings: RoomSettings, members: readonly BareJid[]): Promise<boolean> {
+    const children = [formOf({ ...settings, persistent: true }), ...members.map((jid) => new Element('item', { jid }))];
+    return (await this.#ask(room, elementOf('ensure', NS.roomsBackend, children))) !== null;
+  }
+
   async configure(room: string, settings: RoomSettings): Promise<void> {
     await this.#ask(room, elementOf('query', NS.mucOwner, [formOf(settings)]));
     this.#audit({ action: 'configure-room', targets: [this.jidOf(room)], details: detailsOf(settings) });

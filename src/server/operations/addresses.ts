@@ -11,19 +11,21 @@ import { text } from './schema.ts';
 export const accountName = text('The account, as juliet or juliet@example.org.', { minLength: 1 });
 
 /** Reads an address with a function that throws a TypeError for a malformed one.
+ *  @param field the member of the input that a refusal names
  *  @throws BackendError */
-export function addressIn<T>(read: () => T): T {
+export function addressIn<T>(read: () => T, field?: string): T {
   try {
     return read();
   } catch (error) {
-    throw error instanceof TypeError ? new BackendError('bad-request', `${error.message}.`) : error;
+    const prefix = field === undefined ? '' : `"${field}": `;
+    throw error instanceof TypeError ? new BackendError('bad-request', `${prefix}${error.message}.`) : error;
   }
 }
 
 /** The address of an account of this server, which need not exist.
  *  @throws BackendError */
-export const accountIn = (server: OperatedServer, name: string): BareJid =>
-  addressIn(() => localOf(name, server.config().domain));
+export const accountIn = (server: OperatedServer, name: string, field?: string): BareJid =>
+  addressIn(() => localOf(name, server.config().domain), field);
 
 /** @throws BackendError if the address belongs to a built-in service, which has no users */
 export function refuseService(server: OperatedServer, address: string): void {

@@ -3,12 +3,15 @@
 import { accountOperations } from './accounts.ts';
 import { contactOperations } from './contacts.ts';
 import { conversationOperations, history } from './conversations.ts';
+import { createConversation } from './create-conversation.ts';
 import { deviceOperations } from './devices.ts';
 import { editOperations } from './edits.ts';
+import { find } from './find-account.ts';
 import { groupOperations } from './groups.ts';
 import { invitationOperations } from './invitations.ts';
 import { linkOperations } from './links.ts';
 import { addMany } from './many-accounts.ts';
+import { markRead } from './mark-read.ts';
 import { messageOperations } from './messages.ts';
 import { noticeOperations } from './notices.ts';
 import type { Operation } from './operation.ts';
@@ -20,7 +23,7 @@ import { sessionOperations } from './sessions.ts';
 import { tokenOperations } from './tokens.ts';
 
 export const operations = {
-  accounts: { ...accountOperations, addMany, ...passwordLinkOperations },
+  accounts: { ...accountOperations, addMany, find, ...passwordLinkOperations },
   groups: groupOperations,
   sessions: sessionOperations,
   devices: deviceOperations,
@@ -28,7 +31,7 @@ export const operations = {
   rooms: roomOperations,
   links: linkOperations,
   messages: { ...messageOperations, send, ...editOperations, history },
-  conversations: conversationOperations,
+  conversations: { ...conversationOperations, create: createConversation, markRead },
   contacts: contactOperations,
   server: { ...serverOperations, ...noticeOperations },
   tokens: tokenOperations,

@@ -19,7 +19,7 @@ export function archivesOf({ store, secret, config, log }: Context): ArchiveServ
 
 /** The server itself, or a gateway, can be the other side too.
  *  @throws BackendError */
-export function peerIn(name: string, domain: string): BareJid {
+export function peerIn(name: string, domain: string, field?: string): BareJid {
   const service = name === domain || name.startsWith('@') ? parseJid(name.replace(/^@/, '')) : undefined;
-  return service?.bare ?? addressIn(() => userOf(name, domain));
+  return service?.bare ?? addressIn(() => userOf(name, domain), field);
 }

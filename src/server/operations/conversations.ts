@@ -71,7 +71,7 @@ async function joinedRoomsOf({ calls }: Context, address: BareJid): Promise<read
   return profile.rooms ?? [];
 }
 
-async function conversationIn(context: Context, name?: string, other?: string): Promise<Conversation> {
+export async function conversationIn(context: Context, name?: string, other?: string): Promise<Conversation> {
   const account = name === undefined ? undefined : await existingAccountIn(context, name);
   const peer = other === undefined ? undefined : peerIn(other, context.config().domain);
   if (peer === undefined || !isRoom(context.config(), peer)) {

@@ -18,7 +18,7 @@ const roomName = text('The room, as lobby or lobby@rooms.example.org.', { minLen
 const address = text('The address of the room.');
 const user = text('The address of the user, or a domain that stands for all its users.');
 
-const settings = {
+export const roomSettings = {
   name: text('The name that clients show.'),
   description: text('What the room is for.'),
   language: text('A language tag, such as en.'),
@@ -38,7 +38,7 @@ const password = text('The password for joining. An empty one removes it.', { wr
 const changed = object({ room: address });
 const described = object({
   room: address,
-  ...settings,
+  ...roomSettings,
   persistent,
   hasPassword: boolean('Whether joining needs a password.'),
 });
@@ -48,7 +48,7 @@ export const roomOperations = {
     title: 'Search rooms',
     description: 'Lists the rooms by address, temporary and hidden ones included.',
     input: object({}, { search: text('Lists only the rooms whose addresses or names contain this text.'), ...paging }),
-    output: pageOf(object({ room: address, name: settings.name, public: settings.public })),
+    output: pageOf(object({ room: address, name: roomSettings.name, public: roomSettings.public })),
     async run(context, { search = '', ...page }) {
       const wanted = search.trim().toLowerCase();
       const rooms = roomsOf(context);
@@ -62,7 +62,7 @@ export const roomOperations = {
     description:
       'Creates a persistent room. It has no owner until you set one. Only its moderators see the addresses of '
       + 'occupants, unless you set "whois".',
-    input: object({ room: roomName }, { ...settings, password }),
+    input: object({ room: roomName }, { ...roomSettings, password }),
     output: changed,
     audit: { action: 'create-room' },
     async run(context, { room: name, ...given }) {
@@ -86,7 +86,7 @@ export const roomOperations = {
   configure: operation({
     title: 'Configure a room',
     description: 'Changes the given settings of a room, and tells its occupants. The others stay as they are.',
-    input: object({ room: roomName }, { ...settings, persistent, password }),
+    input: object({ room: roomName }, { ...roomSettings, persistent, password }),
     output: changed,
     audit: { action: 'configure-room' },
     async run(context, { room: name, ...given }) {

@@ -49,6 +49,9 @@ const membership: Input = async (given) => ({ ...(await newGroup(given)), accoun
 const fullGroup: Input = async (given) => (await after('groups.addMember', membership)(given), { group: given.fresh });
 const named: Input = ({ fresh }) => ({ name: fresh });
 
+const jwt = { issuer: 'bench', audience: 'chat', algorithms: ['HS256'], secret: 'x'.repeat(32) };
+const withJwt = new WeakSet<Subject>();
+
 const inputs: Readonly<Record<string, Input>> = {
   'accounts.list': ({ account }) => ({ after: `${account}@localhost` }),
   'accounts.list, a search': ({ account }) => ({ search: account }),
@@ -99,6 +102,8 @@ const inputs: Readonly<Record<string, Input>> = {
   'messages.erase': sent,
   'messages.history': ({ account, contact }) => ({ account, with: contact }),
   'conversations.list': ofAccount,
+  'conversations.create': ({ account, contact, fresh }) => ({ id: fresh, members: [account, contact] }),
+  'conversations.markRead': ({ account, contact }) => ({ account, with: contact }),
   'contacts.set': ({ account, stranger }) => ({ account, contact: stranger }),
   'contacts.remove': after('contacts.set', ({ account, stranger }) => ({ account, contact: stranger })),
   'contacts.list': ofAccount,
@@ -124,6 +129,12 @@ const inputs: Readonly<Record<string, Input>> = {
   'groups.remove': fullGroup,
   'accounts.add, with groups': ({ fresh }) => ({ account: fresh, password: PASSWORD }),
   'accounts.remove, with groups': newAccount,
+  // The key jwt turns invitations off, so the server is started anew with it, behind all other cases.
+  async 'accounts.find'({ subject, account }) {
+    if (!withJwt.has(subject)) await subject.stop().then(() => subject.start({ jwt }));
+    withJwt.add(subject);
+    return { subject: account };
+  },
 };
 
 export const operationIn = (name: string): string => name.replace(/,.*/, '');

@@ -2,18 +2,20 @@
  *  being an occupant, and read its settings and affiliations at once. Only the server itself can make these
  *  requests (kernel/authority.ts). For all else the server has an owner's authority (state/access.ts). @module */
 import { Element } from 'ltx';
-import { StanzaError } from '../../stanzas/error.ts';
+import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { formElement } from '../../stanzas/forms.ts';
 import { parseBare } from '../../stanzas/jid.ts';
-import { childIn, ownChildren } from '../../stanzas/stanza.ts';
+import { childIn, ownChildren, resultOf } from '../../stanzas/stanza.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { fieldsOf } from '../state/configuration-form.ts';
 import { messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
+import { noteChange } from '../state/lifecycle.ts';
 import { needsOwner } from '../state/members.ts';
 import { nickOf } from '../state/nick.ts';
 import { affiliationOf, occupantJid, roleOf } from '../state/room.ts';
 import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
+import { affiliate } from './invitations.ts';
 import { broadcast } from './messages.ts';
 import { receiveOwner } from './owner.ts';
 
@@ -24,17 +26,19 @@ export const isFromServer = (surroundings: Surroundings, received: Received): bo
 export const isCreation = (surroundings: Surroundings, received: Received): boolean =>
   isFromServer(surroundings, received)
   && received.stanza.attrs.type === 'set'
-  && childIn(received.stanza, 'create', NS.roomsBackend) !== undefined;
+  && ['create', 'ensure'].some((name) => childIn(received.stanza, name, NS.roomsBackend) !== undefined);
+
+/** Only the room that the service has just made for a request is locked and empty. */
+const isJustMade = (room: Room): boolean => room.isLocked && room.occupants.size === 0;
 
 /** A request of the namespace for backend code. To others it is as unknown as any. */
 export function receiveBackend(room: Room, received: Received, payload: Element): readonly Sent[] {
   if (!isFromServer(room.surroundings, received)) return refuse(received, 'service-unavailable');
   switch (payload.name) {
     case 'create':
-      // Only the room that the service has just made for this request is locked and empty.
-      return room.isLocked && room.occupants.size === 0
-        ? receiveOwner(room, received, payload)
-        : refuse(received, 'conflict');
+      return isJustMade(room) ? receiveOwner(room, received, payload) : refuse(received, 'conflict');
+    case 'ensure':
+      return ensure(room, received, payload);
     case 'post':
       return post(room, received, payload);
     case 'describe':
@@ -44,6 +48,24 @@ export function receiveBackend(room: Room, received: Received, payload: Element)
     default:
       return refuse(received, 'bad-request');
   }
+}
+
+/** Configures a new room, and makes members of the listed users who have no affiliation. One write stores both, so a
+ *  crash leaves all or nothing. A repetition writes again, since the first write may be pending or have failed. */
+function ensure(room: Room, received: Received, payload: Element): readonly Sent[] {
+  const { serverDomain, limits } = room.surroundings;
+  if (room.creator !== serverDomain) return refuse(received, new StanzaError('conflict', 'A user has created it.'));
+  const users = ownChildren(payload, 'item').flatMap(({ attrs }) => parseBare(attrs.jid ?? '') ?? []);
+  const newcomers = users.filter((user) => affiliationOf(room, user) === 'none');
+  if (newcomers.length > 0 && room.affiliations.size + newcomers.length > limits.affiliations)
+    return refuse(received, beyond(limits.affiliations, 'affiliations of one room'));
+  const isNew = isJustMade(room);
+  const configured = isNew ? receiveOwner(room, received, payload) : [];
+  if (room.isLocked) return configured;
+  const invitations = newcomers.flatMap((user) => affiliate(room, user, { affiliation: 'member' }, received.from));
+  noteChange(room);
+  const result = resultOf(received.stanza, isNew ? new Element('created', { xmlns: NS.roomsBackend }) : null);
+  return [{ stanza: result, to: [received.from], isResult: true }, ...invitations];
 }
 
 /** The answer goes out behind the message, and so only once the archive has answered. If the post names an author, it

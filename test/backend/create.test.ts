@@ -1,0 +1,127 @@
+/** Creating conversations, and marking them as read. Not here: crashes, workers and nodes (processes.long.test.ts).
+ *  @module */
+import { expect, test } from 'vitest';
+import type { BareJid } from '../../machines/vocabulary.ts';
+import { writeRoom } from '../../properties/world/contents.ts';
+import type { StoreRequest } from '../../src/core/store/store.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { drain, joining, until } from '../embedded/embedded.ts';
+import { display, marker, say, withBackend } from './backend.ts';
+
+const order = { id: 'order-17', members: ['juliet', 'romeo'] };
+const [name, room] = ['conversation+order-17', 'conversation+order-17@rooms.localhost'];
+
+test('no client is there first, only members enter, and none of them owns it', async () => {
+  const { server, call, online, log } = await withBackend();
+  const [romeo, shop] = [await online('romeo'), await online('shop')];
+  for (const spelling of [name, 'ｃONVERSATION＋order-17']) {
+    romeo.send(joining(spelling, 'R'));
+    expect(await drain(romeo)).toContain('<not-allowed');
+  }
+  expect(await call('conversations.create', { ...order, name: 'Order 17' })).toEqual({ room, isNew: true });
+  expect((await until(romeo, '<invite')).attrs.from).toBe(room);
+  romeo.send(joining(name, 'R'));
+  expect(String(await until(romeo, 'code="110"'))).toContain('affiliation="member"');
+  shop.send(joining(name, 'S'));
+  expect(await drain(shop)).toContain('<registration-required');
+  const destruction = '<query xmlns="http://jabber.org/protocol/muc#owner"><destroy/></query>';
+  romeo.send(`<iq type="set" id="d" to="${room}">${destruction}</iq>`);
+  expect(await drain(romeo)).toContain('<forbidden');
+  expect(await server.rooms.describe(name)).toMatchObject({
+    settings: { name: 'Order 17', membersOnly: true, public: false, archived: true, whois: 'moderators' },
+  });
+  expect(log.lines.filter(({ level }) => level === 'error')).toEqual([]);
+});
+
+test('a repetition only adds members, and another id is another room', async () => {
+  const { server, call, online } = await withBackend();
+  const juliet = await online('juliet');
+  await call('conversations.create', { ...order, name: 'first' });
+  await server.rooms.setMembers(name, { romeo: 'outcast' });
+  await until(juliet, '<invite');
+  const again = { id: order.id, members: ['romeo', 'shop', 'Shop@localhost'], name: 'second' };
+  for (const input of [order, again]) expect(await call('conversations.create', input)).toEqual({ room, isNew: false });
+  expect(await drain(juliet)).not.toContain('<invite');
+  const { settings, members } = (await server.rooms.describe(name)) ?? {};
+  expect([settings?.name, members]).toEqual([
+    'first',
+    { 'juliet@localhost': 'member', 'romeo@localhost': 'outcast', 'shop@localhost': 'member' },
+  ]);
+  for (const [id, escaped] of [
+    ['Order-17', '%4frder-17'],
+    ['%4frder-17', '%254frder-17'],
+    ['a/b@c é', 'a%2fb%40c%20%c3%a9'],
+  ]) {
+    const other = `conversation+${escaped}@rooms.localhost`;
+    expect(await call('conversations.create', { ...order, id })).toEqual({ room: other, isNew: true });
+  }
+});
+
+test('a refusal names its field and creates nothing, and the room of a user is not taken over', async () => {
+  const store = memoryStore();
+  await store.perform(writeRoom('conversation+old@rooms.localhost', 'romeo@localhost' as BareJid));
+  const { server, call } = await withBackend({ store, rooms: { limits: { affiliations: 2 } } });
+  for (const [input, refusal] of [
+    [{ id: '' }, '400 "id" must be a text that is not empty.'],
+    [{ id: 'É'.repeat(200) }, '400 "id" is too long'],
+    [{ id: '\ud800' }, '400 "id" contains a control character.'],
+    [{ name: 'x'.repeat(9_999) }, '400 "name" has more than'],
+    [{ members: 'juliet' }, '"members"'],
+    [{ members: [] }, '400 "members" must have from 1 to 2 users.'],
+    [{ members: ['juliet', 'romeo', 'shop'] }, '400 "members" must have from 1 to 2 users.'],
+    [{ members: ['juliet', 'a b'] }, '400 "members": \'a b\' is neither'],
+    [{ members: ['@localhost'] }, '400 "members": '],
+    [{ members: ['juliet@example.org'] }, '400 "members": \'juliet@example.org\' is not an address of localhost.'],
+    [{ members: ['juliet', 'nobody'] }, '404 "members": there is no account nobody@localhost.'],
+    [{ id: 'old' }, '409 conversation+old@rooms.localhost: A user has created it.'],
+  ] as const)
+    await expect(call('conversations.create', { ...order, ...input })).rejects.toThrow(refusal);
+  expect((await server.rooms.list()).map(({ jid }) => jid)).toEqual(['conversation+old@rooms.localhost']);
+  await call('conversations.create', order);
+  await expect(call('conversations.create', { ...order, members: ['shop'] })).rejects.toThrow(/^429 .* affiliations/);
+});
+
+test('one write stores the room with its members, and a repetition makes up for one that has failed', async () => {
+  const inner = memoryStore();
+  const written: number[] = [];
+  const perform: typeof inner.perform = (request) => {
+    const asked = request as StoreRequest;
+    const isFirst = asked.op === 'room.write' && written.push(asked.record.affiliations.length) === 1;
+    return isFirst ? Promise.reject(new Error('the disk is full')) : inner.perform(request);
+  };
+  const { call } = await withBackend({ store: { ...inner, perform } });
+  await expect(call('conversations.create', order)).rejects.toThrow(/^500/);
+  expect(await call('conversations.create', order)).toMatchObject({ room });
+  expect(written).toEqual([2, 2]);
+  expect((await inner.perform({ op: 'room.read', room: room as BareJid }))?.affiliations).toHaveLength(2);
+});
+
+test('a read position only moves forward, reaches her clients, and not the other side', async () => {
+  const { call, send, lines, online } = await withBackend();
+  const [juliet, romeo] = [await online('juliet'), await online('romeo')];
+  const chat = { account: 'juliet', with: 'romeo' };
+  const mark = (archiveId?: string, input = chat) => call('conversations.markRead', { ...input, archiveId });
+  await mark();
+  const ids: (string | undefined)[] = [];
+  for (const body of ['a', 'b', 'c', 'd']) ids.push((await send({ from: 'romeo', to: 'juliet', body })).archiveId);
+  await display(juliet, 'romeo@localhost', ids[1]);
+  await mark(ids[0]);
+  expect(await lines('juliet')).toEqual(['romeo 2 d']);
+  const subscription = '<subscribe node="urn:xmpp:mds:displayed:0" jid="juliet@localhost"/>';
+  juliet.send(`<iq type="set" id="s"><pubsub xmlns="http://jabber.org/protocol/pubsub">${subscription}</pubsub></iq>`);
+  await say(juliet, 'romeo@localhost', marker('unknown', 'received'));
+  await drain(romeo);
+  await Promise.all([mark(), mark(ids[2])]);
+  expect(await lines('juliet')).toEqual(['romeo 0 d']);
+  expect(await drain(juliet)).toContain(`<stanza-id id="${ids[3]}" by="juliet@localhost"`);
+  expect(await drain(romeo)).not.toContain('displayed');
+
+  await call('conversations.create', { ...order, members: ['romeo'] });
+  const other = (await send({ from: 'shop', to: 'juliet', body: 'e' })).archiveId;
+  for (const id of [other, 'unknown']) await expect(mark(id)).rejects.toThrow(/^404 "archiveId"/);
+  await expect(mark(undefined, { ...chat, with: room })).rejects.toThrow(/^403/);
+  await expect(mark(undefined, { ...chat, with: 'a b' })).rejects.toThrow(/^400 "with"/);
+  await expect(mark(undefined, { ...chat, account: 'a b' })).rejects.toThrow(/^400 "account"/);
+  await expect(mark(undefined, { ...chat, account: 'nobody' })).rejects.toThrow(/^404/);
+  expect(await lines('juliet')).toEqual(['shop 1 e', 'romeo 0 d']);
+});
