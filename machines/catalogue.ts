@@ -11,6 +11,7 @@ import { stepHome } from './home.ts';
 import { stepInbox } from './inbox.ts';
 import { stepIq } from './iq.ts';
 import { stepLink } from './link.ts';
+import { stepMissed } from './missed.ts';
 import { stepNotification } from './notification.ts';
 import { stepPeer } from './peer.ts';
 import { stepOccupant } from './occupant.ts';
@@ -268,6 +269,16 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'store.failed' }, { type: 'room.used', occupied: true }, { type: 'room.used', occupied: false },
       { type: 'room.destroyed' }, { type: 'room.expired', hold: 'none' }, { type: 'room.expired', hold: 'work' },
       { type: 'room.expired', hold: 'unsaved' }, { type: 'room.expired', hold: 'unstored' },
+    ],
+  }),
+  entry({
+    name: 'missed', about: 'Whether an account has missed something in one conversation, and has been notified.',
+    spec: 'XEP-0357 §7', step: stepMissed,
+    alphabet: [
+      { type: 'message.missed' }, { type: 'message.sent' }, { type: 'copy.lost' }, { type: 'message.received' },
+      { type: 'notification.sent' }, { type: 'position.read', isLast: true }, { type: 'position.read', isLast: false },
+      { type: 'conversation.opened' }, { type: 'conversation.left' }, { type: 'conversation.muted' },
+      { type: 'conversation.expired' },
     ],
   }),
   entry({

@@ -68,7 +68,7 @@ export const simulation = ['properties/simulator', 'properties/run.ts', 'propert
 /** The folders of the core, each of which builds only on those before it. */
 export const partsOfCore = [
   'xml', 'stanzas', 'privacy', 'accounts', 'archive', 'caps', 'pubsub', 'messages', 'presence', 'sessions', 'routing',
-  'watching', 'streams', 'features', 'rooms', 'federation', 'backend', 'homes', 'traces',
+  'watching', 'streams', 'features', 'missed', 'rooms', 'federation', 'backend', 'homes', 'traces',
 ];
 
 /** The folders of the core that every part may use, like the files beside the parts. */

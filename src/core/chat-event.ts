@@ -70,6 +70,26 @@ export interface SessionEventData {
   readonly session: string;
   /** Set for an end that was found after a crash; the event has the time of the recovery. */
   readonly recovered?: true;
+  /** The user, if the session has ended with messages that no client of hers has received or is connected to get, and
+   *  whose own events have not named her as absent. */
+  readonly absent?: readonly string[];
+  /** With `absent`: the senders and the groups of those messages. */
+  readonly missed?: readonly string[];
+}
+
+/** A user has missed a message, and no earlier event stands for its conversation. */
+export interface MissedEventData {
+  /** The bare JID. */
+  readonly user: string;
+  /** The same user, as the events of messages name her. */
+  readonly absent: readonly string[];
+  /** The sender's bare JID, the room, or the occupant who has written a private message. */
+  readonly conversation: string;
+  readonly type: 'chat' | 'groupchat';
+  /** The message's author, its `id` and its id in the archive, as far as they are known. */
+  readonly from?: string | undefined;
+  readonly id?: string | undefined;
+  readonly archiveId?: string | undefined;
 }
 
 /** A session that has joined or left a room of this server. */
@@ -85,6 +105,7 @@ export interface ChatEventData {
   readonly 'session.ended': SessionEventData;
   readonly 'room.joined': RoomEventData;
   readonly 'room.left': RoomEventData;
+  readonly 'message.missed': MissedEventData;
 }
 
 /** The type of an event. Later releases may add types. */
@@ -101,4 +122,5 @@ export const chatEventTypes: readonly ChatEventType[] = [
   'session.ended',
   'room.joined',
   'room.left',
+  'message.missed',
 ];

@@ -192,6 +192,9 @@ export interface CoreConfig extends AccountLimits {
   /** Set by `waystate serve` for webhooks: the events that the core writes to the store, and whether those of messages
    *  have the text. It needs one of the package's own stores. */
   readonly events?: { readonly types: readonly ChatEventType[]; readonly text: boolean };
+  /** Whether the store keeps who has missed what, so that unread counts and the notifications that stand outlive the
+   *  core. False unless given; `createServer` and `waystate serve` set it. */
+  readonly keepsMissed?: boolean;
   /** Who administers the server from a client (XEP-0133): bare JIDs of accounts of the domain, prepared and enforced. Nobody unless given. */
   readonly admins?: readonly string[];
   /** Further commands for administrators, which the driver's `performOperation` carries out. */

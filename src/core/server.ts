@@ -4,6 +4,7 @@
 import { takeTurns } from '../../machines/messages/turns.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
+import { missedOf } from './missed/missed.ts';
 import { Notifier } from './features/push/notifier.ts';
 import { uploadService } from './features/upload/upload.ts';
 import { takeCall } from './backend/calls.ts';
@@ -161,6 +162,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),
     closeLinks: (): void => federation.stop(),
   }), (of) => ({ resources: portsOf(of), delivery: deliveryPortsOf(of) }));
+  kernel.missed = missedOf(kernel);
   if (config.push === true) kernel.push = new Notifier(kernel);
   if (config.federation !== undefined || (config.components?.length ?? 0) > 0)
     kernel.reconciler = new Reconciler(kernel);

@@ -256,6 +256,7 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
       isOccupied: all(on('configuration.submitted'), event('occupied')),
     },
   },
+  missed: { guards: { isLast: all(on('position.read'), event('isLast')) } },
   residence: {
     guards: {
       isFound: all(on('store.answered'), event('found')),

@@ -10,6 +10,7 @@ import { homeCheck } from './home.ts';
 import { inboxCheck } from './inbox.ts';
 import { iqCheck } from './iq.ts';
 import { linkCheck } from './link.ts';
+import { missedCheck } from './missed.ts';
 import { notificationCheck } from './notification.ts';
 import { occupantCheck } from './occupant.ts';
 import { peerCheck } from './peer.ts';
@@ -29,7 +30,7 @@ import { wellFormedChecks } from './well-formed.ts';
 export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, visitCheck, farewellCheck, routeCheck,
   deliveryCheck, inboxCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck,
-  transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, homeCheck, shutdownCheck,
+  transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, missedCheck, homeCheck, shutdownCheck,
 ];
 
 /** All checks of single machines. */

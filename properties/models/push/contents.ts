@@ -48,8 +48,15 @@ interface Sent {
   readonly meanings: readonly Meaning[];
 }
 
-/** The rule. @returns the fields of the notification; undefined where there is none */
-function summaryOf({ type, sender, body, meanings }: Sent, isOpen: boolean): Record<string, string> | undefined {
+/** Whether a message that wakes a device counts as unread. */
+const counts = ({ type, meanings }: Sent): boolean =>
+  type === 'groupchat' || !(meanings.includes('call') || meanings.includes('invitation'));
+
+/** The rule.
+ *  @param unread how many messages the device has been woken for, and has not come for
+ *  @returns the fields of the notification; undefined where there is none */
+function summaryOf(sent: Sent, isOpen: boolean, unread: number): Record<string, string> | undefined {
+  const { type, sender, body, meanings } = sent;
   const has = (meaning: Meaning): boolean => meanings.includes(meaning);
   if (sender === undefined || type === 'headline' || type === 'error') return undefined;
   const isPersonal = type !== 'groupchat';
@@ -59,7 +66,7 @@ function summaryOf({ type, sender, body, meanings }: Sent, isOpen: boolean): Rec
   const text = isShown ? Array.from(body).slice(0, MOST_CHARACTERS).join('') : 'New message';
   return {
     FORM_TYPE: 'urn:xmpp:push:summary',
-    'message-count': '1',
+    'message-count': `${Math.max(1, unread + Number(counts(sent)))}`,
     ...(isOpen && { 'last-message-sender': sender }),
     'last-message-body': isPersonal && has('call') ? 'Incoming call' : text,
   };
@@ -106,7 +113,8 @@ export const worthwhile: Model = {
   statement:
     'Text from somebody else wakes a device, unless it is a headline, an error, an amendment or a room’s history; so '
     + 'does an invitation or a call outside a room. The service learns the sender and 200 characters of unencrypted '
-    + 'text only for the accounts of `pushText`. Observers learn why a stored message wakes nobody.',
+    + 'text only for the accounts of `pushText`, and how many texts the device has not come for. Observers learn why '
+    + 'a stored message wakes nobody.',
   spec: ['XEP-0357 §7', 'XEP-0357 §9', 'XEP-0353 §3.1', 'XEP-0045 §7.2.13'],
   histories: 45,
   async play(run) {
@@ -127,13 +135,15 @@ export const worthwhile: Model = {
     if ((situation === 'detached' || situation === 'frozen') && run.has('room')) await enterUnread(run, scene);
     if (situation === 'absent' || situation === 'detached')
       await scene.leave(phone.session, hasSession ? 'cut' : 'close');
+    let unread = 0;
     for (const random of run.steps(situation === 'unsent' || situation === 'frozen' ? 5 : 12)) {
       // No step is part of a burst.
       await run.rest(bounds.pushSpacingMs.value);
       const stream = situation === 'frozen' || situation === 'unsent' ? (await scene.online(phone)).stream : undefined;
       stream?.readAt(0);
       const sent = send(scene, random, situation);
-      const worth = summaryOf(sent, isOpen);
+      const worth = summaryOf(sent, isOpen, unread);
+      if (worth !== undefined && stream === undefined && counts(sent)) unread += 1;
       await run.rest(situation === 'frozen' ? PUSH_DELAY_MS : 0);
       if (situation === 'unsent') await scene.leave(phone.session, 'cut');
       if (situation === 'frozen') stream?.readAt(Infinity);

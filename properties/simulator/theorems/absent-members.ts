@@ -42,8 +42,8 @@ export const absentMembers: Theorem = {
   name: 'a group wakes its absent members, and seldom',
   statement:
     'Text in a persistent, members-only room wakes each device with push of each other local member, if the device '
-    + 'is not in the room; also across a stop or a crash. Until the device enters, the room wakes it at most once in '
-    + '`pushReminderMs`, and once more after each restart.',
+    + 'is not in the room; also across a stop or a crash. While no client of the member is in the room, it wakes the '
+    + 'device at most once in `pushReminderMs`, and once more after each restart.',
   unless:
     'the member has left on purpose; the room is administered; it races with a change of the device or the account; '
     + 'limits are lowered or flooded',
@@ -59,8 +59,12 @@ export const absentMembers: Theorem = {
       const since = absences.get(device) ?? Infinity;
       return since <= at && askedAt(device) < since;
     };
-    /** When each device made the last request to enter that the room has granted. Another may have been lost. */
-    const enteredAt = new Map<Device, number>();
+    /** Whether no client of a device's user has been in the group from a time on. */
+    const isAllAbsentAt = ({ account }: Device, at: number): boolean =>
+      devices.every((each) => each.account !== account || isAbsentAt(each, at))
+      && world.sessions.every((each) => each.account !== account || (each.askedAt.get(GROUP) ?? -1) < at);
+    /** When each account made the last request to enter that the room has granted. Another may have been lost. */
+    const enteredAt = new Map<string, number>();
     const said: Message[] = [];
     const notifications: Notification[] = [];
     /** When the last message was sent that has woken each absent device. */
@@ -100,7 +104,7 @@ export const absentMembers: Theorem = {
         said.push(message);
         for (const device of devices) {
           const isOwed = device.registration.state === 'on' && device.account !== message.from.account;
-          const since = Math.max(enteredAt.get(device) ?? 0, loop.now - REMINDER_MS);
+          const since = Math.max(enteredAt.get(device.account) ?? 0, loop.now - REMINDER_MS);
           if (isOwed && isAbsentAt(device, loop.now)) dues.add({ device, message, since });
         }
       },
@@ -113,16 +117,15 @@ export const absentMembers: Theorem = {
         if (device === undefined || message === undefined || !isAbsentAt(device, message.sentAt)) return;
         const lastAt = causedAt.get(device);
         causedAt.set(device, message.sentAt);
-        if (lastAt === undefined || !isAbsentAt(device, lastAt)) return;
+        if (lastAt === undefined || !isAllAbsentAt(device, lastAt)) return;
         if (ledger.skipIf({ failure: failures.find(RESTARTS, [GROUP], lastAt) })) return;
         const isEarly = at - lastAt + (world.siteOf(GROUP)?.clockSkewMs ?? 0) < REMINDER_MS;
         ledger.check(isEarly && `${node} is woken again by ${GROUP}, though it has not been back`);
       },
       rested() {
-        for (const device of devices) {
-          const { session } = device;
-          if (session && world.connected.includes(session) && session.view.rooms.get(GROUP)?.nick !== undefined)
-            enteredAt.set(device, session.enteredAt.get(GROUP) ?? 0);
+        for (const { account, view, enteredAt: own } of world.connected) {
+          const at = view.rooms.get(GROUP)?.nick === undefined ? 0 : (own.get(GROUP) ?? 0);
+          enteredAt.set(account, Math.max(at, enteredAt.get(account) ?? 0));
         }
         if (!failures.isHealed([GROUP, ...devices.map(({ account }) => account)], loop.now)) return;
         const readyAt = Math.max(world.pushServiceOf(GROUP)?.readySince ?? Infinity, conditions.diskStalledUntil);

@@ -2,6 +2,7 @@
  *  are stored. Spec: THEOREMS T15. Not here: who writes the note (messages/unreceived.ts). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { marked } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { UnreceivedNote } from '../kernel/notes.ts';
@@ -14,15 +15,17 @@ import type { Task } from '../store/task.ts';
 /** Stores what a former core may not have delivered.
  *  @param stored the archive numbers that the store has had during this recovery; it adds to them. A client may receive
  *    these before the next attempt, which must not store them again.
- *  @param until the time from which on the archive has this core's own messages, where it serves already */
+ *  @param until the time from which on the archive has this core's own messages, where it serves already
+ *  @returns the conversations of the messages that the store had not had */
 export function* storeUnreceived(
   kernel: Kernel,
   account: BareJid,
   noted: UnreceivedNote,
   stored: Set<number>,
   until?: number,
-): Task {
+): Task<readonly string[]> {
   const { since, upTo = noted.after } = noted;
+  const conversations: string[] = [];
   const listed = new Set(noted.owed);
   yield* listStored(kernel, account, stored);
   let last: number | undefined;
@@ -38,9 +41,16 @@ export function* storeUnreceived(
       limit: kernel.sizes.recoveryPage,
       maxLength: pageLengthOf(kernel.config),
     });
-    const owed = (page?.messages ?? [])
-      .filter(({ id }) => (id > upTo || listed.has(id)) && !stored.has(id))
-      .filter(({ xml }) => parseJid(parse(xml).attrs.to ?? account)?.bare === account);
+    const unreceived = (page?.messages ?? [])
+      .filter(({ id }) => id > upTo || listed.has(id))
+      .map(({ id, at, xml }) => ({ id, at, message: parse(marked(kernel, xml, account, id)) }))
+      .filter(({ message }) => parseJid(message.attrs.to ?? account)?.bare === account);
+    const missedIn = yield* kernel.missed.chats.recover(
+      account,
+      unreceived.map(({ message }) => message),
+    );
+    const owed = unreceived.filter(({ id }) => !stored.has(id));
+    conversations.push(...unreceived.flatMap(({ id }, index) => (stored.has(id) ? [] : (missedIn[index] ?? []))));
     // They were accepted, so there is no limit. All are asked for at once, and the store answers in order.
     const requests = owed.map(function* ({ id, at }): Task {
       yield* ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true });
@@ -54,6 +64,7 @@ export function* storeUnreceived(
     }
     last = page?.more === true ? page.messages.at(-1)?.id : undefined;
   } while (last !== undefined);
+  return conversations;
 }
 
 /** Adds the numbers in the archive of the messages that are stored or set aside already. */

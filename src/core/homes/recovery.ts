@@ -9,7 +9,7 @@ import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
 import { deliver } from '../kernel/destination.ts';
-import { endNoteName } from '../kernel/events.ts';
+import { endNoteName, withMissed } from '../kernel/events.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { askNode } from '../kernel/home.ts';
 import type { Notes, RecoveryNote } from '../kernel/notes.ts';
@@ -96,8 +96,13 @@ function* settleAll(kernel: Kernel, notes: Notes, progress: Progress, until?: nu
     const contents = owed.map(contentOf);
     const stored = storedByOwner.get(owner) ?? new Set<number>();
     storedByOwner.set(owner, stored);
+    const missed = new Set(contents.flatMap((each) => (each.type === 'missed' ? each.room : [])));
+    for (const room of missed) yield* kernel.missed.recoverGroup(owner, room);
     for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
-      yield* storeUnreceived(kernel, owner, content, stored, until);
+      for (const each of yield* storeUnreceived(kernel, owner, content, stored, until)) missed.add(each);
+    // One end of a session tells the application what its user has missed.
+    const end = contents.find((each) => each.type === 'end-event');
+    if (end !== undefined) contents[contents.indexOf(end)] = { ...end, data: withMissed(end.data, missed) };
     try {
       prepared.push({ owed, finish: yield* settle(kernel, owner, contents, until) });
     } catch (error) {
@@ -180,6 +185,7 @@ function debtorOf(
       const debtor = room?.sessions.get(session) ?? resources?.get(session.slice(owner.length + 1));
       return debtor && [debtor, endNoteName(content.data)];
     }
+    case 'missed':
     case 'outbound':
     case 'removed':
     case 'wake':

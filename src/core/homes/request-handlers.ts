@@ -92,7 +92,7 @@ export const handlers: {
     if (isConnected) reconciler?.noteConnected(domain);
   },
   'room.returned': (kernel, { key }) => takeRoomMessage(kernel, key),
-  'members.wake': ({ push }, missed) => push?.absent.wake(missed),
+  'members.wake': ({ missed }, message) => missed.groups.take(message),
   'visit.connection'(kernel, { to, session, isDetached }) {
     const visit = roomsOf(kernel)?.loaded.get(to)?.sessions.get(session)?.sessions.get(session);
     if (visit !== undefined) visit.isDetached = isDetached;

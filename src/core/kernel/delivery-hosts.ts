@@ -31,4 +31,4 @@ export type RefusalHost = ChoiceHost & ReportHost & Readonly<Pick<Kernel, 'deliv
 export type InboxHost = WriteHost
   & ArchiveHost
   & RefusalHost
-  & Readonly<Pick<Kernel, 'ask' | 'run' | 'throttle' | 'shutdown' | 'push' | 'extensions' | 'ports'>>;
+  & Readonly<Pick<Kernel, 'ask' | 'run' | 'throttle' | 'shutdown' | 'push' | 'missed' | 'extensions' | 'ports'>>;

@@ -28,6 +28,10 @@ export const endNoteName = ({ session }: SessionEventData): string => `end\n${se
 /** What webhooks leave out without `webhooks.text`. Whoever has the address of a file can read it. */
 const withoutText = { body: undefined, attachments: undefined, data: undefined, dataType: undefined };
 
+/** The data of a session's end, with the conversations in which its user has missed something with it. */
+export const withMissed = (data: SessionEventData, missed: ReadonlySet<string>): SessionEventData =>
+  missed.size === 0 ? data : { ...data, absent: [data.user], missed: [...missed] };
+
 const endTypeOf = (data: SessionEventData): ChatEventType => ('room' in data ? 'room.left' : 'session.ended');
 
 const ownerOf = (data: SessionEventData | RoomEventData): BareJid =>

@@ -18,6 +18,7 @@ import { SharedGroups } from '../groups.ts';
 import { invariant } from '../invariant.ts';
 import { Home } from './home.ts';
 import type { RoomsAtHome } from './home.ts';
+import type { Missed } from './missed.ts';
 import { Notes } from './notes.ts';
 import { Events } from './events.ts';
 import { Extensions } from './extensions.ts';
@@ -55,6 +56,8 @@ export class Kernel extends TaskRunner implements Host {
   extensions: Extensions;
   /** Absent where push notifications are switched off. */
   push: Push | undefined;
+  /** Who has missed what; set before the first step. */
+  missed!: Missed;
   /** Absent where there are neither other servers nor components. */
   reconciler: Reconciliation | undefined;
   /** Absent where this core is the whole server. */

@@ -20,6 +20,8 @@ export type RecoveryNote =
   | UnreceivedNote
   | PushNote
   | WakeNote
+  /** The account's sessions in this group may not have received its last message (missed/group-receipts.ts). */
+  | { readonly type: 'missed'; readonly room: string }
   /** The application is owed the event that this session, or its visit to a room, has ended (events.ts). */
   | { readonly type: 'end-event'; readonly data: SessionEventData }
   /** The account was removed while no core ran (homes/removed-while-stopped.ts). */

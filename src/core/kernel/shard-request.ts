@@ -68,6 +68,8 @@ export interface GroupMember {
   readonly isNew: boolean;
   /** The full JIDs of its sessions that have not missed the message. */
   readonly readers: readonly string[];
+  /** How many messages it may have missed since it was last asked about; one unless given. */
+  readonly count?: number;
 }
 
 /** A group's message that devices of these members may have missed. */
@@ -77,6 +79,9 @@ export interface MissedMessage {
   readonly author: BareJid;
   /** As much of the message as a notification may show. */
   readonly stanza: Packed;
+  /** Its ids, in the stanza and in the room's archive. */
+  readonly id?: string | undefined;
+  readonly archiveId?: string | undefined;
   readonly members: readonly GroupMember[];
 }
 

@@ -12,7 +12,6 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Input, StreamId } from '../input.ts';
 import type { Notice, Parcel } from '../state/parcel.ts';
 import type { Task } from '../store/task.ts';
-import type { MissedMessage } from './shard-request.ts';
 
 /** Whom a change of the filter can concern. */
 export interface Concerned {
@@ -65,11 +64,12 @@ export interface Addressees {
 
 /** What the core tells push notifications (features/push/notifier.ts). */
 export interface Push {
-  /** The devices that are not in their groups (features/push/absent-devices.ts). */
-  readonly absent: {
-    entering(resource: Resource, room: BareJid): void;
-    wake(missed: MissedMessage): Task;
-  };
+  /** Whether an account may have a registration; false only if it is known to have none. */
+  mayHave(account: BareJid): boolean;
+  /** Gives a function the names of an account's registered devices; undefined when the store has failed. */
+  devicesOf(account: BareJid, use: (devices: readonly string[] | undefined) => void): void;
+  /** Wakes devices for a group that they are not in; a crash doesn't lose that. */
+  wake(account: BareJid, devices: readonly string[], message: Element): void;
   /** A session has begun. */
   bound(resource: Resource): void;
   /** A detached session with push has come from another home. */

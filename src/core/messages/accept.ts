@@ -12,7 +12,9 @@ import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { isReported } from '../kernel/missed.ts';
 import type { Entry, SharedMessage } from '../state/resources.ts';
+import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import { StoreFailure, ask } from '../store/task.ts';
@@ -30,7 +32,7 @@ import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.t
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
 import { noteKept } from './offline.ts';
-import { noteLeft, watchOver } from './unreceived.ts';
+import { noteLeft, updateLater, watchOver } from './unreceived.ts';
 
 /** Takes a message for an address of an account, or from an account.
  *  @param message its `from` is stamped
@@ -45,6 +47,8 @@ export function accept(
   const isHere = isLocal(kernel, to);
   if (isOfDomain(kernel, to)) dropClaims(message, to.bare);
   if (author !== undefined) dropClaims(message, author.account);
+  if (author !== undefined) kernel.missed.positions.sent(author.account, message, to);
+  else if (isHere && isOfRemoteGroup(kernel, message, to)) kernel.missed.groups.takeRemote(to.bare, message);
   if (author === undefined && isHere && mayBeReturn(kernel, message, to) && needsArchive(kernel, message, to))
     return acceptError(kernel, message, to);
   if (!isForArchive(kernel, message)) {
@@ -65,6 +69,12 @@ export function accept(
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
   return reportUnarchived(kernel, message, to, passOn(kernel, message, to));
 }
+
+/** Some rooms send what is said to the bare JID of a member who is not in them. It is refused all the same. */
+const isOfRemoteGroup = (kernel: Kernel, { attrs: { type, from = '' } }: Element, to: Jid): boolean =>
+  type === 'groupchat'
+  && to.resource === undefined
+  && ![kernel.config.domain, kernel.config.rooms?.domain].includes(parseJid(from)?.domain);
 
 /** Sends on a message that no archive of this home takes for its recipient. One that reached nobody when it came may do
  *  so now that the sender's archive has it, and is then accepted anew, at the position of its arrival. */
@@ -155,7 +165,9 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
     entry && ({ type: 'archiving', position: entry.position, length: 0, senders: entry.senders, entry } as const);
   if (place !== undefined) place.entry.account.inbox.hold(place);
   if (isStoring) noteKept(kernel, to.bare);
-  else if (theirs !== undefined) watchOver(kernel, to.bare);
+  // The next core tells the application of a stored message, should this one end before it has.
+  const isNoted = isStoring && isReported(kernel) && !isArchiveOnly(kernel, to);
+  if (isNoted || (theirs !== undefined && !isStoring)) watchOver(kernel, to.bare);
   if (isStoring && entry !== undefined) advanceEntry(kernel, entry, { type: 'store.asked' });
   const { kept } = kernel.inboxes;
   const last = (theirs ?? own) as ArchiveEntry;
@@ -182,6 +194,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
     if (rest !== undefined) yield* rest;
     if (owesEvent) reportUnlessRefused(kernel, message, to, event);
   } finally {
+    if (isNoted) updateLater(kernel, to.bare);
     if (entry !== undefined) scheduleNext(kernel, entry);
     takeTurns(kernel);
   }

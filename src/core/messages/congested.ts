@@ -80,6 +80,7 @@ export function forgetSocket(kernel: InboxHost, stream: StreamId): void {
 function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
   const { account, socket } = resource;
   socket?.exemptNext();
+  if (resource.route.value !== 'closed' && resource.outbox === undefined) kernel.missed.losing(resource);
   const lost = socket?.take(Infinity).filter((parcel) => isCopy(parcel) || parcel.kind.source === 'live') ?? [];
   withoutReleasing(kernel, () => {
     for (const parcel of lost) reportReturn(kernel, resource, parcel);
@@ -90,6 +91,7 @@ function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
     // Anything written from now on would pass for sent.
     congest(kernel, resource);
     for (const parcel of lost) {
+      parcel.waiters?.splice(0).forEach((waiter) => waiter(false));
       if (!isCopy(parcel)) admitUnsent(kernel, account.jid, parse(parcel.xml));
       else if (kernel.accounts.get(account.jid) === account) settleCopy(kernel, parcel, false);
       // The inbox was let go on the presumption that its messages had left.

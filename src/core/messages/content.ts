@@ -100,6 +100,10 @@ const receipts: ReadonlySet<string> = new Set([
 /** Whether a child of a message is a receipt or a marker. */
 export const isReceipt = ({ name, attrs }: Element): boolean => receipts.has(`${attrs.xmlns} ${name}`);
 
+/** The id of the message up to which the sender of a marker has read (XEP-0333 §4). */
+export const markedBy = (message: Element): string | undefined =>
+  (childIn(message, 'displayed', NS.markers) ?? childIn(message, 'acknowledged', NS.markers))?.attrs.id;
+
 /** The type by which a message is routed. A receipt or marker without a type is routed as chat: it names the session
  *  that wrote the message, which may have ended long ago, and RFC 6121 §8.5.3.2.1 would refuse it then. */
 export function routingTypeOf(message: Element): MessageType {

@@ -18,6 +18,7 @@ import { detached } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
 import { copiesOf } from './carbons.ts';
 import { passesBy, unstorableKindOf } from './content.ts';
+import { isConnected } from './events.ts';
 import { aboutOf, bounceOverLimit, bounceUnstored, refuse, refuseUnknown, settle } from './fate.ts';
 import { keep, noteCopied, stamp } from './offline.ts';
 import { isKeptError, isRefusal, reachOf } from './reach.ts';
@@ -79,6 +80,7 @@ export function contentOf(
   routes: readonly Resource[],
   isForAnybody: boolean,
 ): Pick<Parcel, 'xml' | 'kind'> {
+  if (!isConnected(host, entry.to)) host.missed.chats.miss(entry.account.jid, message, entry);
   entry.notice = host.push?.reached(entry.account.jid, message, { routes, isForAll: isForAll(message, isForAnybody) });
   entry.about = aboutOf(host, message, entry.to);
   return { xml: entry.xml, kind: kindOf(message) };
@@ -105,12 +107,16 @@ export function prepareRepeat(
   return true;
 }
 
+/** Whether a message that waits will not go to the store soon, since a session may be resumed. */
+const isForSleeper = ({ account }: Entry): boolean => [...account.resources.values()].some((each) => each.isDetached);
+
 /** The form in which a message waits: one that does not keep the read alive in which it came. */
 export function heldOf(host: InboxHost, entry: Entry, message: Element) {
   entry.xml = detached(serialize(message));
   const held = parse(entry.xml);
   const copies = host.copied.get(message);
   if (copies !== undefined) host.copied.set(held, copies);
+  if (!isConnected(host, entry.to) && isForSleeper(entry)) host.missed.chats.miss(entry.account.jid, held, entry);
   return { message: held, onTurn: host.push?.held(message, held, entry.to) };
 }
 
@@ -151,6 +157,7 @@ export function hasBeenStored(host: InboxHost, message: Element, to: Jid, entry:
   // Observers learn the fate before its follow-ups.
   settle(host, message, to, { fate: 'stored', reason: { code: 'offline', optedOut } });
   if (host.push === undefined) followUp(host, message, to.bare, { code: 'push-skipped', why: 'off' });
+  host.missed.chats.miss(to.bare, message, entry);
   const copied = copies.map((copy) => copy.route);
   const notice = host.push?.reached(to.bare, message, { routes: [], isForAll: true, copies: copied });
   for (const copy of copies) {

@@ -62,7 +62,7 @@ function accountEvent(kernel: Kernel, message: Element, to: Jid): MessageEvent |
 
 /** Whether a client can get a message now. A session that waits to be resumed can't, and of a message that names it
  *  the other clients get only carbons (machines/which.ts). */
-function isConnected({ accounts }: Kernel, to: Jid): boolean {
+export function isConnected({ accounts }: Pick<Kernel, 'accounts'>, to: Pick<Jid, 'bare'> & Partial<Jid>): boolean {
   const sessions = accounts.get(to.bare)?.resources;
   const isForDetached = to.resource !== undefined && sessions?.get(to.resource)?.isDetached === true;
   for (const { isDetached, isDraining, hasOptedOut, hasCarbons, resourcepart } of sessions?.values() ?? []) {

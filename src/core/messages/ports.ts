@@ -79,7 +79,9 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
 
   decided: ({ to }: Entry, message: Element, reach: Reach<Resource>) =>
     host.onDecision?.(decisionOf(host, message, to, reach)),
-  left({ account, archived }: Entry) {
+  left(entry: Entry) {
+    const { account, archived } = entry;
+    host.missed.chats.left(entry);
     noteLeft(host, account.jid, archived);
     letGo(host, account);
   },

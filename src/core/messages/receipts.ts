@@ -73,6 +73,7 @@ function noteWritten(host: InboxHost, copy: Copy): void {
 /** The messages in the socket of a route have left the process, up to a number. */
 export function confirmWritten(host: InboxHost, route: Resource | undefined, sequence: number): void {
   for (const parcel of route?.socket?.take(sequence) ?? []) {
+    parcel.waiters?.splice(0).forEach((waiter) => waiter(true));
     if (!isCopy(parcel)) continue;
     const isLast = parcel.entry.copies.length === 1;
     settleCopy(host, parcel, true);

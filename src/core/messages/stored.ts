@@ -65,6 +65,7 @@ export function awaitReceipt(host: InboxHost, resource: Resource, removal: Remov
 export function removeStored(host: InboxHost, resource: Resource, removal: Removal): void {
   const { account, resourcepart, outbox, stream } = resource;
   const replied = retaining(host, account, (isDone: boolean) => endRemoval(host, resource, removal, isDone));
+  host.missed.chats.receivedStored(account.jid);
   const aside = removal.isAside === true ? asideOf(host, [resourcepart]) : undefined;
   const request = { op: 'offline.remove', account: account.jid, upTo: removal.upTo, ...(aside && { aside }) } as const;
   // Without acknowledgements, the request waits until the page has left the process.

@@ -143,8 +143,9 @@ export function routeDirected(
   cause: DirectedPresenceEvent['type'],
 ): Task | undefined {
   const isOwnRoom = to.domain === kernel.config.rooms?.domain;
-  if (isOwnRoom && cause === 'directed.available') kernel.push?.absent.entering(resource, to.bare);
-  if (isOwnRoom && cause === 'directed.unavailable')
+  const { positions } = kernel.missed;
+  if (cause === 'directed.available') positions.entering(resource, to.bare);
+  if (cause === 'directed.unavailable' && positions.leaving(resource, to.bare) && isOwnRoom)
     return forwardPresence(kernel, to, asExplicitLeave(stanza), 'directed');
   if (!isLocal(kernel, to))
     return forwardPresence(kernel, to, stanza, cause === 'resource.unavailable' ? 'parting' : 'directed');

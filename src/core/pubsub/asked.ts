@@ -21,6 +21,8 @@ export interface Asked {
    *  @param only the one address to tell
    *  @param since when it happened, for an event that is not new (XEP-0203) */
   tell(node: Node, event: Element, only?: string, since?: number): void;
+  /** Told of each item that is published, with its payload, or retracted. */
+  readonly changed?: (node: Node, id: string, xml?: string) => void;
   /** Sends a message to an address, whether or not it may read the node; for the approval of subscriptions
    *  (approval.ts). */
   readonly send?: (to: string, content: Element) => void;

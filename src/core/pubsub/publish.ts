@@ -47,6 +47,7 @@ export function* publish(asked: Asked): Task<IqAnswer> {
     if (refusal !== undefined) return refusal;
     yield* ask({ op: 'item.write', owner: collection.owner, node: node.name, item: record, most });
   }
+  asked.changed?.(node, item.id, item.xml);
   if (isOn(node.options, 'deliver_notifications')) asked.tell(node, itemsEvent(node, record));
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
   const published = answer.c('publish', { node: node.name });
@@ -160,6 +161,7 @@ export function* retract(asked: Asked): Task<IqAnswer> {
   }
   const removed = yield* ask({ op: 'item.remove', owner: collection.owner, node: name, ids });
   if (removed === 0) return new StanzaError('item-not-found');
+  for (const id of ids) asked.changed?.(node, id);
   if (notify === 'true' || notify === '1' || isOn(node.options, 'notify_retract')) {
     // One retraction per message, because some clients read only the first.
     for (const id of ids) {

@@ -1,13 +1,15 @@
 /** Has a group's members woken for its messages. A round goes through the members in batches, and stands for all
  *  messages so far, so the work doesn't grow with their number. A note outlives a crash until the round is done. Spec:
  *  XEP-0357 §7, THEOREMS T16. Not here: who is a member (state/absence.ts), which devices are woken
- *  (features/push/absent-devices.ts). @module */
+ *  (missed/group-messages.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { idIn } from '../archive/marked.ts';
 import { isWorthwhile, shownTextOf } from '../features/push/push-summary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { WakeNote } from '../kernel/notes.ts';
 import type { GroupMember, MissedMessage } from '../kernel/shard-request.ts';
+import { markedBy } from '../messages/content.ts';
 import { shardOf } from '../shards.ts';
 import { STORE_RETRY_MS, unlessFailed } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
@@ -16,7 +18,7 @@ import type { Archiving } from './archiving.ts';
 import { isGroup, localMemberOf } from './state/absence.ts';
 import { addressOf } from './state/room.ts';
 import type { Received, Room, Sent } from './state/room.ts';
-import { isReplayed } from './use-cases/archive.ts';
+import { isArchiving, isReplayed } from './use-cases/archive.ts';
 
 /** The pause after a batch, for each member in it. Without it a round would fill the link to a push service. */
 const MEMBER_MS = 2;
@@ -29,6 +31,8 @@ interface GroupMessage {
   readonly author: BareJid | undefined;
   /** The sessions that were sent it, or have entered since. */
   readonly readers: Set<string>;
+  /** The users who have marked it as read before its round. */
+  readonly markers?: Set<BareJid>;
 }
 
 /** The rounds of one room, until it has been silent for a pause. */
@@ -37,6 +41,9 @@ interface Rounds {
   latest: GroupMessage;
   /** What the author of that message may have missed before it, if its round was not done. */
   earlier?: GroupMessage | undefined;
+  /** How many messages there have been, and how many at the last time that each user was there or was asked about. */
+  count: number;
+  readonly counted: Map<BareJid, number>;
   /** Another round has to begin. */
   isDue: boolean;
   /** What the store has, while a round is due or under way. */
@@ -60,11 +67,13 @@ export class WakeRounds {
    *  message is durable without its note.
    *  @returns a task to run once that answer is on its way */
   observe(room: Room, { stanza, from }: Received, sent: readonly Sent[]): Task | undefined {
-    if (this.#kernel.push === undefined || !isGroup(room)) return undefined;
-    const { latest, earlier } = this.#rounds.get(room) ?? {};
+    if (!isGroup(room) || !isAnybodyTold(this.#kernel)) return undefined;
+    const rounds = this.#rounds.get(room);
+    const { latest, earlier } = rounds ?? {};
     const session = addressOf(from);
     if (stanza.name === 'presence') {
       if (room.sessions.has(session)) for (const each of [latest, earlier]) each?.readers.add(session);
+      if (latest?.readers.has(session) === true) rounds?.counted.set(from.bare, rounds.count);
       return undefined;
     }
     if (stanza.name === 'message' && stanza.attrs.type === 'error') {
@@ -73,9 +82,11 @@ export class WakeRounds {
       return isReturned ? this.#owe(room, latest) : undefined;
     }
     const said = sent.find((each) => wakes(room, each.stanza));
+    if (latest !== undefined && room.sessions.has(session) && marks(room, stanza, latest))
+      latest.markers?.add(from.bare);
     if (said === undefined) return undefined;
     const readers = new Set(room.sessions.keys());
-    return this.#owe(room, { stanza: said.stanza, author: said.author, readers });
+    return this.#owe(room, { stanza: said.stanza, author: said.author, readers, markers: new Set() });
   }
 
   /** Whether a round of a room is due or under way. */
@@ -98,7 +109,17 @@ export class WakeRounds {
   /** Makes a round due. @returns the task of the room's rounds, unless it runs already */
   #owe(room: Room, latest: GroupMessage, delayMs = 0): Task | undefined {
     const known = this.#rounds.get(room);
-    const rounds: Rounds = known ?? { timer: `wake ${(this.#timers += 1)}`, latest, isDue: true, note: undefined };
+    const rounds: Rounds = known ?? {
+      timer: `wake ${(this.#timers += 1)}`,
+      latest,
+      count: 1,
+      counted: new Map(),
+      isDue: true,
+      note: undefined,
+    };
+    if (rounds.latest !== latest) rounds.count += 1;
+    // What a user writes is not unread for her.
+    if (latest.author !== undefined) rounds.counted.set(latest.author, (rounds.counted.get(latest.author) ?? 0) + 1);
     const isOnlyAuthor = rounds.note === undefined || rounds.note.author === latest.author;
     if (rounds.note === undefined) rounds.earlier = undefined;
     else if (rounds.latest.author !== latest.author) rounds.earlier = rounds.latest;
@@ -144,39 +165,58 @@ export class WakeRounds {
       if (!kernel.shutdown.matches('serving')) return 'stopped';
       const batch = users.slice(start, start + wakeBatch);
       const author = batch.filter((user) => user === latest.author);
-      const tasks = [...this.#wake(room, latest, batch), ...(earlier ? this.#wake(room, earlier, author) : [])];
+      const tasks = [
+        ...this.#wake(room, rounds, latest, batch),
+        ...(earlier ? this.#wake(room, rounds, earlier, author) : []),
+      ];
       if ((yield* unlessFailed(kernel.all(tasks))) === undefined) hasFailed = true;
     }
     return hasFailed ? 'failed' : 'done';
   }
 
   /** @returns a task for each home of these users */
-  #wake(room: Room, message: GroupMessage, users: readonly BareJid[]): readonly Task[] {
+  #wake(room: Room, { count, counted }: Rounds, message: GroupMessage, users: readonly BareJid[]): readonly Task[] {
     const groups = new Map<number, GroupMember[]>();
     for (const member of membersAmong(room, users, message)) {
       const shard = shardOf(member.account, this.#kernel.home?.config.shards ?? 1);
       const group = groups.get(shard) ?? [];
-      if (group.push(member) === 1) groups.set(shard, group);
+      if (group.push({ ...member, count: Math.max(0, count - (counted.get(member.account) ?? 0)) }) === 1)
+        groups.set(shard, group);
+      counted.set(member.account, count);
     }
     return [...groups].map(([shard, members]) => this.#ask(shard, room, message, members));
   }
 
   *#ask(shard: number, room: Room, latest: GroupMessage, members: readonly GroupMember[]): Task {
-    const { home, push, config } = this.#kernel;
+    const { home, missed, config } = this.#kernel;
     const hasText = members.some(({ account }) => config.pushText?.includes(account));
-    const missed: MissedMessage = {
+    const message: MissedMessage = {
       room: room.jid.bare,
       author: latest.author ?? room.jid.bare,
       stanza: pack(excerptOf(room, latest.stanza, hasText)),
+      id: latest.stanza.attrs.id,
+      archiveId: isArchiving(room) ? idIn(latest.stanza, room.jid.bare) : undefined,
       members,
     };
-    if (home === undefined || shard === home.config.shard) yield* push?.absent.wake(missed) ?? [];
-    else yield* home.ask(shard, { type: 'members.wake', ...missed });
+    if (home === undefined || shard === home.config.shard) yield* missed.groups.take(message);
+    else yield* home.ask(shard, { type: 'members.wake', ...message });
   }
 
   #pause({ timer }: Rounds, ms: number): Task {
     return this.#kernel.until((done) => this.#kernel.startTimer(timer, '', done, ms));
   }
+}
+
+/** Whether there are push services, or an application that is told who has missed something. */
+const isAnybodyTold = ({ push, config: { events, keepsMissed } }: Kernel): boolean =>
+  push !== undefined
+  || (keepsMissed === true
+    && events?.types.some((type) => type === 'message.missed' || type === 'session.ended') === true);
+
+/** Whether a stanza marks a message as read (XEP-0333 §4). */
+function marks(room: Room, stanza: Element, { stanza: message }: GroupMessage): boolean {
+  const id = markedBy(stanza);
+  return id !== undefined && (id === idIn(message, room.jid.bare) || id === message.attrs.id);
 }
 
 /** Whether a stanza is something new to read, which a member who enters can still get. */
@@ -185,11 +225,16 @@ const wakes = (room: Room, stanza: Element): boolean =>
 
 /** The users who may have a device to wake. One that is present may have another device, and one that has left may
  *  have a bookmark; only their homes know. */
-function membersAmong(room: Room, users: readonly BareJid[], { author, readers }: GroupMessage): GroupMember[] {
+function membersAmong(
+  room: Room,
+  users: readonly BareJid[],
+  { author, readers, markers }: GroupMessage,
+): GroupMember[] {
   const members = new Map<string, GroupMember & { readers: string[] }>();
   for (const account of users) {
     const member = localMemberOf(room, account);
-    if (member === undefined || member.exit === 'kicked' || account === author) continue;
+    if (member === undefined || member.exit === 'kicked' || account === author || markers?.has(account) === true)
+      continue;
     members.set(account, {
       account,
       hasLeft: member.exit === 'left',

@@ -138,6 +138,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   if (account.exists === true && kernel.groups.lacks(account.jid)) regroupAll(kernel);
   if (kernel.config.admins !== undefined) kernel.lastLogin.set(account.jid, kernel.at);
   if (account.exists === true) kernel.onLogin?.({ account: account.jid, at: kernel.at });
+  kernel.missed.bound(resource);
   kernel.events.reportStart(resource, { user: account.jid, session: resource.jid });
   kernel.push?.bound(resource);
   kernel.wiring.stream(stream, { type: 'bind.succeeded' });

@@ -95,7 +95,8 @@ export function redistributeQueue(kernel: Kernel, resource: Resource): void {
 
 /** The client will acknowledge nothing more: what it has not is decided about again, in slices if it is much. */
 export function releaseOutbox(kernel: Kernel, resource: Resource): void {
-  const { outbox } = resource;
+  const { outbox, route } = resource;
+  if (route.value !== 'closed') kernel.missed.losing(resource);
   if (outbox === undefined) return;
   if (outbox.resumption !== undefined) kernel.resumable.delete(outbox.resumption.id);
   releaseCopies(kernel, resource, () => advanceOutbox(kernel, resource, { type: 'queue.released' }));
@@ -107,7 +108,8 @@ export function closeRoute(kernel: Kernel, resource: Resource): void {
   account.resources.delete(resourcepart);
   if (account.resources.size === 0) kernel.reconciler?.unwatch(account.jid);
   kernel.draining.delete(resource);
-  kernel.events.reportEnd(resource, { user: account.jid, session: resource.jid });
+  kernel.missed.losing(resource);
+  kernel.missed.ended(resource);
   if (resource.outbox !== undefined && resource.stream.state.value !== 'closed') {
     // Or the client sends again what was handled (XEP-0198 §4).
     kernel.send(resource.stream, ackXml(resource.outbox.state.context.handled));

@@ -85,6 +85,7 @@ export function expel(kernel: Kernel, account: BareJid): void {
   ] of kernel.inboxes.sockets)
     if (jid === account) forgetSocket(kernel, stream);
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
+  kernel.missed.forget(account);
   kernel.noteDeparture(account);
   partFrom(kernel, account);
   home?.sendToOthers({ type: 'account.gone', account });

@@ -25,6 +25,10 @@ export class StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> impleme
   notice: Notice | undefined;
   /** Its number in the account's archive. */
   archived: number | undefined;
+  /** No client was connected to get it, and its conversation has been told. */
+  isMissed = false;
+  /** Told once: of its conversation when it is missed, or else when it leaves the inbox. */
+  onSettled: ((missedIn: string | undefined) => void) | undefined;
 
   constructor(account: R['account'], position: number, to: Jid, at: number, arrival: Arrival) {
     super(position, arrival);

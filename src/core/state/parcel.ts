@@ -23,11 +23,23 @@ export interface About extends MessageHead {
   readonly condition?: StanzaErrorCondition;
 }
 
+/** What is kept of a message that counts as unread (../missed). */
+export interface Unread {
+  readonly type: 'chat' | 'groupchat';
+  /** The sender's bare JID, the room, or the occupant who has written a private message. */
+  readonly conversation: string;
+  readonly from?: string | undefined;
+  readonly id?: string | undefined;
+  readonly archiveId?: string | undefined;
+}
+
 /** One message that is worth a notification. It goes along when the message is decided about again, so that no device
  *  is notified of it twice. */
 export interface Notice {
   /** Its message, for observers; absent for a request, and for the end of a session. */
   readonly message?: MessageHead & { readonly to: string };
+  /** Absent where it doesn't count, or has been counted. */
+  readonly unread?: Unread | undefined;
   readonly isCall: boolean;
   /** There is nothing for a person to read: only the app has to act. */
   readonly isSilent: boolean;

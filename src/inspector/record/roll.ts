@@ -22,7 +22,7 @@ export interface Owner {
   readonly part: string;
 }
 
-const ofAccount: ReadonlySet<string> = new Set(['subscription']);
+const ofAccount: ReadonlySet<string> = new Set(['subscription', 'missed']);
 const ofLink: ReadonlySet<string> = new Set(['link', 'peer', 'component']);
 
 export class Roll {

@@ -108,7 +108,7 @@ export class Subject {
     const slot = part === '' ? machine : `${machine} ${part}`;
     this.#text = undefined;
     // Of those that come and go by the hundred only what is not at its end is worth a line.
-    if (part !== '' && isEnd) this.states.delete(slot);
+    if (part !== '' && (isEnd || (machine === 'missed' && path === 'caughtUp'))) this.states.delete(slot);
     else if (part === '' || this.states.has(slot) || this.states.size < partLimit) this.states.set(slot, path);
     if (this.kind === 'actor') {
       if (part !== '') return;

@@ -26,7 +26,7 @@ export const hues = {
 export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   stream: 'blue', link: 'blue', peer: 'blue', component: 'blue', acknowledged: 'blue', transport: 'blue',
   bosh: 'blue',
-  session: 'orange', notification: 'orange',
+  session: 'orange', notification: 'orange', missed: 'orange',
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',
   route: 'violet', delivery: 'violet', inbox: 'violet',

@@ -69,6 +69,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...(config.pushText && { pushText: config.pushText }),
     ...(pubsub?.enabled === true && { pubsub: pubsubOf(pubsub, config) }),
     ...(config.webhooks && { events: { types: config.webhooks.events, text: config.webhooks.text } }),
+    keepsMissed: true,
     ...externals,
     ...(contacts && { contacts }),
     strangersMayAsk,

@@ -94,7 +94,7 @@ async function everything() {
     effect.type === 'send' && effect.xml.includes(NS.dataForms) ? effect.xml : [],
   );
   const message = parse('<message from="romeo@localhost/orchard"><body>Lady</body></message>');
-  return [...sent.map((xml) => parse(xml)), summaryOf(noticeOf(message, 'juliet@localhost', true))];
+  return [...sent.map((xml) => parse(xml)), summaryOf(noticeOf(message, 'juliet@localhost', true), 1)];
 }
 
 test('forms: every field is registered, has its registered type, and as many values as that type allows', async () => {

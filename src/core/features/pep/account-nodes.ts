@@ -101,6 +101,11 @@ export class AccountNodes {
     deliverCopies(this.#kernel, message, recipients);
   }
 
+  /** The owner has published an item, or has retracted it. It may be a read position or a bookmark. */
+  changed({ jid }: Account, { name }: Node, id: string, xml?: string): void {
+    this.#kernel.missed.positions.published(jid, name, id, xml);
+  }
+
   /** @returns tells one account's clients of an event at another home */
   copier(request: ShardRequest<'node.tell'>): (recipients: readonly Jid[]) => Task | undefined {
     const copy = copier(this.#kernel, unpack(request.stanza), request.doubtedSince);

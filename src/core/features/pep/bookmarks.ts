@@ -91,6 +91,7 @@ function* publishAll(
       item: { id, publisher: account.jid, at, xml },
       most: mostItems(node.options, collection.limits),
     });
+    nodes.changed(account, node, id, xml);
     nodes.tell(account, node, itemsEvent(node, { id, xml }));
   }
 }
@@ -104,6 +105,7 @@ function* apply(nodes: AccountNodes, owned: Owned, storage: Element, at: number)
     const node = yield* nodeOf(owned);
     yield* ask({ op: 'item.remove', owner: account.jid, node: node.name, ids: retracted });
     for (const id of retracted) {
+      nodes.changed(account, node, id);
       const event = new Element('items', { node: node.name });
       event.c('retract', { id });
       nodes.tell(account, node, event);

@@ -113,6 +113,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         at: host.at,
         payload,
         tell: nodes.tell.bind(nodes, account),
+        ...(isOwn && { changed: nodes.changed.bind(nodes, account) }),
       };
       if (convertsBookmarks && isOwn && hasBookmarks(node)) yield* mergeBookmarks(nodes, owned, host.at);
       if (convertsBookmarks && isOwn && element !== undefined && node === NS.bookmarkStorage)

@@ -133,13 +133,18 @@ export class Dispatcher {
   #send(owed: Owed, notices: readonly Notice[]): void {
     owed.open += 1;
     this.#withServices(owed.account, (services) => {
-      for (const service of services ?? []) if (service.client === owed.client) this.#publish(owed, service, notices);
       if (services === undefined) this.#retry(owed, shownOf(notices).at(-1));
-      this.#close(owed);
+      const own = services?.filter(({ client }) => client === owed.client) ?? [];
+      const publish = (count?: number): void => {
+        for (const service of own) this.#publish(owed, service, notices, count);
+        this.#close(owed);
+      };
+      if (own.length === 0 || notices.every(({ isSilent }) => isSilent)) publish();
+      else this.#kernel.missed.withCount(owed.account, publish);
     });
   }
 
-  #publish(owed: Owed, service: Enabled, all: readonly Notice[]): void {
+  #publish(owed: Owed, service: Enabled, all: readonly Notice[], count: number | undefined): void {
     const name = nameOf(service);
     const untold = all.filter((notice) => owed.told.get(notice)?.has(name) !== true);
     const notices = shownOf(untold);
@@ -147,7 +152,7 @@ export class Dispatcher {
     if (shown === undefined) return;
     for (const notice of untold) owed.told.set(notice, (owed.told.get(notice) ?? new Set<string>()).add(name));
     owed.open += 1;
-    this.#publisher.publish(owed.account, service, notices, (isToRetry) => {
+    this.#publisher.publish(owed.account, service, notices, count, (isToRetry) => {
       if (isToRetry && owed.told.get(shown)?.delete(name) === true) this.#retry(owed, shown);
       this.#close(owed);
     });

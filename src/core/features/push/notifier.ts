@@ -29,7 +29,6 @@ import type { Change, Enabled } from '../../accounts/push-services.ts';
 import type { Notice, Parcel } from '../../state/parcel.ts';
 import { deviceOf, PushSession } from './push-session.ts';
 import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
-import { AbsentDevices } from './absent-devices.ts';
 
 /** The devices that a former core has left to be woken have a moment to come by themselves. Then 100 a second are. */
 const FIRST_RECOVERED_MS = 1_000;
@@ -40,7 +39,6 @@ type Use = (services: readonly Enabled[] | undefined) => void;
 
 export class Notifier implements Push {
   readonly services = new PushServices();
-  readonly absent: AbsentDevices;
   readonly #kernel: Kernel;
   readonly #publisher: Publisher;
   readonly #dispatcher: Dispatcher;
@@ -58,7 +56,19 @@ export class Notifier implements Push {
     this.#kernel = kernel;
     this.#publisher = new Publisher(kernel, (account, change) => this.change(account, change));
     this.#dispatcher = new Dispatcher(kernel, this.#publisher, (account, use) => this.#withServices(account, use));
-    this.absent = new AbsentDevices(kernel, this.services, this.#dispatcher);
+  }
+
+  mayHave(account: BareJid): boolean {
+    return this.services.cached(account)?.length !== 0;
+  }
+
+  devicesOf(account: BareJid, use: (devices: readonly string[] | undefined) => void): void {
+    this.#withServices(account, (services) => use(services && [...new Set(services.map(({ client }) => client))]));
+  }
+
+  wake(account: BareJid, devices: readonly string[], message: Element): void {
+    const notice = noticeOf(message, account, this.#kernel.config.pushText?.includes(account) === true);
+    for (const client of devices) this.#dispatcher.notifyDurably({ account, client }, notice);
   }
 
   /** Changes an account's registrations, and with them which of its sessions have push. */
@@ -127,8 +137,7 @@ export class Notifier implements Push {
       });
       if (isStored && !wakesByCopy && due.length + notice.settled.size === 0) this.#skip(account, message, 'no-device');
       for (const service of due) notice.settled.add(service.client).add(endpointOf(service));
-      for (const client of new Set(due.map((each) => each.client)))
-        this.#dispatcher.notify({ account, client }, [notice]);
+      for (const client of new Set(due.map((each) => each.client))) this.#notify(account, client, [notice]);
     });
     return notice;
   }
@@ -211,14 +220,18 @@ export class Notifier implements Push {
     if (known !== undefined) return known ?? undefined;
     this.#publisher.hear(account, message);
     if (!isWorthwhile(message) || !this.#isFromOther(account, message, routes)) return undefined;
-    return noticeOf(message, account, this.#kernel.config.pushText?.includes(account) === true);
+    const { config, missed } = this.#kernel;
+    const notice = noticeOf(message, account, config.pushText?.includes(account) === true);
+    return Object.assign(notice, { unread: missed.unreadOf(message, account) });
   }
 
-  /** The user's own messages wake nobody, also as an occupant of a room; nor does a room that the user is not in. */
+  /** The user's own messages wake nobody, also as an occupant of a room; nor does a room that the user is not in, or
+   *  has given up. */
   #isFromOther(account: BareJid, { attrs: { from = '', type } }: Element, [route]: readonly Resource[]): boolean {
     const sender = parseJid(from);
     if (type !== 'groupchat') return sender?.bare !== account;
     if (sender === undefined || route === undefined) return false;
+    if (this.#kernel.missed.positions.hasAbandoned(route, sender.bare)) return false;
     return this.#kernel.isInRoom(route, sender) && route.directed?.has(from) !== true;
   }
 
@@ -259,7 +272,13 @@ export class Notifier implements Push {
 
   #send(resource: Resource, notices: readonly Notice[]): void {
     const { jid: account, isLeaving } = resource.account;
-    if (!isLeaving) this.#dispatcher.notify({ account, client: deviceOf(resource) }, notices);
+    if (!isLeaving) this.#notify(account, deviceOf(resource), notices);
+  }
+
+  /** The messages count as unread before their notification gives the number. */
+  #notify(account: BareJid, client: string, notices: readonly Notice[]): void {
+    this.#kernel.missed.chats.woken(account, client, notices);
+    this.#dispatcher.notify({ account, client }, notices);
   }
 
   /** A device that is woken during a stop would find no server, so that is left to the next core. */

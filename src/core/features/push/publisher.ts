@@ -46,15 +46,22 @@ export class Publisher {
 
   /** §7.
    *  @param notices all that this one notification stands for; it shows the last of them
+   *  @param count the account's unread messages, if that is known
    *  @param done told whether another attempt may succeed where this one has not */
-  publish(account: BareJid, service: Enabled, notices: readonly Notice[], done: (isToRetry: boolean) => void): void {
+  publish(
+    account: BareJid,
+    service: Enabled,
+    notices: readonly Notice[],
+    count: number | undefined,
+    done: (isToRetry: boolean) => void,
+  ): void {
     const [to, shown] = [parseJid(service.jid), notices.at(-1)];
     if (to === undefined || shown === undefined) return done(false);
     const payload = new Element('pubsub', { xmlns: NS.pubsub });
     const notification = payload.c('publish', { node: service.node }).c('item').c('notification', { xmlns: NS.push });
     // The device is still woken, so that it can log in again, but it has no right to read any more.
     const hasExpired = this.#kernel.at >= (service.expiry ?? Infinity);
-    notification.cnode(summaryOf(hasExpired ? { ...shown, sender: undefined, text: undefined } : shown));
+    notification.cnode(summaryOf(hasExpired ? { ...shown, sender: undefined, text: undefined } : shown, count));
     if (service.options !== '') payload.c('publish-options').cnode(parse(service.options));
     const report = (event: FollowUpEvent): void => {
       for (const { message } of notices) if (message !== undefined) this.#kernel.onFollowUp?.({ ...message, event });

@@ -103,7 +103,10 @@ export class PushSession implements SessionPush {
     this.#held.delete(notice);
     const release = this.#expect(notice);
     return (isReceived) => {
-      if (isReceived) notice.settled.add(deviceOf(this.#resource));
+      const device = deviceOf(this.#resource);
+      if (isReceived) notice.settled.add(device);
+      if (isReceived && notice.unread)
+        this.#kernel.missed.chats.acknowledged(this.#resource.account.jid, device, notice.unread);
       release();
       receipt?.(isReceived);
     };

@@ -44,6 +44,11 @@ export function isWorthwhile(message: Element): boolean {
   return isReadable && !children.some(({ attrs: { xmlns = '' } }) => amendments.test(xmlns));
 }
 
+/** Whether a message is something new to read, and neither a call nor an invitation. */
+export const isNews = (message: Element): boolean =>
+  isWorthwhile(message)
+  && (message.attrs.type === 'groupchat' || !childElements(message).some((each) => isCall(each) || isInvitation(each)));
+
 /** The text that a service may learn of a message; undefined if it has none, or is encrypted. */
 export const shownTextOf = (message: Element): string | undefined =>
   childElements(message).some(isEncrypted) ? undefined : beginning.exec(textIn(message, 'body') ?? '')?.[0];
@@ -78,12 +83,13 @@ export const noticeOfRequest = (iq: Element): Notice =>
   plainNotice(iq.getChild('jingle', 'urn:xmpp:jingle:1')?.attrs['action'] === 'session-initiate' ? 'call' : 'silent');
 
 /** The form of a notification (XEP-0357 §7). Unless it is silent it has a text: without one, telephones wake the app
- *  and show nothing. */
-export function summaryOf(notice: Notice): Element {
+ *  and show nothing.
+ *  @param count the account's unread messages; undefined if that is not known */
+export function summaryOf(notice: Notice, count: number | undefined): Element {
   const { sender, text = 'New message' } = notice;
   if (notice.isSilent) return formElement('result', 'urn:xmpp:push:summary', []);
   return formElement('result', 'urn:xmpp:push:summary', [
-    { var: 'message-count', type: 'text-single', values: ['1'] },
+    ...(count === undefined ? [] : [{ var: 'message-count', type: 'text-single', values: [`${Math.max(1, count)}`] }]),
     ...(sender === undefined ? [] : [{ var: 'last-message-sender', type: 'jid-single', values: [sender] }]),
     { var: 'last-message-body', type: 'text-single', values: [notice.isCall ? 'Incoming call' : text] },
   ]);

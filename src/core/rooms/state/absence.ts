@@ -19,13 +19,12 @@ export function localMemberOf(room: Room, user: BareJid): Affiliated | undefined
  *  on purpose nor been kicked. Those who have never entered are among them. A room that is no group has none. */
 export function absentMembers(room: Room, isConnected: (session: Session) => boolean): BareJid[] {
   if (!isGroup(room)) return [];
-  const [present, sleeping] = [new Set<BareJid>(), new Set<BareJid>()];
+  const present = new Set<BareJid>();
   for (const { user, sessions } of room.occupants.values())
-    for (const session of sessions.values()) (isConnected(session) ? present : sleeping).add(user);
+    for (const session of sessions.values()) if (isConnected(session)) present.add(user);
   return [...room.affiliations.keys()].filter((user) => {
     const member = localMemberOf(room, user);
-    // One session may have left while another has stayed.
-    const hasLeft = (member?.exit === 'left' || member?.exit === 'kicked') && !sleeping.has(user);
+    const hasLeft = member?.exit === 'left' || member?.exit === 'kicked';
     return member !== undefined && !hasLeft && !present.has(user);
   });
 }
@@ -39,8 +38,8 @@ export function asGranted(room: Room, user: BareJid, to: Affiliated, by: BareJid
   return isUnasked && sessionsOf(room, user).length === 0 ? { ...to, exit: 'never-entered' } : to;
 }
 
-/** Records how a member's last visit has ended.
- *  @param exit undefined when a visit begins, or ends with its session */
+/** Records that a member has left or was kicked. The end of a session changes nothing about that.
+ *  @param exit undefined when she comes back */
 export function noteExit(room: Room, user: BareJid, exit: Affiliated['exit']): void {
   const member = exit === undefined ? room.affiliations.get(user) : localMemberOf(room, user);
   if (member === undefined) return;

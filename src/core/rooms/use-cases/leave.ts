@@ -20,8 +20,6 @@ import { isExplicitLeave } from '../../stanzas/explicit-leave.ts';
 export function receiveUnavailable(room: Room, received: Received): readonly Sent[] {
   const { stanza, from } = received;
   if (isExplicitLeave(stanza)) noteExit(room, from.bare, 'left');
-  // This session has stayed when another has left, so the user has not given up the room.
-  else if (occupantAt(room, from) !== undefined) noteExit(room, from.bare, undefined);
   const isShort = serialize(stanza).length <= room.surroundings.limits.presenceCharacters;
   return leave(room, received, (last) => ({ type: 'session.left', last }), isShort ? { content: contentOf(stanza) } : {});
 }

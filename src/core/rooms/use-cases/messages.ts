@@ -9,6 +9,8 @@ import { refuse, rules } from '../state/answer.ts';
 import { isArchiving, isForArchive, isReplayed } from './archive.ts';
 import { saidOf } from '../state/history.ts';
 import { messageIdOf, occupantIdElement, stanzaIdElement } from '../state/identifiers.ts';
+import { hasWords } from '../../messages/content.ts';
+import { noteExit } from '../state/absence.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { everybody, occupantAt, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
@@ -27,6 +29,8 @@ export function receiveGroupchat(room: Room, received: Received): readonly Sent[
     if (fault !== undefined) return refuse(received, fault, rules.subject);
     noteChange(room);
   } else if (roleOf(occupant) === 'visitor') return refuse(received, 'forbidden', rules.noVoice);
+  // A session can outlast its user's leave, and whoever writes has come back.
+  if (room.affiliations.get(occupant.user)?.exit === 'left' && hasWords(stanza)) noteExit(room, occupant.user, undefined);
   const message = reflected(room, occupant, stanza, messageIdOf(at, room.identified += 1));
   return [broadcast(room, message, occupant.user, at)];
 }

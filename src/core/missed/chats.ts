@@ -1,0 +1,127 @@
+/** Tells an account's conversations what becomes of the messages in its inbox, and which devices were woken for them.
+ *  Spec: XEP-0198 §4, XEP-0160 §2, THEOREMS T16. Not here: the messages of groups (group-messages.ts), the rule that each
+ *  message of a chat wakes each device that lacks it (features/push/notifier.ts). @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Notice, Unread } from '../state/parcel.ts';
+import type { Entry, Resource } from '../state/resources.ts';
+import type { Task } from '../store/task.ts';
+import type { Conversations } from './conversations.ts';
+import type { Documents } from './documents.ts';
+import { numberOf, unreadOf } from './unread.ts';
+
+/** Whether a client has had a message that has left its inbox. */
+export const isReceived = ({ state }: Entry): boolean => state.value === 'received' || state.value === 'aside';
+
+export class Chats {
+  readonly #kernel: Kernel;
+  readonly #documents: Documents;
+
+  constructor(kernel: Kernel, documents: Documents) {
+    this.#kernel = kernel;
+    this.#documents = documents;
+  }
+
+  /** No client is connected to get a message.
+   *  @param entry undefined while the account is not in memory */
+  miss(account: BareJid, message: Element, entry: Entry | undefined): void {
+    if (entry?.isMissed === true || message.attrs.type === 'groupchat') return;
+    if (entry !== undefined) entry.isMissed = true;
+    if (entry?.onSettled === undefined && !this.#documents.mayMatter(account)) return;
+    const unread = unreadOf(this.#kernel.config, message, account);
+    // Only a message that has had copies knows what observers call it.
+    const type = entry?.about === undefined ? 'message.missed' : 'copy.lost';
+    if (unread !== undefined) this.#documents.use(account, (all) => all && this.#add(all, unread, type));
+    settle(entry, unread?.conversation);
+  }
+
+  /** A former core may not have delivered these messages.
+   *  @returns the conversation of each that counts */
+  *recover(account: BareJid, messages: readonly Element[]): Task<readonly (string | undefined)[]> {
+    const lost = messages.map((message) => unreadOf(this.#kernel.config, message, account));
+    if (lost.some((unread) => unread !== undefined)) {
+      yield* this.#documents.using(account, (all) => {
+        for (const unread of lost) if (all && unread) this.#add(all, unread, 'copy.lost');
+      });
+    }
+    return lost.map((unread) => unread?.conversation);
+  }
+
+  #add(all: Conversations, unread: Unread, type: 'message.missed' | 'copy.lost'): void {
+    const conversation = all.of(unread);
+    if (conversation.add(unread, this.#kernel.at)) all.isChanged = true;
+    all.advance(conversation, { type }, unread);
+  }
+
+  /** A message has left its inbox. */
+  left(entry: Entry): void {
+    const { account, senders, archived: number } = entry;
+    if (entry.onSettled !== undefined) settle(entry, undefined);
+    if (!entry.traits.isStorable || !isReceived(entry) || !this.#documents.mayBeBehind(account.jid)) return;
+    const [sender = ''] = senders;
+    const [id, bare] = [entry.about?.id, sender.split('/', 1)[0] ?? ''];
+    this.#documents.use(account.jid, (all) => {
+      const chat = all?.find('chat', sender) ?? all?.find('chat', bare);
+      if (chat === undefined || chat.phase === 'sent' || chat.countUpTo({ id, number }) < chat.count) return;
+      all?.advance(chat, { type: 'message.received' });
+    });
+  }
+
+  /** A client has received stored messages. Any that remain follow at once. */
+  receivedStored(account: BareJid): void {
+    if (!this.#documents.mayBeBehind(account)) return;
+    this.#documents.use(account, (all) => {
+      for (const each of all?.all ?? [])
+        if (each.type === 'chat' && each.phase !== 'sent') all?.advance(each, { type: 'message.received' });
+    });
+  }
+
+  /** A new session fetches from the archive what does not wait for it. Of a group it knows nothing until it enters. */
+  bound({ account }: Resource): void {
+    if (account.exists !== true || !this.#documents.mayBeBehind(account.jid)) return;
+    const mayWait = account.inbox.mayHaveStored || !account.inbox.isEmpty;
+    this.#documents.use(account.jid, (all) => {
+      for (const each of all?.all ?? []) {
+        const isAwaited = each.isGroup || (mayWait && each.phase !== 'sent');
+        if (!isAwaited) all?.advance(each, { type: 'conversation.opened' });
+      }
+    });
+  }
+
+  /** A device is about to be woken for messages that it has not acknowledged. */
+  woken(account: BareJid, device: string, notices: readonly Notice[]): void {
+    if (notices.every(({ unread }) => unread === undefined)) return;
+    this.#documents.use(account, (all) => {
+      for (const { unread } of notices) {
+        if (all === undefined || unread === undefined) continue;
+        const conversation = all.of(unread);
+        if (conversation.add(unread, this.#kernel.at)) all.advance(conversation, { type: 'message.sent' });
+        all.noteWoken(conversation, device);
+      }
+    });
+  }
+
+  /** A device with push has acknowledged a message, which may be the last that it was woken for. */
+  acknowledged(account: BareJid, device: string, unread: Unread): void {
+    if (!this.#documents.mayBeBehind(account)) return;
+    this.#documents.use(account, (all) => {
+      const conversation = all?.find(unread.type, unread.conversation);
+      if (all === undefined || conversation?.woken.has(device) !== true) return;
+      const isLast = conversation.countUpTo({ id: unread.id, number: numberOf(unread) }) === conversation.count;
+      if (isLast) all.advance(conversation, { type: 'conversation.opened' });
+    });
+  }
+
+  /** The messages that wait for sleeping sessions only, now that the last connected one has ended. */
+  missHeld(entries: readonly Entry[]): void {
+    for (const entry of entries) if (entry.xml !== '') this.miss(entry.account.jid, parse(entry.xml), entry);
+  }
+}
+
+function settle(entry: Entry | undefined, missedIn: string | undefined): void {
+  const onSettled = entry?.onSettled;
+  if (entry !== undefined) entry.onSettled = undefined;
+  onSettled?.(missedIn);
+}

@@ -1,0 +1,100 @@
+/** What is kept of one conversation in which an account is behind: its machine, its unread messages, and the devices
+ *  that were woken. Not here: who advances the machine (conversations.ts). @module */
+import { stepMissed } from '../../../machines/missed.ts';
+import type { MissedEvent } from '../../../machines/missed.ts';
+import type { Unread } from '../state/parcel.ts';
+import { numberOf } from './unread.ts';
+
+/** So many of the last messages can be named by a read position or a receipt. */
+const MOST_NAMED = 16;
+
+/** A read position, or the message of a receipt: by its `id`, its number in the archive, or both. */
+export interface Position {
+  readonly id?: string | undefined;
+  readonly number?: number | undefined;
+}
+
+/** One of the last messages, and how many are unread up to it. */
+interface Named extends Position {
+  readonly count: number;
+}
+
+/** The events that lead to each state in which a conversation is stored. */
+const ways = {
+  sent: ['message.sent'],
+  missed: ['message.missed'],
+  notified: ['message.missed', 'notification.sent'],
+} as const satisfies Record<string, readonly MissedEvent['type'][]>;
+
+/** A conversation as the store has it. */
+export interface StoredConversation extends Pick<Conversation, 'type' | 'address' | 'isGroup' | 'at' | 'named'> {
+  readonly phase: keyof typeof ways;
+  readonly woken: readonly (readonly [string, number])[];
+}
+
+export class Conversation {
+  readonly type: Unread['type'];
+  readonly address: string;
+  state = stepMissed.initial;
+  /** It is a room that wakes the account's absent devices, and not only one that a session is in. */
+  isGroup = false;
+  /** When the last message came, in milliseconds since the epoch. */
+  at = 0;
+  /** The oldest first. */
+  named: readonly Named[] = [];
+  /** The devices for which a notification stands, each with its time. */
+  woken = new Map<string, number>();
+
+  constructor(type: Unread['type'], address: string) {
+    this.type = type;
+    this.address = address;
+  }
+
+  static restore({ type, address, phase, woken, ...rest }: StoredConversation): Conversation {
+    const conversation = Object.assign(new Conversation(type, address), rest, { woken: new Map(woken) });
+    for (const event of ways[phase]) conversation.state = stepMissed(conversation.state, { type: event }).state;
+    return conversation;
+  }
+
+  get phase(): keyof typeof ways | 'caughtUp' {
+    const { value } = this.state;
+    return value === 'caughtUp' ? value : value.behind;
+  }
+
+  /** How many messages are unread. */
+  get count(): number {
+    return this.named.at(-1)?.count ?? 0;
+  }
+
+  /** Counts a message, unless it has been counted: one that is decided about again comes twice.
+   *  @param count how many it stands for, with the earlier ones of its round
+   *  @returns whether it is new */
+  add(unread: Unread, at: number, count = 1): boolean {
+    const [{ id }, number] = [unread, numberOf(unread)];
+    const isKnown =
+      number === undefined
+        ? id !== undefined && this.named.some((each) => each.id === id)
+        : this.named.some((each) => (each.number ?? 0) >= number);
+    if (isKnown) return false;
+    this.at = at;
+    this.named = [...this.named.slice(1 - MOST_NAMED), { id, number, count: Math.max(1, this.count + count) }];
+    return true;
+  }
+
+  /** How many of the unread messages lie at or before a position; 0 for one that is not known. */
+  countUpTo({ id, number }: Position): number {
+    const isBefore = (each: Named): boolean =>
+      number !== undefined && each.number !== undefined ? each.number <= number : id !== undefined && each.id === id;
+    return this.named.findLast(isBefore)?.count ?? 0;
+  }
+
+  /** Takes the oldest messages out of the count. */
+  drop(count: number): void {
+    this.named = this.named.flatMap((each) => (each.count > count ? { ...each, count: each.count - count } : []));
+  }
+
+  toJSON(): Omit<StoredConversation, 'phase'> & Pick<Conversation, 'phase'> {
+    const { type, address, phase, isGroup, at, named, woken } = this;
+    return { type, address, phase, isGroup, at, named, woken: [...woken] };
+  }
+}

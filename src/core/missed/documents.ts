@@ -1,0 +1,126 @@
+/** Keeps the conversations in which an account is behind in a document of the account, so that they outlive a restart
+ *  and a move to another node. Only accounts that somebody is told about have one: those with a push service, or all
+ *  if the application asks. Not here: what happens to them (conversations.ts). @module */
+import { Element, parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { isReported } from '../kernel/missed.ts';
+import { Recent } from '../recent.ts';
+import type { Task } from '../store/task.ts';
+import { serialize } from '../xml/writer.ts';
+import { Conversation } from './conversation.ts';
+import type { StoredConversation } from './conversation.ts';
+import { Conversations } from './conversations.ts';
+
+/** Accounts whose documents are remembered. */
+const MOST_ACCOUNTS = 50_000;
+
+const place = { space: 'urn:waystate:missed:0', key: '' } as const;
+
+/** A function that is given an account's conversations; undefined where nobody is told about the account. */
+type Use = (conversations: Conversations | undefined) => void;
+
+export class Documents {
+  readonly #kernel: Kernel;
+  readonly #known = new Recent<Conversations>(MOST_ACCOUNTS);
+  /** What is to be done for accounts whose documents are being read. */
+  readonly #waiting = new Map<BareJid, Use[]>();
+  readonly #writing = new WeakSet<Conversations>();
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  /** An account's conversations, if they are in memory. */
+  cached(account: BareJid): Conversations | undefined {
+    return this.#known.get(account);
+  }
+
+  /** Whether anybody may have to be told about an account. */
+  mayMatter(account: BareJid): boolean {
+    const kernel = this.#kernel;
+    return isReported(kernel) ? kernel.accounts.get(account)?.exists !== false : kernel.push?.mayHave(account) === true;
+  }
+
+  /** Whether an account may be behind. Chat between online users asks no more than this. */
+  mayBeBehind(account: BareJid): boolean {
+    if (!this.mayMatter(account)) return false;
+    const known = this.#known.get(account);
+    return known === undefined ? this.#kernel.config.keepsMissed === true : known.all.length > 0;
+  }
+
+  /** Calls a function with an account's conversations, behind those that wait for them, and stores what it changes. */
+  use(account: BareJid, use: Use): void {
+    const kernel = this.#kernel;
+    const waiting = this.#waiting.get(account);
+    if (waiting !== undefined) return void waiting.push(use);
+    if (!this.mayMatter(account)) return use(undefined);
+    const known = this.#known.get(account);
+    if (known !== undefined) return this.#apply(known, [use]);
+    const all = [use];
+    this.#waiting.set(account, all);
+    const finish = (conversations: Conversations | undefined, isKnown: boolean): void => {
+      // An account that has been removed meanwhile has nobody waiting.
+      const isThere = this.#waiting.get(account) === all && this.#waiting.delete(account);
+      if (conversations === undefined || !isThere) return all.forEach((each) => each(undefined));
+      if (isKnown) this.#known.set(account, conversations);
+      this.#apply(conversations, all);
+    };
+    const found = (xml: string | null): void => finish(new Conversations(kernel, account, restore(account, xml)), true);
+    // While the store fails, each message is taken for the first.
+    const failed = (): void => finish(new Conversations(kernel, account), false);
+    const read = (): void => kernel.ask({ op: 'document.read', account, ...place }, found, failed);
+    if (kernel.config.keepsMissed !== true) found(null);
+    else if (isReported(kernel)) read();
+    else kernel.push?.devicesOf(account, (devices) => (devices?.length ? read() : finish(undefined, false)));
+  }
+
+  /** The same inside a task. */
+  *using<R>(account: BareJid, use: (conversations: Conversations | undefined) => R): Task<R> {
+    let result: [R] | undefined;
+    let done = (): void => {};
+    this.use(account, (conversations) => {
+      result = [use(conversations)];
+      done();
+    });
+    if (result === undefined) yield* this.#kernel.until((resume) => void (done = resume));
+    return (result as [R])[0];
+  }
+
+  /** Drops a removed account. */
+  forget(account: BareJid): void {
+    this.#known.take(account);
+    this.#waiting.delete(account);
+  }
+
+  #apply(conversations: Conversations, uses: readonly Use[]): void {
+    conversations.expire();
+    for (const use of uses) {
+      use(conversations);
+      this.#save(conversations);
+    }
+  }
+
+  /** One write is under way at a time, so a burst of messages costs few. */
+  #save(conversations: Conversations): void {
+    const kernel = this.#kernel;
+    const { account, all, isChanged } = conversations;
+    if (!isChanged || this.#writing.has(conversations) || kernel.config.keepsMissed !== true) return;
+    if (this.#known.get(account) !== conversations || kernel.accounts.get(account)?.isLeaving === true) return;
+    conversations.isChanged = false;
+    this.#writing.add(conversations);
+    const xml = serialize(new Element('missed', { xmlns: place.space, account }).t(JSON.stringify(all)));
+    const done = (): void => {
+      this.#writing.delete(conversations);
+      this.#save(conversations);
+    };
+    kernel.ask({ op: 'document.write', account, ...place, xml }, done, done);
+  }
+}
+
+/** After a change of the domain a document names another account, and its addresses are void. */
+function restore(account: BareJid, xml: string | null): readonly Conversation[] {
+  const document = xml === null ? undefined : parse(xml);
+  if (document?.attrs['account'] !== account) return [];
+  return (JSON.parse(document.getText()) as StoredConversation[]).map((each) => Conversation.restore(each));
+}

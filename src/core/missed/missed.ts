@@ -1,0 +1,42 @@
+/** Who has missed what: joins the sources of the events of machines/missed.ts for the rest of the core. Spec: THEOREMS
+ *  T16; decision 0047. @module */
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Missed } from '../kernel/missed.ts';
+import { Chats } from './chats.ts';
+import { Documents } from './documents.ts';
+import { GroupReceipts } from './group-receipts.ts';
+import { Groups } from './group-messages.ts';
+import { Positions } from './positions.ts';
+import { SessionEnds } from './session-ends.ts';
+import { unreadOf } from './unread.ts';
+
+export function missedOf(kernel: Kernel): Missed {
+  const documents = new Documents(kernel);
+  const receipts = new GroupReceipts(kernel, documents);
+  const chats = new Chats(kernel, documents);
+  const groups = new Groups(kernel, documents, receipts);
+  const ends = new SessionEnds(kernel, chats, receipts);
+  return {
+    chats,
+    groups,
+    positions: new Positions(kernel, documents, receipts),
+    unreadOf: (message, account) => unreadOf(kernel.config, message, account),
+    bound(session) {
+      ends.flush(session.account.jid);
+      chats.bound(session);
+    },
+    losing(session) {
+      groups.losing(session);
+      ends.losing(session);
+    },
+    ended: (session) => ends.ended(session),
+    recoverGroup: (account, room) => receipts.lose(account, { type: 'groupchat', conversation: room }),
+    withCount: (account, use) =>
+      documents.use(account, (all) => use(all === documents.cached(account) ? all?.count : undefined)),
+    forget(account) {
+      documents.forget(account);
+      receipts.cancel(account);
+      ends.flush(account);
+    },
+  };
+}
