@@ -3,6 +3,7 @@
 import type { Element } from 'ltx';
 import { stepSubscription } from '../../machines/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
+import { chatEventTypes } from '../../src/core/chat-event.ts';
 import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
@@ -22,6 +23,7 @@ import type { Message, Session, Submission } from './client/session.ts';
 import { ClientStream } from './client/stream.ts';
 import type { Heard } from './client/stream.ts';
 import { Conditions } from './conditions.ts';
+import { Application } from './environment/application.ts';
 import { Disk } from './environment/disk.ts';
 import { EventLoop } from './environment/event-loop.ts';
 import { Line } from './environment/line.ts';
@@ -48,6 +50,13 @@ export const adminOf = (domain: string): string => `admin@${domain}`;
 
 /** Passwords work as they do without JWTs. */
 const jwtKeys = { jwt: application, 'auth.mechanisms': ['SCRAM-SHA-256', 'SCRAM-SHA-1', 'PLAIN'] };
+
+const webhookKeysOf = ({ webhooks }: Settings): Record<string, unknown> | undefined =>
+  webhooks && {
+    'webhooks.url': 'https://application.test/webhook',
+    'webhooks.secret': `whsec_${btoa('s'.repeat(32))}`,
+    ...(webhooks.asksForMissed && { 'webhooks.events': chatEventTypes }),
+  };
 
 /** How long a sleeping session lasts. The real 72 hours take long to simulate, since the server looks at its
  *  connections every five seconds, so only one history in fifty has them. */
@@ -90,6 +99,8 @@ export class World implements DeviceHost {
   readonly settings: Settings;
   readonly network: Network;
   readonly sites: readonly Site[];
+  /** By domain, where the servers send webhooks. */
+  readonly applications = new Map<string, Application>();
   readonly accounts: readonly string[];
   readonly devices: Device[];
   readonly sessions: Session[] = [];
@@ -152,6 +163,7 @@ export class World implements DeviceHost {
       disk.onRefusal = (request) => holdings.refused(request, this.failures.noteRefusal(domain, request, loop.now));
       disk.onCommit = (request, reply) => {
         holdings.committed(domain, request, reply);
+        if (/^(event|archive)\.append/.test(request.op)) this.applications.get(domain)?.wake();
         if (request.op === 'account.remove' && reply === true)
           this.recorder.record({ type: 'removed', account: request.account });
       };
@@ -159,7 +171,7 @@ export class World implements DeviceHost {
         loop,
         credentials,
         random: entropy,
-        config: configOf({ ...own, ...logins, ...settings.config }),
+        config: configOf({ ...own, ...logins, ...webhookKeysOf(settings), ...settings.config }),
         sizes: settings.sizes,
         guardsLogins: settings.guardsLogins,
         disk,
@@ -180,6 +192,11 @@ export class World implements DeviceHost {
         onError: (source, sentence) => void this.errors[source].push(sentence),
       });
     });
+    for (const site of this.sites) {
+      const [keys, trouble] = [site.config.webhooks, settings.webhooks?.trouble];
+      if (keys && trouble)
+        this.applications.set(site.domain, new Application(loop, random.fork(), site, keys, trouble));
+    }
     const owners = this.accounts.flatMap((account) => DEVICE_NAMES.map((name) => [account, name] as const));
     this.devices = owners.map(([account, name], index) => {
       return new Device(this, account, name, settings.profiles[index] ?? plainProfile);

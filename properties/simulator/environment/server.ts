@@ -49,6 +49,9 @@ import { SimulatedSocket } from './socket.ts';
 /** 2026-01-01, the time of day at which each history begins. */
 export const EPOCH = 1_767_225_600_000;
 
+/** What a server keeps in its data directory. */
+export const secretOf = (domain: string): string => `the secret of ${domain}`.padEnd(32, '.');
+
 /** What TLS 1.3 offers to bind SASL to (RFC 9266). */
 const bindings = new Map([['tls-exporter', new Uint8Array(32)]]);
 
@@ -137,7 +140,7 @@ export class Server {
     const now = (): number => EPOCH + Math.floor(loop.now) + parts.clockSkewMs();
     const entropy = (length: number): Uint8Array => Uint8Array.from({ length }, () => random.next());
     const log = logTo(onError, parts.disk);
-    const secret = `the secret of ${config.domain}`.padEnd(32, '.');
+    const secret = secretOf(config.domain);
     const components = config.components.map(({ domain, secret: own = '' }) => ({ domain, secret: own }));
     const files = Files.of(config, log);
     const coreConfig = coreConfigWith(config, {

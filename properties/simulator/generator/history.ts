@@ -148,6 +148,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
     .map(withFewPages)
     .map(withBosh)
     .map(withUnloading)
+    .map(withWebhooks)
     .map(({ settings: drawn, acts }) => withUnconfirmedWrites(drawn, acts));
 }
 
@@ -247,6 +248,14 @@ function withUnloading({ settings: drawn, acts }: History): History {
     return [...leaving, act, { do: 'visit', by: NURSE, room: LOCAL_ROOM, then: 'moment' }];
   });
   return { settings: { ...drawn, sizes }, acts: mixed };
+}
+
+/** Three histories of seventeen have webhooks, and so have half of those with a group. */
+function withWebhooks({ settings: drawn, acts }: History): History {
+  const { seed, hasGroup } = drawn;
+  if (seed % 17 > (hasGroup === true ? 8 : 2)) return { settings: drawn, acts };
+  const trouble = (['slow', 'busy', 'down'] as const)[(seed % 17) % 3] ?? 'slow';
+  return { settings: { ...drawn, webhooks: { trouble, asksForMissed: seed % 19 < 12 } }, acts };
 }
 
 /** The history of a seed. */

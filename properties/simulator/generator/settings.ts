@@ -4,6 +4,7 @@
 import fc from 'fast-check';
 import { configKeys } from '../../../src/config/config-schema.ts';
 import { defaultSizes, type Sizes } from '../../../src/core/sizes.ts';
+import type { Trouble } from '../environment/application.ts';
 import type { DiskOptions } from '../environment/disk.ts';
 import type { LineOptions } from '../environment/line.ts';
 import type { BoshManner, Transport } from '../environment/server.ts';
@@ -55,6 +56,8 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly admins?: readonly string[];
   /** The servers take the JWTs of an application, beside passwords. */
   readonly hasJwt?: boolean;
+  /** The servers send webhooks to an application, whose endpoint is in trouble for a third of the time. */
+  readonly webhooks?: { readonly trouble: Trouble; readonly asksForMissed: boolean };
   /** Failed logins are counted, and disabled accounts refused. */
   readonly guardsLogins?: boolean;
   /** The devices of the last login send presence only when the wait for stored messages is over. */

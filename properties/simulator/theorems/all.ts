@@ -1,6 +1,7 @@
 /** Every theorem of the simulation that one run can show. @module */
 import type { Theorem } from '../theorem.ts';
 import { absentMembers } from './absent-members.ts';
+import { application } from './application.ts';
 import { archives, privateCopies, retention } from './archives.ts';
 import { explanations } from './explanations.ts';
 import { followUps, refusals } from './follow-ups.ts';
@@ -45,6 +46,7 @@ export const theorems: readonly Theorem[] = [
   integrity,
   woken,
   absentMembers,
+  application,
   notWoken,
   discreet,
   lasting,

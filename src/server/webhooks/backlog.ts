@@ -34,8 +34,8 @@ const freeFailures = 7;
 const mostBodies = 64;
 
 /** Doubles with each failure, less a jitter of up to a fifth. */
-const delayOf = ([firstMs, longestMs]: Backoff, failures: number): number =>
-  Math.min(firstMs * 2 ** (failures - 1), longestMs) * (1 - Math.random() / 5);
+const delayOf = ([firstMs, longestMs]: Backoff, failures: number, jitter: number): number =>
+  Math.min(firstMs * 2 ** (failures - 1), longestMs) * (1 - jitter / 5);
 
 const emptyQueue = (): Queue => ({ waiting: new Set(), active: new Set(), failures: 0, pausedUntil: 0 });
 
@@ -43,13 +43,15 @@ export class Backlog {
   events = 0;
   bytes = 0;
   readonly #settings: WebhookSettings;
+  readonly #random: () => number;
   readonly #all = new Map<string, Waiting>();
   readonly #first = emptyQueue();
   readonly #retries = emptyQueue();
   readonly #singles = emptyQueue();
   readonly #queues = [this.#first, this.#retries, this.#singles];
 
-  constructor(settings: WebhookSettings) {
+  constructor(settings: WebhookSettings, random = (): number => Math.random()) {
+    this.#random = random;
     this.#settings = settings;
   }
 
@@ -110,9 +112,10 @@ export class Backlog {
     const askedMs = Math.min(retryAfterMs, retryDelay[1]);
     queue.active.delete(batch);
     queue.failures += 1;
-    const pauseMs = queue.failures > freeFailures ? delayOf(queuePause, queue.failures - freeFailures) : 0;
+    const pauseMs =
+      queue.failures > freeFailures ? delayOf(queuePause, queue.failures - freeFailures, this.#random()) : 0;
     queue.pausedUntil = Math.max(queue.pausedUntil, now + pauseMs, now + askedMs);
-    batch.dueAt = now + Math.max(askedMs, delayOf(retryDelay, (batch.failures += 1)));
+    batch.dueAt = now + Math.max(askedMs, delayOf(retryDelay, (batch.failures += 1), this.#random()));
     batch.body = undefined;
     batch.queue = batch.events > 1 ? this.#retries : this.#singles;
     batch.queue.waiting.add(batch);

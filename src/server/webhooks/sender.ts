@@ -23,7 +23,18 @@ export interface SenderParts {
   readonly log: Log;
   /** Whether this process is the one that sends. */
   readonly isLeader: () => boolean;
+  /** That of the process unless given. */
+  readonly time?: Time;
 }
+
+/** A monotonic clock and the time of day, both in milliseconds, and the jitter of retries, from 0 up to 1. */
+interface Time {
+  elapsed(): number;
+  now(): number;
+  random(): number;
+}
+
+const realTime: Time = { elapsed: () => performance.now(), now: () => Date.now(), random: () => Math.random() };
 
 /** The characters that one step reads, which takes the store a few milliseconds. */
 const pageLength = 1_000_000;
@@ -45,6 +56,7 @@ const dayMs = 86_400_000;
 
 export class Sender {
   readonly #parts: SenderParts;
+  readonly #time: Time;
   readonly #backlog: Backlog;
   readonly #makeBatch: (group: readonly StoredEvent[]) => EventBatch;
   readonly #attempts = new Set<Promise<void>>();
@@ -63,7 +75,8 @@ export class Sender {
 
   constructor(parts: SenderParts) {
     this.#parts = parts;
-    this.#backlog = new Backlog(parts.settings);
+    this.#time = parts.time ?? realTime;
+    this.#backlog = new Backlog(parts.settings, this.#time.random);
     this.#makeBatch = batchMaker(parts.secret);
   }
 
@@ -74,7 +87,7 @@ export class Sender {
       ...this.#counts,
       backlog: events + this.#unbatched.length,
       limit: this.#parts.settings.backlogLimit,
-      oldestSeconds: Math.max(0, Math.floor((Date.now() - oldest) / 1000)),
+      oldestSeconds: Math.max(0, Math.floor((this.#time.now() - oldest) / 1000)),
       ...(hasFailed && this.#lastFailure !== undefined && { lastFailure: this.#lastFailure }),
       ...(typeof this.#disabledAt === 'number' && { disabledSince: new Date(this.#disabledAt).toISOString() }),
     };
@@ -136,14 +149,14 @@ export class Sender {
   async #collect(): Promise<boolean> {
     const { store } = this.#parts;
     await this.#syncMark();
-    if (performance.now() - this.#listedAt >= listMs) {
+    if (this.#time.elapsed() - this.#listedAt >= listMs) {
       // Otherwise a batch may be missing from the list because a former sender has delivered it, or it is a new half.
       const isAtRest = this.#disabledAt !== null && this.#attempts.size === 0;
       const stored = await store.perform({ op: 'batch.list' });
       for (const batch of stored) if (!this.#finished.has(batch.id)) this.#backlog.add(batch);
       for (const batch of isAtRest ? this.#backlog.missingFrom(stored) : [])
         this.#drop(batch, 'events for the disabled endpoint have reached archive.days, and are dropped');
-      this.#listedAt = performance.now();
+      this.#listedAt = this.#time.elapsed();
     }
     const read = await store.perform({ op: 'event.read', maxLength: pageLength });
     const { numbers, batches, rest } = await this.#cut(read);
@@ -159,7 +172,7 @@ export class Sender {
     const { batchSize, backlogLimit } = this.#parts.settings;
     const size = Math.min(batchSize, backlogLimit);
     const events = eventsOf(read.rows);
-    const isBusy = !read.more && (this.#disabledAt !== null || !this.#backlog.isReady(performance.now()));
+    const isBusy = !read.more && (this.#disabledAt !== null || !this.#backlog.isReady(this.#time.elapsed()));
     const firstLeft = isBusy ? firstRowToLeave(events, size) : Infinity;
     const isTaken = ({ number }: { readonly number: number }): boolean => number < firstLeft;
     return {
@@ -179,12 +192,12 @@ export class Sender {
 
   #beginAttempts(): void {
     while (this.#isActive && this.#disabledAt === null) {
-      const batch = this.#backlog.take(performance.now());
+      const batch = this.#backlog.take(this.#time.elapsed());
       if (batch === undefined) return;
       const attempt = this.#attempt(batch)
         .catch((error: unknown) => {
           this.#warnOfStore(error);
-          this.#backlog.noteFailed(batch, {}, performance.now());
+          this.#backlog.noteFailed(batch, {}, this.#time.elapsed());
         })
         .finally(() => {
           this.#attempts.delete(attempt);
@@ -200,7 +213,7 @@ export class Sender {
     const body = batch.body ?? (await store.perform({ op: 'batch.read', id: batch.id }));
     if (body === null) return this.#backlog.remove(batch);
     if (this.#isClosed) return;
-    if (this.#disabledAt !== null) return this.#backlog.noteFailed(batch, {}, performance.now());
+    if (this.#disabledAt !== null) return this.#backlog.noteFailed(batch, {}, this.#time.elapsed());
     const failure = await endpoint.post(batch.id, body);
     if (failure !== undefined) return this.#isClosed ? undefined : this.#fail(batch, body, failure);
     this.#counts.delivered += batch.events;
@@ -217,22 +230,22 @@ export class Sender {
     this.#warn({ reason: failure.reason, webhookId: id, events }, 'the endpoint has not accepted a webhook');
     const halves = events > 1 && failures + 1 >= splitAfter[failure.kind] ? halvesOf(body) : undefined;
     if (halves !== undefined) await store.perform({ op: 'batch.replace', events: [], batches: [id], by: halves });
-    this.#backlog.noteFailed(batch, failure, performance.now());
+    this.#backlog.noteFailed(batch, failure, this.#time.elapsed());
     if (halves !== undefined) {
       this.#backlog.remove(batch);
       for (const half of halves) this.#backlog.add(half, failures);
-    } else if (batch.failures >= leastAttempts && Date.now() - at > settings.retryDays * dayMs)
+    } else if (batch.failures >= leastAttempts && this.#time.now() - at > settings.retryDays * dayMs)
       this.#drop(batch, 'a webhook was not accepted within webhooks.retryDays; its events are dropped');
   }
 
   async #disable(batch: Waiting): Promise<void> {
     if (this.#disabledAt === null) {
-      this.#disabledAt = Date.now();
+      this.#disabledAt = this.#time.now();
       this.#isMarkUnsaved = true;
       this.#parts.log.error({ webhookId: batch.id }, disabledWarning);
       await this.#syncMark();
     }
-    this.#backlog.noteFailed(batch, {}, performance.now());
+    this.#backlog.noteFailed(batch, {}, this.#time.elapsed());
   }
 
   #drop(batch: Waiting, warning: string): void {
@@ -247,8 +260,8 @@ export class Sender {
   }
 
   #warn(facts: Readonly<Record<string, unknown>>, sentence: string): void {
-    if (performance.now() - (this.#warnedAt.get(sentence) ?? -Infinity) < warningMs) return;
-    this.#warnedAt.set(sentence, performance.now());
+    if (this.#time.elapsed() - (this.#warnedAt.get(sentence) ?? -Infinity) < warningMs) return;
+    this.#warnedAt.set(sentence, this.#time.elapsed());
     this.#parts.log.warn(facts, sentence);
   }
 }

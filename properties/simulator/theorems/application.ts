@@ -1,0 +1,167 @@
+/** T16 for the application (`Settings.webhooks`), judged by what its endpoint has taken when all is over. Not here:
+ *  devices (push.ts, absent-members.ts). @module */
+import type { ChatEvent } from '../../../src/core/chat-event.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
+import type { Message } from '../client/session.ts';
+import { contents } from '../client/stanzas.ts';
+import { EPOCH } from '../environment/server.ts';
+import { citing, lostIn } from '../excuses.ts';
+import { RESTARTS, siteOf } from '../failures.ts';
+import type { Obligations } from '../obligations.ts';
+import type { Theorem } from '../theorem.ts';
+import { GROUP } from '../world.ts';
+import type { World } from '../world.ts';
+import { describe } from './messages.ts';
+import { isWorthwhile } from './push-causes.ts';
+
+/** A message that no client of a user had read at a rest at which she had no session. */
+interface Missed {
+  readonly user: string;
+  readonly message: Message;
+  /** The sender, or the group. */
+  readonly conversation: string;
+  /** She had caught up in the conversation at some time from this one on, so no earlier event stands. */
+  readonly since: number;
+}
+
+const isText = (message: Message): boolean =>
+  isWorthwhile(message) && contents[message.content].isArchived && !['call', 'invitation'].includes(message.content);
+
+const eventsFor = (world: World, user: string): readonly ChatEvent[] =>
+  world.applications.get(siteOf(user))?.events ?? [];
+
+const timeOf = ({ timestamp }: ChatEvent): number => Date.parse(timestamp) - EPOCH;
+
+/** Whether a user is sure to have no session. Ask at a rest. */
+const isAway = (world: World, user: string): boolean =>
+  !world.conditions.isInDoubt(user) && world.sessions.every((each) => each.account !== user || world.hasEnded(each));
+
+const readingsBy = (world: World, user: string, { id }: Message) =>
+  world.readings.get(id)?.filter(({ session }) => session.account === user) ?? [];
+
+function isTold(world: World, { user, message, conversation, since }: Missed): boolean {
+  return eventsFor(world, user).some((event) => {
+    if (world.settings.webhooks?.asksForMissed === true) {
+      const isOwn = event.type === 'message.missed' && event.data.user === user;
+      return isOwn && event.data.conversation === conversation && timeOf(event) >= Math.floor(since);
+    }
+    if (event.type === 'message.sent') return event.data.id === message.id && event.data.absent.includes(user);
+    const isOwn = event.type === 'session.ended' && event.data.absent?.includes(user) === true;
+    return isOwn && event.data.missed?.includes(conversation) === true;
+  });
+}
+
+function judgeTold(world: World, ledger: Obligations, missed: Missed): void {
+  const { conditions, failures, config } = world;
+  const { user, message, conversation, since } = missed;
+  // What a dead socket has taken is received, as far as the server can know.
+  const isKept = readingsBy(world, user, message).some(({ how }) => how === 'live');
+  if (conversation === GROUP ? !world.readings.has(message.id) : !isKept) return;
+  if (isTold(world, missed)) return ledger.check(false);
+  const isSkipped = ledger.skipIf({
+    removal: conditions.happened(['removal'], user, 0),
+    limit: conditions.mayReachLimit('anything', user),
+    'session-ended': conversation === GROUP && conditions.leavers.has(user),
+    race: conversation === GROUP && conditions.administered.has(GROUP),
+    block: conversation === GROUP && world.blocks.mayPart(user, message.from.account, message.sentAt),
+  });
+  if (isSkipped) return;
+  ledger.check(`the application is not told that ${user} has missed ${describe(message)}`, () => {
+    const isArchived = conversation === GROUP ? config.archive?.rooms : config.archive?.accounts;
+    // Only `message.missed` is promised across a crash, and only for what an archive has.
+    const isDurable = isArchived === true && world.settings.webhooks?.asksForMissed === true;
+    const restart = isDurable ? undefined : failures.find(RESTARTS, [user], message.sentAt);
+    const refusal = failures.find(['store'], [user, conversation], since);
+    return lostIn(refusal ?? restart) ?? citing('expired', failures.find(['clock'], [user], 0));
+  });
+}
+
+/** Two events for one conversation need a client of the user between them. */
+function judgeOnce(world: World, ledger: Obligations, user: string, away: readonly (readonly number[])[]): void {
+  const last = new Map<string, ChatEvent>();
+  const events = new Map(eventsFor(world, user).map((event) => [event.id, event]));
+  for (const event of [...events.values()].sort((one, other) => timeOf(one) - timeOf(other))) {
+    if (event.type !== 'message.missed' || event.data.user !== user) continue;
+    const key = `${event.data.type} ${event.data.conversation}`;
+    const before = last.get(key);
+    last.set(key, event);
+    const from = before === undefined ? -1 : timeOf(before);
+    const isSkipped = world.conditions.happened(['removal'], user, 0) ?? world.failures.find(['clock'], [user], 0);
+    if (isSkipped || !away.some(([since = 0, until = 0]) => since <= from && timeOf(event) <= until)) continue;
+    ledger.check(`the application is told twice that ${user} has missed something of ${key}`, () =>
+      citing('repeated', world.failures.find([...RESTARTS, 'store'], [user], from - 1)),
+    );
+  }
+}
+
+export const application: Theorem = {
+  number: 'T16',
+  name: 'the application is told of what nobody receives',
+  statement:
+    'A text that no client of its recipient receives, also in her group, leads to a `message.missed`, unless one for '
+    + 'something that she has not caught up with stands for it; also across a stop or a crash, and with an endpoint '
+    + 'that is slow, busy or down. While she stays away, each conversation has one. An endpoint that has not asked '
+    + 'gets none, and finds her in the `absent` of `message.sent` or `session.ended`.',
+  unless: 'the account is removed; she has left the group, or it is administered; limits are lowered or flooded',
+  excuses: ['store-refused', 'in-memory', 'expired', 'repeated'],
+  spec: ['XEP-0198 §4', 'XEP-0160 §2'],
+  judge: (world, ledger) => {
+    const { settings, accounts, loop, failures } = world;
+    if (settings.webhooks === undefined) return {};
+    const open = new Set<Omit<Missed, 'since'>>();
+    const missed: Missed[] = [];
+    /** By user and conversation, as {@link Missed.since}. */
+    const caughtUp = new Map<string, number>();
+    /** By user, from which rest to which she has had no session and no login. */
+    const away = new Map(accounts.map((user) => [user, [] as [since: number, until: number][]]));
+    const isStillAway = (user: string): boolean => away.get(user)?.at(-1)?.[1] === Infinity;
+
+    /** Follows one message at a rest. */
+    const review = (each: Omit<Missed, 'since'>): void => {
+      const { user, message, conversation } = each;
+      const key = `${user} ${conversation}`;
+      const readers = readingsBy(world, user, message).filter(({ how }) => how === 'live');
+      const isAlone = [...open].every((other) => other === each || `${other.user} ${other.conversation}` !== key);
+      const isAcknowledged = readers.some(({ session }) => world.connected.includes(session));
+      if (conversation !== GROUP && isAcknowledged && isAlone && world.conditions.isResponsive(user, message.sentAt))
+        caughtUp.set(key, message.sentAt);
+      if (readingsBy(world, user, message).length > 0) return void open.delete(each);
+      if (message.acceptedAt === undefined || !isStillAway(user)) return;
+      if (failures.settledAfter([user, conversation], message.acceptedAt) + 5_000 > loop.now) return;
+      open.delete(each);
+      missed.push({ ...each, since: caughtUp.get(key) ?? 0 });
+    };
+
+    return {
+      sent(message) {
+        const { to, target, from } = message;
+        if (!isText(message)) return;
+        if (target === 'account' && accounts.includes(bareOf(to)))
+          open.add({ user: bareOf(to), message, conversation: from.account });
+        for (const user of to === GROUP && target === 'room' && settings.hasGroup === true ? accounts : [])
+          if (siteOf(user) === siteOf(GROUP) && isStillAway(user)) open.add({ user, message, conversation: GROUP });
+      },
+      loggingIn({ account }) {
+        const last = away.get(account)?.at(-1);
+        if (last?.[1] === Infinity) last[1] = loop.now;
+        for (const each of open) if (each.user === account && each.conversation === GROUP) open.delete(each);
+      },
+      rested(phase) {
+        for (const user of accounts) {
+          const isLoggingIn = world.devices.some((device) => device.account === user && device.isLoggingIn);
+          if (!isStillAway(user) && !isLoggingIn && isAway(world, user)) away.get(user)?.push([loop.now, Infinity]);
+        }
+        for (const { account, view, enteredAt } of world.connected)
+          if (view.rooms.get(GROUP)?.nick !== undefined) caughtUp.set(`${account} ${GROUP}`, enteredAt.get(GROUP) ?? 0);
+        open.forEach(review);
+        if (phase !== 'empty') return;
+        for (const each of missed) judgeTold(world, ledger, each);
+        for (const [user, times] of away) judgeOnce(world, ledger, user, times);
+        const isUnasked = (user: string): boolean =>
+          eventsFor(world, user).some(({ type }) => type === 'message.missed');
+        if (settings.webhooks?.asksForMissed !== true && accounts.some(isUnasked))
+          ledger.check('the application gets `message.missed`, and has not asked');
+      },
+    };
+  },
+};
