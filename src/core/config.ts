@@ -208,6 +208,9 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the store has an index of rooms (`indexesRooms` of the package's own stores). Then no list of the rooms
    *  stays in memory, and an empty room leaves it. False unless given. */
   readonly indexesRooms?: boolean;
+  /** Whether the store counts accounts and lists a part of them (`pagesAccounts` of the package's own stores). Then
+   *  administrators' commands don't read all accounts. False unless given. */
+  readonly pagesAccounts?: boolean;
   /** Whether logins ignore stored passwords, as with a directory. Then administrators can't change a password. */
   readonly hasExternalPasswords?: boolean;
   /** Whether a login with a JWT creates its account. Then whoever removes an account is warned that it can return. */

@@ -18,7 +18,7 @@ export interface GroupsEdit {
   readonly groups?: Groups;
   /** The names that have changed; an empty one is removed. */
   readonly names?: DisplayNames;
-  /** An account that has just been created. */
+  /** An account that is known to exist: it has just been created, or has joined a group. */
   readonly added?: BareJid;
 }
 
@@ -49,7 +49,22 @@ const none: readonly string[] = [];
 const membersIn = (groups: Groups, group: string): readonly string[] =>
   (Object.hasOwn(groups, group) ? groups[group] : undefined) ?? none;
 
-/** The groups of a server. */
+/** The members of each group as a set, since every login looks for one. */
+const memberSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+
+function includes(members: readonly string[], account: BareJid): boolean {
+  const set = memberSets.get(members) ?? new Set(members);
+  memberSets.set(members, set);
+  return set.has(account) || set.has(everybody);
+}
+
+/** The addresses that groups name, each once; undefined if one of them has all accounts. */
+export function namedIn(groups: Groups): ReadonlySet<string> | undefined {
+  const named = new Set(Object.values(groups).flat());
+  return named.has(everybody) ? undefined : named;
+}
+
+/** The groups of a server. They know only the accounts that they name, so that they don't grow with the store. */
 export class SharedGroups implements WantedGroups {
   /** The groups as configured, including accounts that don't exist. */
   wanted: Groups = {};
@@ -65,9 +80,19 @@ export class SharedGroups implements WantedGroups {
   #names: DisplayNames | undefined;
   #records = new Map<string, RosterRecord>();
 
-  /** Whether there are groups, and an account was not there when they were filled. */
+  /** Whether an address belongs in a group, if it has an account. */
+  wants(account: BareJid): boolean {
+    return Object.values(this.wanted).some((members) => includes(members, account));
+  }
+
+  /** Whether an account is known to exist. */
+  has(account: BareJid): boolean {
+    return this.#groupsOf.has(account);
+  }
+
+  /** Whether an account belongs in a group, and was not there when they were filled. */
   lacks(account: BareJid): boolean {
-    return Object.keys(this.wanted).length > 0 && !this.#groupsOf.has(account);
+    return !this.has(account) && this.wants(account);
   }
 
   get accounts(): readonly BareJid[] {
@@ -105,7 +130,7 @@ export class SharedGroups implements WantedGroups {
    *    be filled, since it is not known which accounts there are */
   edit(edit: GroupsEdit): ReadonlySet<BareJid> | undefined {
     const { groups = {}, names = {}, added } = edit;
-    const needsFilling = !this.isFilled || Object.entries(groups).some((group) => this.#getsUnknown(...group));
+    const needsFilling = !this.isFilled || Object.entries(groups).some((group) => this.#getsUnknown(...group, added));
     // A filling finds the changed names by comparing them with those that rosters have.
     if (needsFilling && this.wantedNames === this.#names) this.wantedNames &&= { ...this.wantedNames };
     applyEdit(this, edit);
@@ -114,8 +139,7 @@ export class SharedGroups implements WantedGroups {
     const concerned = Object.keys(groups);
     if (added !== undefined && this.lacks(added)) {
       this.#groupsOf.set(added, none);
-      for (const [group, members] of Object.entries(this.wanted))
-        if (members.includes(added) || members.includes(everybody)) concerned.push(group);
+      for (const [group, members] of Object.entries(this.wanted)) if (includes(members, added)) concerned.push(group);
     }
     const renamed = (Object.keys(names) as BareJid[]).filter((account) => this.#groupsOf.get(account)?.length);
     const changed = new Set([...renamed, ...concerned.flatMap((group) => this.#refill(group))]);
@@ -125,12 +149,9 @@ export class SharedGroups implements WantedGroups {
   }
 
   /** Whether a group gets a member of which it is not known that it has an account. */
-  #getsUnknown(group: string, members: readonly string[]): boolean {
+  #getsUnknown(group: string, members: readonly string[], added: BareJid | undefined): boolean {
     const former = new Set(membersIn(this.wanted, group));
-    const newcomers = members.filter((member) => !former.has(member));
-    // Without groups, nobody keeps the list of accounts up to date.
-    const hadGroups = Object.keys(this.wanted).length > 0;
-    return newcomers.some((member) => !hadGroups || !this.#groupsOf.has(member as BareJid));
+    return members.some((member) => !former.has(member) && member !== added && !this.has(member as BareJid));
   }
 
   /** Fills one group anew.

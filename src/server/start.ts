@@ -111,6 +111,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(files && { files: files.core }),
     ...('keepsNodes' in store && { storesGroups: true }),
     ...('indexesRooms' in store && { indexesRooms: true }),
+    ...('pagesAccounts' in store && { pagesAccounts: true }),
     ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
   };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
@@ -146,7 +147,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const ldap = config.ldap && await (await import('./ldap/start-ldap.ts')).startLdap(config.ldap, ldapHost);
   const jwt = config.jwt && await (await import('./network/start-jwt.ts')).startJwt(config.jwt, log, ready);
   atStop(() => jwt?.stop());
-  const setGroups = (read: Groups): void => registry.setConfigured(read);
+  const setGroups = (read: Groups): Promise<void> => registry.setConfigured(read);
   const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
   // Before the core recovers: restored sessions have their groups' members as contacts already.
   await groups.read();

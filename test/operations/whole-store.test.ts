@@ -7,6 +7,7 @@ import { readAccountPageWith, readEach } from '../../src/core/store/account-page
 import { createServer } from '../../src/index.ts';
 import { checkStore } from '../../src/server/check/store.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { Client } from '../bench/load/client.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
 import { freePort } from '../network/free-port.ts';
@@ -63,4 +64,34 @@ test('without groups, a registration does not go through the display names', asy
   await new Client({ port, domain: 'localhost', tls: false }).register('anna');
   expect((await server.admin.accounts.list({})).total).toBe(1);
   expect(fill).not.toHaveBeenCalled();
+});
+
+test('a server with groups reads neither the accounts nor the display names of those who are in none', async () => {
+  const store = await sqliteStore({ directory: temporaryFolder() });
+  onTestFinished(() => store.close());
+  const ports = { c2s: await freePort(), c2sTls: false, http: false, https: false } as const;
+  const options = { store, data: temporaryFolder(), ports, logLevel: 'error', groups: { team: at('anna') } } as const;
+  const first = await createServer(options);
+  const accounts = ['anna', 'bob', 'cleo', 'zed'].map((account) => ({ account, name: `${account} Doe` }));
+  await first.admin.accounts.addMany({ accounts });
+  await first.stop();
+
+  const perform = vi.spyOn(store, 'perform');
+  const server = await createServer(options);
+  onTestFinished(() => server.stop());
+  const { admin } = server;
+  await admin.groups.create({ group: 'guests' });
+  await admin.groups.addMember({ group: 'guests', account: 'bob' });
+  await admin.accounts.remove({ account: 'cleo' });
+  await admin.accounts.remove({ account: 'anna' });
+  expect((await admin.groups.members({ group: 'guests' })).items).toMatchObject([{ name: 'bob Doe' }]);
+  expect((await admin.accounts.list({ search: 'BOB doe' })).items).toMatchObject([{ name: 'bob Doe' }]);
+  const replies = perform.mock.settledResults.filter((_, n) => {
+    const [request] = perform.mock.calls[n]!;
+    // The newest entry only tells whether something has changed.
+    return !('isLast' in request && request.isLast);
+  });
+  expect(JSON.stringify(replies)).toContain('anna Doe');
+  expect(JSON.stringify(replies)).not.toContain('zed');
+  expect(await admin.accounts.describe({ account: 'zed' })).toMatchObject({ name: 'zed Doe' });
 });

@@ -31,6 +31,13 @@ export function accountContract(perform: Perform): void {
     expect(await perform({ op: 'account.list', domain: '%' })).toEqual([]);
   });
 
+  test('account: a list among some addresses has those that have an account of the domain, each once', async () => {
+    for (const account of ['a@d.example', 'b@d.example', 'c@d.example', 'a@x.example']) await create(perform, jid(account));
+    const among = ['c@d.example', 'a@d.example', 'c@d.example', 'none@d.example', 'a@x.example', 'no\0address'];
+    const list = await perform({ op: 'account.list', domain: 'd.example', among });
+    expect(list.filter((account) => among.includes(account)).sort()).toEqual(['a@d.example', 'c@d.example']);
+  });
+
   test('account: a page has the accounts of one domain whose names contain a text, literally', async () => {
     const accounts = ['b@d.example', 'a%@d.example', 'ab@d.example', 'é_b@d.example', 'b@xd.example'];
     for (const account of accounts) await create(perform, jid(account));

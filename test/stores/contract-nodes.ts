@@ -81,6 +81,23 @@ export function nodeContract(perform: Perform): void {
     expect(await perform({ op: 'item.read', ...place, ...page })).toMatchObject({ items: [item], more: false });
   });
 
+  test('nodes: a filter leaves out none of the items that it asks for', async () => {
+    await write(service, 'news');
+    const place = { owner: service, node: 'news' };
+    const texts = ['', '<a>Ann LEE</a>', '<a>Ann Day</a>', '<a>Ánn Lée</a>'];
+    for (const [n, xml] of texts.entries())
+      await perform({ op: 'item.write', ...place, item: { id: `${n}`, publisher: romeo, at: 1, xml }, most: 9 });
+    for (const isLast of [false, true])
+      for (const [filter, wanted] of [
+        [{ onlyEmpty: true }, ['']],
+        [{ words: ['lee', 'ann'] }, [texts[1], texts[3]]],
+        [{ words: [] }, texts],
+      ] as const) {
+        const page = await perform({ op: 'item.read', ...place, ...filter, isLast, limit: 9, maxLength: 999 });
+        expect(page?.items.map(({ xml }) => xml)).toEqual(expect.arrayContaining([...wanted]));
+      }
+  });
+
   test('nodes: whoever takes the name of an account that is gone is a stranger to the nodes of others (XEP-0077 §3.2)', async () => {
     await create(perform);
     const known: NodeRecord = {

@@ -67,7 +67,10 @@ class Members {
     member.believed.clear();
     member.session = await this.#stage.logIn(member.number);
     becomeAvailable(this.#people, this.#people.begin(member.session.jid));
-    if (member.account === 'unnoticed') this.#notice();
+    if (member.account !== 'unnoticed') return;
+    member.account = 'there';
+    // The server looks for accounts when it meets a member that it doesn't know.
+    if (this.#groupsOf(member).length > 0) this.#notice();
   }
 
   async logOut(member: Member): Promise<void> {

@@ -146,6 +146,7 @@ export class Server {
       startedAt: now(),
       recovery: recoveryOf(config, now()),
       indexesRooms: true,
+      pagesAccounts: true,
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),
     });

@@ -3,7 +3,7 @@
  *  (../groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, pushContact, shareContact, staysSubscriber } from '../accounts/contacts.ts';
-import { isSameItem } from '../groups.ts';
+import { isSameItem, namedIn } from '../groups.ts';
 import type { DisplayNames, Groups, GroupsEdit } from '../groups.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Account } from '../state/resources.ts';
@@ -17,11 +17,15 @@ import { sendPresence } from './subscriptions.ts';
 export function* regroup(kernel: Kernel, groups?: Groups, names?: DisplayNames): Task {
   if (groups !== undefined) [kernel.groups.wanted, kernel.groups.wantedNames] = [groups, names && { ...names }];
   kernel.groups.isFilled = false;
-  const hasGroups = Object.keys(kernel.groups.wanted).length > 0;
-  const accounts = hasGroups ? yield* ask({ op: 'account.list', domain: kernel.config.domain }) : [];
+  const [{ domain }, named] = [kernel.config, namedIn(kernel.groups.wanted)];
+  const listed =
+    named?.size === 0 ? [] : yield* ask({ op: 'account.list', domain, ...(named && { among: [...named] }) });
+  const wasAsked = (account: BareJid): boolean => named?.has(account) !== false;
+  // An edit may have added a member while the store was answering.
+  const added = kernel.groups.accounts.filter((account) => !wasAsked(account) && kernel.groups.wants(account));
   fill(
     kernel,
-    accounts.filter((account) => kernel.accounts.get(account)?.isLeaving !== true),
+    [...listed.filter(wasAsked), ...added].filter((account) => kernel.accounts.get(account)?.isLeaving !== true),
   );
   kernel.groups.isFilled = true;
 }
@@ -48,7 +52,7 @@ export function regroupAll(kernel: Kernel): void {
 
 /** Takes an account that is being removed out of all groups. */
 export function leaveGroups(kernel: Kernel, account: BareJid): void {
-  if (kernel.groups.accounts.includes(account))
+  if (kernel.groups.has(account))
     fill(
       kernel,
       kernel.groups.accounts.filter((other) => other !== account),

@@ -37,9 +37,8 @@ export class CoreChangeHost implements ChangeHost {
     return this.#kernel.at;
   }
 
-  regroup(): undefined {
-    // A filling hashes all display names, and without groups a new account changes nothing.
-    if (Object.keys(this.#kernel.groups.wanted).length > 0) regroupAll(this.#kernel);
+  regroup(added: BareJid): undefined {
+    if (this.#kernel.groups.wants(added)) regroupAll(this.#kernel);
   }
 
   *revokeSessions(account: BareJid, lockout: Lockout): Task {

@@ -1,6 +1,8 @@
 /** A page of a domain's accounts, for administrators. A store that can't cut one is asked for all accounts. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Store } from './store.ts';
+import { runTask } from './run-task.ts';
+import type { Store, StoreRequest } from './store.ts';
+import { ask, type Task } from './task.ts';
 
 /** Which accounts are wanted: the first `limit` behind the address `after` whose localparts contain `search`. */
 export interface AccountRange {
@@ -23,18 +25,18 @@ export interface PagingOperations {
   'account.page': { request: AccountRange; reply: AccountPage };
 }
 
-interface PagingStore {
-  readonly pagesAccounts: true;
-  perform(request: { readonly op: 'account.page' } & AccountRange): Promise<AccountPage>;
-}
-
-const isPaging = (store: object): store is PagingStore => 'pagesAccounts' in store && store.pagesAccounts === true;
+const isPaging = (store: object): boolean => 'pagesAccounts' in store && store.pagesAccounts === true;
 
 /** Reads a page from any store. */
-export async function readAccountPage(store: Store, range: AccountRange): Promise<AccountPage> {
-  const paging: object = store;
-  if (isPaging(paging)) return paging.perform({ op: 'account.page', ...range });
-  return accountPageOf(await store.perform({ op: 'account.list', domain: range.domain }), range);
+export function readAccountPage(store: Store, range: AccountRange): Promise<AccountPage> {
+  return runTask(store, askAccountPage(range, isPaging(store)));
+}
+
+/** Reads a page from any store, inside a task.
+ *  @param pagesAccounts whether the store can cut it */
+export function* askAccountPage(range: AccountRange, pagesAccounts: boolean): Task<AccountPage> {
+  if (!pagesAccounts) return accountPageOf(yield* ask({ op: 'account.list', domain: range.domain }), range);
+  return (yield { op: 'account.page', ...range } as unknown as StoreRequest) as unknown as AccountPage;
 }
 
 /** How many accounts are read at a time, so that the requests of users come in between. */
@@ -66,8 +68,7 @@ export async function readAccountPageWith(
   const { domain, search, after, limit } = range;
   const others = further.filter((account) => account.endsWith(`@${domain}`) && !isFound(account, search));
   if (others.length === 0) return readAccountPage(store, range);
-  const paging: object = store;
-  if (others.length > batchSize || !isPaging(paging))
+  if (others.length > batchSize || !isPaging(store))
     return accountPageOf(await store.perform({ op: 'account.list', domain }), range, new Set(others));
   const [page, added] = await Promise.all([readAccountPage(store, range), existingAmong(store, others)]);
   const behind = [...page.accounts, ...added.filter((account) => account > after)].sort();

@@ -95,6 +95,11 @@ export interface NodeOperations {
       readonly maxLength: number;
       /** The asker needs neither `count` nor `index`, so a store may answer 0 and spare itself the whole node. */
       readonly skipsCount?: boolean;
+      /** Only the items whose `xml` is empty are wanted. A store may give others too. */
+      readonly onlyEmpty?: boolean;
+      /** Only the items are wanted whose `xml` has a character beyond ASCII, or each of these words in any case. A word
+       *  has lower-case ASCII letters and digits. A store may give others too. */
+      readonly words?: readonly string[];
     };
     reply: ItemPage | null;
   };

@@ -1,7 +1,7 @@
 /** A list that the server keeps for itself, such as its blocked domains: the items of a node that its domain owns and
  *  nobody may read. Every store with nodes keeps it, and several processes can change it at the same time. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ItemRecord, NodeStore } from './node-operations.ts';
+import type { ItemRecord, NodeOperations, NodeStore } from './node-operations.ts';
 import type { Store } from './store.ts';
 
 /** The node of the audit records. */
@@ -12,6 +12,9 @@ export const passwordLinkNode = 'urn:waystate:password-links';
 
 /** As `most`, this drops no item, and spares the store from counting them at each write. */
 export const unbounded = 2 ** 31 - 1;
+
+/** What spares a store from sending the other items. It may send them all the same. */
+type ItemFilter = Pick<NodeOperations['item.read']['request'], 'onlyEmpty' | 'words'>;
 
 export class ServerList {
   readonly #store: NodeStore;
@@ -31,9 +34,10 @@ export class ServerList {
   }
 
   /** The items with these ids, or all; the oldest first. */
-  async read(ids?: readonly string[]): Promise<readonly ItemRecord[]> {
+  async read(ids?: readonly string[], filter?: ItemFilter): Promise<readonly ItemRecord[]> {
     const range = { isLast: false, limit: this.#most, maxLength: Number.MAX_SAFE_INTEGER, ...(ids && { ids }) };
-    return (await this.#store.perform({ op: 'item.read', ...this.#place, ...range, skipsCount: true }))?.items ?? [];
+    const request = { ...this.#place, ...range, ...filter, skipsCount: true };
+    return (await this.#store.perform({ op: 'item.read', ...request }))?.items ?? [];
   }
 
   /** The newest item, and how many there are. One of them is another after each change. */

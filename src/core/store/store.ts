@@ -133,9 +133,15 @@ export interface RoomListing {
  *  address, also when its account was removed and made anew (RFC 6121 §2.6): remember the highest, or count for all accounts together. */
 export interface StoreOperations {
   /** The accounts of a domain. With `contact` those alone are wanted whose rosters have it, listed or not; others may be there as well.
-   *  The same holds with `beyondAscii` for those whose addresses have a character beyond ASCII. */
+   *  The same holds with `beyondAscii` for those whose addresses have a character beyond ASCII, and with `among` for
+   *  those that it names. */
   'account.list': {
-    request: { readonly domain: string; readonly contact?: BareJid; readonly beyondAscii?: true };
+    request: {
+      readonly domain: string;
+      readonly contact?: BareJid;
+      readonly beyondAscii?: true;
+      readonly among?: readonly string[];
+    };
     reply: readonly BareJid[];
   };
   /** Creates an account; answers false when there is one already. */

@@ -23,7 +23,7 @@ import { pagesOriginOf } from '../pages/origin.ts';
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
 export type CoreExternals = Pick<
   CoreConfig,
-  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes' | 'indexesRooms'
+  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes' | 'indexesRooms' | 'pagesAccounts'
 >;
 
 /** Reads the secrets that a configuration names, and makes the core's configuration.

@@ -82,7 +82,7 @@ export class DirectorySync {
     this.#snapshot = snapshot;
     this.#isListed = new Map(snapshot.users.map(([name]) => [name, true]));
     for (const name of snapshot.absent) this.#isListed.set(name, false);
-    this.#regroup(snapshot);
+    await this.#regroup(snapshot);
   }
 
   /** Reads the directory in the background, now and at each interval.
@@ -177,10 +177,10 @@ export class DirectorySync {
     }
   }
 
-  #regroup({ users, groups }: StoredSnapshot): void {
+  #regroup({ users, groups }: StoredSnapshot): Promise<void> {
     // The snapshot may be older than the configuration.
     const wanted = this.#settings.groupBase === undefined ? [] : groups;
-    this.#host.groups.setDirectory({
+    return this.#host.groups.setDirectory({
       users: new Map(users.map(([name, shown]) => [this.#jidOf(name), shown])),
       groups: Object.fromEntries(wanted.map(([name, members]) => [name, members.map((member) => this.#jidOf(member))])),
     });

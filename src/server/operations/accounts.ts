@@ -162,13 +162,12 @@ export const accountOperations = {
 /** Without case and accents, so that "jose" finds José. */
 const folded = (name: string): string => name.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
 
-/** The store searches the addresses, and the display names are in memory. */
-function searchAccounts({ store, groups }: Context, range: AccountRange): Promise<AccountPage> {
+/** The store searches the addresses. It knows nothing of accents, so it only narrows the display names down. */
+async function searchAccounts({ store, groups }: Context, range: AccountRange): Promise<AccountPage> {
   const words = folded(range.search).split(/\s+/);
   const matches = (name: string): boolean => words.every((word) => name.includes(word));
-  const byName: BareJid[] = [];
-  if (range.search !== '')
-    for (const [account, name] of groups.names()) if (matches(folded(name))) byName.push(account as BareJid);
+  const names = range.search === '' ? [] : await groups.searchNames(folded(range.search).match(/[a-z0-9]+/g) ?? []);
+  const byName = [...names].flatMap(([account, name]) => (matches(folded(name)) ? (account as BareJid) : []));
   return readAccountPageWith(store, range, byName);
 }
 
@@ -187,13 +186,17 @@ async function describeAll(context: Context, accounts: readonly BareJid[]): Prom
 /** @param isAdmitted what the directory says, if there is one and it answers */
 async function describe(context: Context, account: BareJid, isAdmitted?: boolean): Promise<ValueOf<typeof listed>> {
   const { store, lastLogins } = context;
-  const [mark, at] = await Promise.all([store.perform(readDisabled(account)), lastLogins.read(account)]);
+  const [mark, at, name] = await Promise.all([
+    store.perform(readDisabled(account)),
+    lastLogins.read(account),
+    context.groups.readName(account),
+  ]);
   return {
     account,
     isDisabled: isDisabledMark(mark),
     isAdmin: context.config().admins?.includes(account) === true,
     ...(at !== undefined && { lastLogin: new Date(at).toISOString() }),
-    ...context.groups.nameOf(account),
+    ...name,
     ...(context.ldap && { directory: isAdmitted === undefined ? 'unknown' : isAdmitted ? 'present' : 'absent' }),
   };
 }

@@ -100,7 +100,7 @@ async function create(context: Context, host: ChangeHost, entry: Entry): Promise
   const { account, name, credentials, hasPassword } = entry;
   const added = credentials && (await runTask(context.store, addAccount(host, account, credentials, { hasPassword })));
   if (added instanceof StanzaError && added.condition !== 'conflict') throw backendErrorOf(added);
-  if (name !== '' && context.groups.nameOf(account) === undefined)
+  if (name !== '' && (await context.groups.readName(account)) === undefined)
     await publish(context, { account }, setDisplayName(context, account, name));
   if (added === undefined || added instanceof StanzaError) return undefined;
   return !hasPassword && needsPasswords(context) ? 'Some accounts have no password yet.' : added.warning;

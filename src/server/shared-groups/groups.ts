@@ -26,7 +26,7 @@ export function groupsIn(text: string, file: string): Groups {
 const mostNamed = 20;
 
 /** A sentence about the members that have no account, and are probably misspelt; undefined when all have one.
- *  @param accounts all accounts of the domain */
+ *  @param accounts at least the members that have one */
 export function unknownMembersText(groups: Groups, domain: string, accounts: readonly string[]): string | undefined {
   const known = new Set(accounts);
   const unknown = Object.entries(groups).flatMap(([name, members]) =>
@@ -44,7 +44,7 @@ export function unknownMembersText(groups: Groups, domain: string, accounts: rea
 export class GroupsKeeper {
   #config: Pick<Config, 'groups' | 'domain'>;
   readonly #log: Log;
-  readonly #set: (groups: Groups) => void;
+  readonly #set: (groups: Groups) => unknown;
   readonly #store: Store | undefined;
   #text: string | undefined;
   /** The last problem that was logged, so that each check does not repeat it. */
@@ -52,7 +52,7 @@ export class GroupsKeeper {
 
   /** @param set takes the groups, now and whenever they have changed
    *  @param store where members without an account are to be logged: the store that has the accounts */
-  constructor(config: Pick<Config, 'groups' | 'domain'>, log: Log, set: (groups: Groups) => void, store?: Store) {
+  constructor(config: Pick<Config, 'groups' | 'domain'>, log: Log, set: (groups: Groups) => unknown, store?: Store) {
     this.#store = store;
     this.#config = config;
     this.#log = log;
@@ -109,17 +109,14 @@ export class GroupsKeeper {
     );
     if (strangers.size > 0)
       this.#log.warn({}, `groups can only have accounts of ${domain}, not ${[...strangers].join(', ')}`);
-    this.#set(groups);
+    await this.#set(groups);
     this.#log.info({ groups: Object.keys(groups).length }, 'groups read');
-    if (
-      this.#store === undefined
-      || Object.values(groups)
-        .flat()
-        .every((member) => member === '@all')
-    )
-      return;
+    const among = Object.values(groups)
+      .flat()
+      .filter((member) => member !== '@all');
+    if (this.#store === undefined || among.length === 0) return;
     // The hint is not worth a failed start.
-    const accounts = await this.#store.perform({ op: 'account.list', domain }).catch(() => undefined);
+    const accounts = await this.#store.perform({ op: 'account.list', domain, among }).catch(() => undefined);
     const text = accounts && unknownMembersText(groups, domain, accounts);
     if (text !== undefined) this.#log.warn({}, text);
   }

@@ -28,6 +28,11 @@ export interface DirectoryGroups {
   readonly groups: Groups;
 }
 
+export interface DisplayName {
+  readonly name: string;
+  readonly nameSource: Source;
+}
+
 type GroupsOrder = Extract<Order, { type: 'groups.changed' }>;
 
 /** How often a process checks the store, in case it was unreachable when that changed. */
@@ -43,7 +48,9 @@ export class GroupRegistry {
   readonly #log: Log;
   #configured: Groups = {};
   #directory: DirectoryGroups | undefined;
-  #stored: Stored = { groups: new Map(), names: new Map(), leftovers: new Map() };
+  #stored: Stored = { groups: new Map(), leftovers: new Map() };
+  /** The stored display names of the members. Rosters show no others, and there may be one for each account. */
+  #names = new Map<string, string>();
   /** The version of the store at the last reading of all of it; undefined since a reading has failed. */
   #version: string | undefined;
   #isShared = false;
@@ -61,14 +68,14 @@ export class GroupRegistry {
     this.#apply = apply;
   }
 
-  setConfigured(groups: Groups): void {
+  setConfigured(groups: Groups): Promise<void> {
     this.#configured = groups;
-    this.#merge();
+    return this.#mergeWithNames();
   }
 
-  setDirectory(directory: DirectoryGroups): void {
+  setDirectory(directory: DirectoryGroups): Promise<void> {
     this.#directory = directory;
-    this.#merge();
+    return this.#mergeWithNames();
   }
 
   /** Reads the store, after every earlier reading, so that an older state never replaces a newer one.
@@ -99,11 +106,11 @@ export class GroupRegistry {
     return () => clearInterval(timer);
   }
 
-  parts(): readonly GroupPart[] {
+  parts({ groups } = this.#stored): readonly GroupPart[] {
     return [
       ...partsOf(this.#configured, 'configuration'),
       ...partsOf(this.#directory?.groups ?? {}, 'directory'),
-      ...[...this.#stored.groups].map(([group, stored]): GroupPart => ({ group, source: 'administrator', ...stored })),
+      ...[...groups].map(([group, stored]): GroupPart => ({ group, source: 'administrator', ...stored })),
     ];
   }
 
@@ -112,23 +119,50 @@ export class GroupRegistry {
     return members.includes(account) || (members.includes('@all') && this.#directory?.users.has(account) !== false);
   }
 
-  nameOf(account: string): { readonly name: string; readonly nameSource: Source } | undefined {
-    const [listed = '', stored] = [this.#directory?.users.get(account), this.#stored.names.get(account)];
+  /** The display name of a member, or of a user of the directory. Any other needs {@link readName}. */
+  nameOf(account: string, names = this.#names): DisplayName | undefined {
+    const [listed = '', stored] = [this.#directory?.users.get(account), names.get(account)];
     if (listed !== '') return { name: listed, nameSource: 'directory' };
     return stored === undefined ? undefined : { name: stored, nameSource: 'administrator' };
   }
 
-  /** All display names, by address. */
-  names(): ReadonlyMap<string, string> {
-    return new Map([...this.#stored.names, ...[...(this.#directory?.users ?? [])].filter(([, name]) => name !== '')]);
+  /** @throws (rejects) when the store fails */
+  async readName(account: BareJid): Promise<DisplayName | undefined> {
+    return this.nameOf(account, await this.store?.readNames([account]));
+  }
+
+  /** At least the display names that contain some words, as for `StoredGroups.searchNames`, by address.
+   *  @throws (rejects) when the store fails */
+  async searchNames(words: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    return this.#withDirectory((await this.store?.searchNames(words)) ?? []);
+  }
+
+  #withDirectory(stored: Iterable<readonly [string, string]>): ReadonlyMap<string, string> {
+    return new Map([...stored, ...[...(this.#directory?.users ?? [])].filter(([, name]) => name !== '')]);
   }
 
   get #hasStored(): boolean {
-    return this.#stored.groups.size + this.#stored.names.size > 0;
+    return this.#stored.groups.size + this.#names.size > 0;
   }
 
+  readonly #logFailure = (error: unknown): void =>
+    this.#log.debug({ err: error }, 'the stored groups could not be read');
+
   #inBackground(reading: Promise<unknown>): void {
-    reading.catch((error: unknown) => this.#log.debug({ err: error }, 'the stored groups could not be read'));
+    reading.catch(this.#logFailure);
+  }
+
+  /** New members come with their names. If the store fails, the next reading of all of it brings those. */
+  async #mergeWithNames(): Promise<void> {
+    await this.#inTurn(async (store) => {
+      if (this.#version !== undefined) this.#names = await this.#readNames(store, this.#stored);
+    }).catch(this.#logFailure);
+    this.#merge();
+  }
+
+  #readNames(store: StoredGroups, stored: Stored): Promise<Map<string, string>> {
+    const members = new Set(this.parts(stored).flatMap((part) => part.members));
+    return members.has('@all') ? store.searchNames() : store.readNames(members);
   }
 
   #inTurn(read: (store: StoredGroups) => Promise<void>): Promise<Stored> {
@@ -138,14 +172,15 @@ export class GroupRegistry {
   }
 
   async #readAll(store: StoredGroups): Promise<void> {
-    const before = this.#stored;
-    [this.#version, this.#stored] = await Promise.all([store.version(), store.read()]);
-    const { groups, names } = this.#stored;
-    if (!isDeepStrictEqual([before.groups, before.names], [groups, names])) this.#merge();
+    const [version, stored] = await Promise.all([store.version(), store.read()]);
+    const names = await this.#readNames(store, stored);
+    const isSame = isDeepStrictEqual([this.#stored.groups, this.#names], [stored.groups, names]);
+    [this.#version, this.#stored, this.#names] = [version, stored, names];
+    if (!isSame) this.#merge();
   }
 
   async #readOne(store: StoredGroups, { group, account }: Subject): Promise<void> {
-    const { groups, names } = this.#stored;
+    const { groups } = this.#stored;
     const concerned = group === undefined ? this.#groupsOf(account) : [group];
     const [room, entries] = await Promise.all([
       group === undefined ? undefined : store.readGroup(group),
@@ -153,19 +188,27 @@ export class GroupRegistry {
     ]);
     const before = new Map(concerned.map((each) => [each, groups.get(each)?.members]));
     if (group !== undefined) this.#setGroup(group, room);
-    const isRenamed = account !== undefined && names.get(account) !== entries?.name;
-    if (account !== undefined && entries !== undefined) {
-      if (entries.name === undefined) names.delete(account);
-      else names.set(account, entries.name);
+    if (account !== undefined && entries !== undefined)
       for (const each of concerned) this.#setMember(each, account, entries.groups.has(each));
-    }
+    const isRenamed = account !== undefined && this.#setName(account, entries?.name);
     const changed = concerned.filter((each) => before.get(each) !== groups.get(each)?.members);
     if (changed.length === 0 && !isRenamed) return;
     const edit = {
       ...(changed.length > 0 && { groups: Object.fromEntries(changed.map((each) => [each, this.#membersOf(each)])) }),
+      // This spares the cores from looking up all members: only an account that exists is made one.
+      ...(account && changed.some((each) => entries?.groups.has(each)) && { added: account }),
       ...(isRenamed && { names: { [account]: this.nameOf(account)?.name ?? '' } }),
     };
     this.#apply({ type: 'groups.changed', edit });
+  }
+
+  /** @returns whether rosters are to show another name */
+  #setName(account: BareJid, stored: string | undefined): boolean {
+    const name = this.parts().some((part) => this.has(part, account)) ? stored : undefined;
+    if (this.#names.get(account) === name) return false;
+    if (name === undefined) this.#names.delete(account);
+    else this.#names.set(account, name);
+    return true;
   }
 
   #groupsOf(account: BareJid): string[] {
@@ -204,7 +247,7 @@ export class GroupRegistry {
   #merge(): void {
     const parts = [...Map.groupBy(this.parts(), ({ group }) => group)];
     const groups = Object.fromEntries(parts.map(([group, own]) => [group, this.#membersOf(group, own)]));
-    const names = this.names();
+    const names = this.#withDirectory(this.#names);
     this.#apply({ type: 'groups.changed', groups, ...(names.size > 0 && { names: Object.fromEntries(names) }) });
   }
 }

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { entryIdOf, groupIdOf, groupIn, groupNodes, nameEntryOf } from '../../core/accounts/group-entries.ts';
+import type { ItemRecord } from '../../core/store/node-operations.ts';
 import { ServerList, unbounded } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
@@ -21,7 +22,6 @@ export interface StoredGroup extends GroupRoom {
 
 export interface Stored {
   readonly groups: Map<string, StoredGroup>;
-  readonly names: Map<string, string>;
   /** The members of groups that are gone, which a removal that was cut short may have left in the store. */
   readonly leftovers: Map<string, BareJid[]>;
 }
@@ -30,7 +30,7 @@ export interface Stored {
 export type Subject =
   { readonly group: string; readonly account?: BareJid } | { readonly group?: undefined; readonly account: BareJid };
 
-/** So many entries are parsed in one turn of the event loop. */
+/** So many entries are asked for at once, and parsed in one turn of the event loop. */
 const entriesPerTurn = 500;
 
 const roomIn = (group: Element): GroupRoom => ({
@@ -56,20 +56,39 @@ export class StoredGroups {
     return groups && entries && new StoredGroups(domain, groups, entries);
   }
 
+  /** Reads all groups with their members. A membership is an empty item, which a display name never is. */
   async read(): Promise<Stored> {
-    const [items, entries] = await Promise.all([this.#groups.read(), this.#entries.read()]);
+    const [items, entries] = await Promise.all([
+      this.#groups.read(),
+      this.#entries.read(undefined, { onlyEmpty: true }),
+    ]);
     const groups = new Map(
       items.map(({ id, xml }) => [groupIn(id), { ...roomIn(parse(xml)), members: [] as BareJid[] }]),
     );
-    const [names, leftovers] = [new Map<string, string>(), new Map<string, BareJid[]>()];
-    for (const [index, { id, xml }] of entries.entries()) {
-      if ((index + 1) % entriesPerTurn === 0) await nextTurn();
-      const [account, group] = [`${id.slice(0, id.indexOf(' '))}@${this.#domain}` as BareJid, groupIn(id)];
-      if (group === '') names.set(account, parse(xml).getText());
-      else if (groups.has(group)) groups.get(group)?.members.push(account);
-      else leftovers.set(group, [...(leftovers.get(group) ?? []), account]);
+    const leftovers = new Map<string, BareJid[]>();
+    for (const { id } of entries) {
+      const [account, group] = [this.#accountIn(id), groupIn(id)];
+      if (groups.has(group)) groups.get(group)?.members.push(account);
+      else if (group !== '') leftovers.set(group, [...(leftovers.get(group) ?? []), account]);
     }
-    return { groups, names, leftovers };
+    return { groups, leftovers };
+  }
+
+  /** The display names of those of some addresses that have one. */
+  async readNames(addresses: Iterable<string>): Promise<Map<string, string>> {
+    const accounts = [...addresses].filter((address): address is BareJid => address.endsWith(`@${this.#domain}`));
+    const items: ItemRecord[] = [];
+    for (let from = 0; from < accounts.length; from += entriesPerTurn)
+      items.push(
+        ...(await this.#entries.read(accounts.slice(from, from + entriesPerTurn).map((each) => entryIdOf(each)))),
+      );
+    return this.#namesIn(items);
+  }
+
+  /** All display names, or at least those that contain some words, whatever their case and accents.
+   *  @param words of lower-case ASCII letters and digits */
+  async searchNames(words: readonly string[] = []): Promise<Map<string, string>> {
+    return this.#namesIn(await this.#entries.read(undefined, { words }));
   }
 
   /** @returns undefined if there is no such group */
@@ -120,6 +139,19 @@ export class StoredGroups {
   async setName(account: BareJid, name: string): Promise<void> {
     if (name === '') await this.#entries.remove(entryIdOf(account));
     else await this.#entries.write(nameEntryOf(account, name, Date.now()));
+  }
+
+  #accountIn(id: string): BareJid {
+    return `${id.slice(0, id.indexOf(' '))}@${this.#domain}` as BareJid;
+  }
+
+  async #namesIn(entries: readonly ItemRecord[]): Promise<Map<string, string>> {
+    const names = new Map<string, string>();
+    for (const [index, { id, xml }] of entries.entries()) {
+      if ((index + 1) % entriesPerTurn === 0) await nextTurn();
+      if (groupIn(id) === '') names.set(this.#accountIn(id), parse(xml).getText());
+    }
+    return names;
   }
 
   async #removeMembers(group: string, members: readonly BareJid[]): Promise<void> {

@@ -44,6 +44,11 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
           SELECT holder FROM roster, LATERAL (SELECT jid FROM account WHERE id = roster.account LIMIT 1) AS own (holder)
           WHERE roster.jid = r->>'contact' AND substr(holder, strpos(holder, '@') + 1) = r->>'domain' ORDER BY holder));
         END IF;
+        IF r ? 'among' THEN RETURN to_jsonb(ARRAY(
+          SELECT member FROM (SELECT DISTINCT jsonb_array_elements_text(r->'among')) AS named (wanted),
+            LATERAL (SELECT jid FROM account WHERE jid = wanted LIMIT 1) AS own (member)
+          WHERE substr(member, strpos(member, '@') + 1) = r->>'domain' ORDER BY member));
+        END IF;
         ${ifBeyondAscii('jid', 'account')}
         RETURN to_jsonb(ARRAY(
           SELECT jid FROM account WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain' ORDER BY jid));

@@ -11,6 +11,8 @@ import type { ProceduresOf } from './procedure.ts';
 const nodeId = "(SELECT id FROM node WHERE owner = r->>'owner' AND hashed(name) = hashed(r->>'node'))";
 const numberOf = (id: string): string => `(SELECT number FROM item WHERE node = _node AND hashed(id) = hashed(${id}))`;
 const isNamed = `number = ANY (ARRAY(SELECT ${numberOf('value')} FROM jsonb_array_elements_text(r->'ids')))`;
+const hasWords = `(length(xml) <> octet_length(xml)
+  OR lower(xml COLLATE "C") LIKE ALL (ARRAY(SELECT '%' || value || '%' FROM jsonb_array_elements_text(r->'words'))))`;
 const between =
   'SELECT number, id, publisher, at, xml FROM item WHERE node = _node AND number > _after AND number < _before';
 
@@ -105,7 +107,10 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
         IF r ? 'after' THEN _after := ${numberOf("r->>'after'")}; END IF;
         IF r ? 'before' THEN _before := ${numberOf("r->>'before'")}; END IF;
         IF num_nulls(_node, _after, _before) > 0 THEN RETURN NULL; END IF;
-        IF r ? 'ids' THEN ${pagingBy(`${between} AND ${isNamed}`, 'number')} ELSE ${pagingBy(between, 'number')} END IF;
+        IF r ? 'ids' THEN ${pagingBy(`${between} AND ${isNamed}`, 'number')}
+        ELSIF r ? 'words' THEN ${pagingBy(`${between} AND ${hasWords}`, 'number')}
+        ELSIF (r->'onlyEmpty')::boolean THEN ${pagingBy(`${between} AND xml = ''`, 'number')}
+        ELSE ${pagingBy(between, 'number')} END IF;
         IF (r->'skipsCount')::boolean THEN RETURN jsonb_build_object('count', 0, 'rows', _page); END IF;
         -- Which row is the first of the page is not known before the cut, so each is given its place, by a binary search.
         _numbers := ARRAY(SELECT number FROM item WHERE node = _node ORDER BY number);

@@ -1,7 +1,7 @@
 /** Nodes and their items, as SQL statements. Not here: the tables (schema.ts). @module */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ItemRecord, NodeRecord, ReaderStanding } from '../../core/store/node-operations.ts';
+import type { ItemRecord, NodeOperations, NodeRecord, ReaderStanding } from '../../core/store/node-operations.ts';
 import { unbounded } from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { fitting, isAccount, noAccount, noNode, withoutPerson } from '../operations.ts';
@@ -108,6 +108,8 @@ interface PageStatements {
   readonly newest: StatementSync;
 }
 
+type Selection = Pick<NodeOperations['item.read']['request'], 'ids' | 'onlyEmpty' | 'words'>;
+
 interface Range {
   readonly node: number;
   /** The numbers of two items; null when one that was asked for is not there. */
@@ -129,6 +131,17 @@ function reading(database: DatabaseSync): OperationsOf<'item'>['item.read'] {
   };
   // With a plus SQLite looks up the names, and doesn't read the whole node in the order of its numbers.
   const [all, some] = [pages('number'), pages('+number', 'AND id IN (SELECT value FROM json_each(:ids))')];
+  const empty = pages('number', "AND xml = ''");
+  const matching = pages(
+    'number',
+    `AND (length(xml) <> length(CAST(xml AS BLOB))
+      OR NOT EXISTS (SELECT 1 FROM json_each(:words) WHERE xml NOT LIKE '%' || value || '%'))`,
+  );
+  const chosen = ({ ids, onlyEmpty, words }: Selection): readonly [PageStatements, object?] => {
+    if (ids !== undefined) return [some, { ids: JSON.stringify(ids) }];
+    if (words !== undefined) return [matching, { words: JSON.stringify(words) }];
+    return [onlyEmpty === true ? empty : all];
+  };
   // The second counts from the end that the page was begun at: most of the time that is next to nothing.
   const count = (side: string): StatementSync =>
     database.prepare(
@@ -136,13 +149,13 @@ function reading(database: DatabaseSync): OperationsOf<'item'>['item.read'] {
         + `(SELECT count(*) FROM item WHERE node = :node AND number ${side} :first) AS side`,
     );
   const counts: PageStatements = { oldest: count('<'), newest: count('>=') };
-  return ({ owner, node: name, ids, after, before, skipsCount, ...bounds }) => {
+  return ({ owner, node: name, after, before, skipsCount, ...bounds }) => {
     const range = find.get({ owner, name, after: after ?? null, before: before ?? null }) as Range | undefined;
     if (range === undefined || range.after === null || range.before === null) return null;
     const end = bounds.isLast ? 'newest' : 'oldest';
     const values = { ...range, limit: Math.min(bounds.limit + 1, Number.MAX_SAFE_INTEGER) };
-    const rows =
-      ids === undefined ? all[end].iterate(values) : some[end].iterate({ ...values, ids: JSON.stringify(ids) });
+    const [statements, further] = chosen(bounds);
+    const rows = statements[end].iterate({ ...values, ...further });
     const [found, more] = fitting(rows as unknown as Iterable<ItemRecord & { readonly number: number }>, bounds);
     const items = found.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml }));
     if (skipsCount === true) return { items, more, count: 0, index: 0 };

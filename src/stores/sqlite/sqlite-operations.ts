@@ -61,6 +61,9 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
   // The first @ is the separator: a localpart can't contain one (RFC 7622 §3.3).
   const list = database.prepare("SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
   const listBeyondAscii = database.prepare(`SELECT jid ${beyondAsciiIn('account')}`);
+  const listAmong = database.prepare(`
+    SELECT jid FROM account WHERE jid IN (SELECT value FROM json_each(?)) AND substr(jid, instr(jid, '@') + 1) = ?
+    ORDER BY jid`);
   const listHolders = database.prepare(`
     SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? AND id IN (SELECT account FROM roster WHERE jid = ?) ORDER BY jid`);
   const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix AND offline_waiting >= :waiting
@@ -85,7 +88,8 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
     SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded
     FROM account WHERE jid = ?`);
   return {
-    'account.list': ({ domain, contact, beyondAscii }) => {
+    'account.list': ({ domain, contact, beyondAscii, among }) => {
+      if (among !== undefined) return listAmong.all(JSON.stringify(among), domain).map((row) => row['jid'] as BareJid);
       const ofDomain = beyondAscii ? listBeyondAscii : list;
       const rows = contact === undefined ? ofDomain.all(domain) : listHolders.all(domain, contact);
       return rows.map((row) => row['jid'] as BareJid);

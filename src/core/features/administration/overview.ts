@@ -11,6 +11,7 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { stampOf } from '../../stanzas/time.ts';
+import { askAccountPage, type AccountPage } from '../../store/account-pages.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
@@ -26,12 +27,13 @@ type Outcome = Task<CommandResult | StanzaError>;
 export const overviewCommands: readonly Command[] = [
   adminCommand('get-registered-users-num', 'Number of accounts', {
     run: function* (host) {
-      return { fields: [number('registeredusersnum', 'Accounts', (yield* registered(host)).length)] };
+      return { fields: [number('registeredusersnum', 'Accounts', (yield* registered(host, 1)).total)] };
     },
   }),
   adminCommand('get-registered-users-list', 'List of accounts', {
     run: function* (host) {
-      return listOf('registereduserjids', 'Accounts', yield* registered(host));
+      const { accounts, total } = yield* registered(host, mostListed);
+      return listOf('registereduserjids', 'Accounts', accounts, total);
     },
   }),
   adminCommand('get-online-users-num', 'Number of users online', {
@@ -59,16 +61,19 @@ const number = (name: string, label: string, value: number): FormField => ({
   values: [String(value)],
 });
 
-function listOf(name: string, label: string, accounts: readonly BareJid[]): CommandResult {
-  const isLong = accounts.length > mostListed;
+function listOf(name: string, label: string, accounts: readonly BareJid[], total = accounts.length): CommandResult {
+  const isLong = total > mostListed;
   const values = [...accounts].sort().slice(0, mostListed);
   return {
     fields: [{ var: name, type: 'jid-multi', label, values }],
-    ...(isLong && { note: `These are the first ${mostListed} of ${accounts.length}.`, isWarning: true }),
+    ...(isLong && { note: `These are the first ${mostListed} of ${total}.`, isWarning: true }),
   };
 }
 
-const registered = ({ config: { domain } }: Host): Task<readonly BareJid[]> => ask({ op: 'account.list', domain });
+function registered(host: Host, limit: number): Task<AccountPage> {
+  const { domain, pagesAccounts = false } = kernelOf(host).config;
+  return askAccountPage({ domain, search: '', after: '', limit }, pagesAccounts);
+}
 
 /** The accounts with a session at this core, available or not (§4.15). */
 export const onlineAt = (host: Host): readonly BareJid[] =>
