@@ -58,6 +58,15 @@ test('one process has a status, health and metrics', async () => {
   );
 });
 
+test('the status names a limit that is reached', async () => {
+  const config = configIn({ limits: { maxConnections: 1 } });
+  const server = await startServer(config, { log: new KeptLog() });
+  onTestFinished(() => server.stop());
+  expect((await showStatus(config, false)).output).not.toContain('The limit');
+  await person(server, juliet, 'balcony');
+  expect((await showStatus(config, false)).output).toContain('limits.maxConnections is reached, with 1 of 1');
+});
+
 test('each node names all nodes and shards, and counts a session at its home', async () => {
   const { east, west } = await pair();
   await person(east.server, romeo, 'orchard');

@@ -2,7 +2,6 @@
  *  take turns, so other load on the machine meets both alike. @module */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { groupNodes } from '../../../src/core/accounts/group-entries.ts';
 import { microsOf } from '../load/process.ts';
 import { show, table } from '../report.ts';
 import { filledStore, type Database } from './filled.ts';
@@ -83,17 +82,6 @@ async function startRows(both: readonly Subject[], rounds: number): Promise<stri
   );
 }
 
-/** A server holds all display names in memory, so the start is measured with them, and with their list out of sight. */
-async function allStartRows(both: readonly Subject[], rounds: number): Promise<string[][]> {
-  const rename = (from: string, to: string): Promise<unknown> =>
-    Promise.all(both.map(({ store }) => store.number(`UPDATE node SET name = '${to}' WHERE name = '${from}'`)));
-  const withNames = await startRows(both, rounds);
-  await rename(groupNodes.entries, 'hidden');
-  const without = await startRows(both, rounds);
-  await rename('hidden', groupNodes.entries);
-  return [...withNames, ...without.map(([name, ...cells]) => [`${name}, without display names`, ...cells])];
-}
-
 /** Measures one database. A row that fails sets the exit status.
  *  @returns the tables */
 export async function compareStores(comparison: Comparison): Promise<string> {
@@ -118,7 +106,7 @@ export async function compareStores(comparison: Comparison): Promise<string> {
       say(`${database}: a store of ${show(size)} accounts`);
       both.push(new Subject(await filledStore(database, size, { data: join(folder, database, name, 'data'), keep })));
     }
-    const starts = only.test('start') ? await allStartRows(both, rounds) : [];
+    const starts = only.test('start') ? await startRows(both, rounds) : [];
     for (const row of starts) say(`${database}: ${row.join('  ')}`);
     for (const subject of both) await subject.start();
     const work = await rowsOf([...requestCases, ...operatorCases, ...operationCases], async (name, prepare) =>

@@ -1,5 +1,5 @@
 /** A server is administered from a client. XEP-0133. @module */
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { register } from '../../../src/core/features/register.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';
@@ -196,6 +196,20 @@ describe('what is known of accounts', () => {
     expect((await run(prince, 'get-online-users-list')).fields).toMatchObject({
       onlineuserjids: ['juliet@localhost', 'prince@localhost'],
     });
+  });
+
+  test.each([true, false])('a long list is cut, also where the store counts (%s)', async (pagesAccounts) => {
+    const large = new InProcess({ config: { admins: ['prince@localhost'], pagesAccounts } });
+    onTestFinished(() => large.dispose());
+    const names = ['prince', ...Array.from({ length: 1_001 }, (_, n) => `user${n}`)];
+    for (const name of names) await large.account(name);
+    const [admin, perform] = [await large.connect('prince', 'square'), vi.spyOn(large.store, 'perform')];
+    expect((await run(admin, 'get-registered-users-num')).fields).toMatchObject({ registeredusersnum: ['1002'] });
+    expect(await run(admin, 'get-registered-users-list')).toMatchObject({
+      fields: { registereduserjids: names.map(jid).sort().slice(0, 1_000) },
+      note: expect.stringContaining('the first 1000 of 1002'),
+    });
+    expect(perform.mock.calls.some(([{ op }]) => op === 'account.list')).toBe(!pagesAccounts);
   });
 
   test('who logged in when, as far as the server knows (§4.9)', async () => {
