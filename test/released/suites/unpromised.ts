@@ -54,6 +54,11 @@ export const unpromised: readonly Difference[] = [
     tests: { 'operations/interfaces': ['a form changes only what was chosen'] },
   },
   {
+    reason: 'The result of `server.health` also has `limits`. The published schema allows further fields.',
+    commits: ['741f7705', 'b6b4fd04'],
+    tests: { 'operations/live': ['health has every process', 'a certificate that expires within a week'] },
+  },
+  {
     reason: 'Administrators have two more commands.',
     commits: ['86051ed'],
     tests: { 'features/administration': ['an administrator sees every command'] },
