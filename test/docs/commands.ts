@@ -72,6 +72,9 @@ export function commandsIn(code: string): readonly (readonly string[])[] {
     .filter((words) => words.length > 0);
 }
 
+/** The options that are Node's, and not those of the file that it runs. */
+const nodeFlags = ['--test', '--conditions=waystate-source'];
+
 /** What is wrong with a command, if anything is. */
 export function faultOf([program = '', ...words]: readonly string[]): string | undefined {
   switch (program) {
@@ -86,7 +89,7 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
     case 'python3': return words.join(' ') === '-m venv venv' ? undefined : faultOfFile(words[0]);
     case 'java': return faultOfFile(words[0]);
     case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));
-    case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => word !== '--test'));
+    case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => !nodeFlags.includes(word)));
     case 'waystate': return faultOfWaystate(words);
     default: return program in others ? undefined : `${program} is not known here`;
   }
