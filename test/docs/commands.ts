@@ -75,6 +75,9 @@ export function commandsIn(code: string): readonly (readonly string[])[] {
 /** The options that are Node's, and not those of the file that it runs. */
 const nodeFlags = ['--test', '--conditions=waystate-source'];
 
+/** The file that the first pages tell their reader to save. */
+const savedFile = 'try.mjs';
+
 /** What is wrong with a command, if anything is. */
 export function faultOf([program = '', ...words]: readonly string[]): string | undefined {
   switch (program) {
@@ -106,6 +109,7 @@ function faultOfNpm([first = '', ...words]: readonly string[]): string | undefin
 
 function faultOfNode([file, ...words]: readonly string[]): string | undefined {
   if (file === 'src/cli/main.ts' || file === 'src/build/start.js') return words.length === 0 ? undefined : faultOfWaystate(words);
+  if (file === savedFile && words.length === 0) return undefined;
   const solo = file === 'test/bench/run.ts' ? soloRunOf(words) : undefined;
   if (solo !== undefined) return faultOfNode([`test/bench/${solo.names[0]}.ts`, ...solo.rest]);
   const fault = faultOfFile(file);
