@@ -72,6 +72,12 @@ export function commandsIn(code: string): readonly (readonly string[])[] {
     .filter((words) => words.length > 0);
 }
 
+/** The options that are Node's, and not those of the file that it runs. */
+const nodeFlags = ['--test', '--conditions=waystate-source'];
+
+/** The file that the first pages tell their reader to save. */
+const savedFile = 'try.mjs';
+
 /** What is wrong with a command, if anything is. */
 export function faultOf([program = '', ...words]: readonly string[]): string | undefined {
   switch (program) {
@@ -86,7 +92,7 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
     case 'python3': return words.join(' ') === '-m venv venv' ? undefined : faultOfFile(words[0]);
     case 'java': return faultOfFile(words[0]);
     case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));
-    case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => word !== '--test'));
+    case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => !nodeFlags.includes(word)));
     case 'waystate': return faultOfWaystate(words);
     default: return program in others ? undefined : `${program} is not known here`;
   }
@@ -103,6 +109,7 @@ function faultOfNpm([first = '', ...words]: readonly string[]): string | undefin
 
 function faultOfNode([file, ...words]: readonly string[]): string | undefined {
   if (file === 'src/cli/main.ts' || file === 'src/build/start.js') return words.length === 0 ? undefined : faultOfWaystate(words);
+  if (file === savedFile && words.length === 0) return undefined;
   const solo = file === 'test/bench/run.ts' ? soloRunOf(words) : undefined;
   if (solo !== undefined) return faultOfNode([`test/bench/${solo.names[0]}.ts`, ...solo.rest]);
   const fault = faultOfFile(file);

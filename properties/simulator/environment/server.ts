@@ -149,6 +149,7 @@ export class Server {
       startedAt: now(),
       recovery: recoveryOf(config, now()),
       indexesRooms: true,
+      pagesAccounts: true,
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),
     });
