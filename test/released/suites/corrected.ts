@@ -8,6 +8,11 @@ const newNick = ['rooms-nicks-and-sessions.txt', 'rooms-registration.txt'];
 
 const ofPrograms: readonly Difference[] = [
   {
+    reason: "messages.history listed Juliet's retraction of Romeo's message. Now only edits of the author count.",
+    commits: ['b6b4fd04'],
+    tests: { 'backend/conversations': ['only her markers mark a chat as read'] },
+  },
+  {
     reason: 'rooms.setMember refused an owner without an account, which broke programs of 741f7705. It warns now.',
     commits: ['b6b4fd04'],
     tests: { 'operations/rooms': ['a name that may mean somebody else'] },
