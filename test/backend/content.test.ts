@@ -126,6 +126,8 @@ test('bad content is refused with the name of its field', async () => {
   const deep = JSON.parse(`${'{"a":'.repeat(33)}1${'}'.repeat(33)}`) as object;
   for (const [input, sentence] of [
     [{ attachments: [], replyTo: '1' }, '"body" is missing.'],
+    [{ body: 'a', from: 'a b' }, '"from": '],
+    [{ body: 'a', to: 'juliet@localhost/phone' }, '"to": '],
     [{ attachments: url }, '"attachments" must be a list of at most 20 objects.'],
     [{ attachments: [{ url }, {}] }, 'Entry 2 of "attachments": "url" is missing.'],
     [{ attachments: [{ url: 'file:///a' }] }, 'Entry 1 of "attachments": "url" must be an http or https address'],

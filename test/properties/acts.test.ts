@@ -43,7 +43,7 @@ test('drawn histories give a core every input, order and call', async () => {
 
 test('the model of operations has a step for each operation and each call of the control socket that writes', () => {
   const operations = [...operationsByName].flatMap(([name, { audit, scope, writes }]) =>
-    audit !== undefined || (scope === 'conversations' && writes === true) ? name : [],
+    audit !== undefined || (scope !== 'contacts' && writes === true) ? name : [],
   );
   const calls = Object.keys(accountsAt('')).filter((name) => !['list', 'listDisabled', 'lacking'].includes(name));
   expect(Object.keys(steps).sort()).toEqual([...operations, ...calls.map((name) => `control.${name}`)].sort());

@@ -7,6 +7,7 @@ import type { Random } from '../../world/random.ts';
 import { DOMAIN, JULIET, ROOM } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { createConversation, markRead } from './conversations.ts';
+import { sendAndEdit } from './messages.ts';
 import { OTHER_DOMAIN, State } from './state.ts';
 
 /** Operations read the real clock, so the simulated one runs ahead of it: no login token looks expired. */
@@ -174,6 +175,10 @@ export const steps: Readonly<Record<string, Step>> = {
   },
   'conversations.create': createConversation,
   'conversations.markRead': markRead,
+  'messages.send': sendAndEdit,
+  'messages.correct': sendAndEdit,
+  'messages.retract': sendAndEdit,
+  'messages.erase': sendAndEdit,
   'links.block': setBlocked,
   'links.unblock': setBlocked,
   async 'server.announce'(state, name, random) {

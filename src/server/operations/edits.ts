@@ -193,7 +193,8 @@ const erase = operation({
   output: object({ erased: integer('How many versions of the message still had their content.') }),
   async run(context, input) {
     const { domain } = context.config();
-    const found = await find(context, { from: peerIn(input.from, domain), to: peerIn(input.to, domain) }, input.id);
+    const [from, to] = [peerIn(input.from, domain, 'from'), peerIn(input.to, domain, 'to')];
+    const found = await find(context, { from, to }, input.id);
     await (isOfRoom(found.copy.original) ? eraseInRoom(context, found) : eraseInChat(context, found, input.id));
     return { erased: unerasedOf(found.copy).length };
   },

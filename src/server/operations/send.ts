@@ -51,7 +51,7 @@ export interface Outgoing {
 /** @throws BackendError */
 export function partiesIn(context: Context, input: { readonly from: string; readonly to: string }) {
   const config = context.config();
-  const [from, to] = [accountIn(context, input.from), addressIn(() => userOf(input.to, config.domain))];
+  const [from, to] = [accountIn(context, input.from, 'from'), addressIn(() => userOf(input.to, config.domain), 'to')];
   if (!isRoom(config, to)) refuseService(context, to);
   return { from, to };
 }
