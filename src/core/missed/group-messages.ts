@@ -66,12 +66,12 @@ export class Groups {
 
   /** A session is about to give up its copies. */
   losing(session: Resource): void {
-    const { jid, generation, account, client } = session;
+    const { jid, generation, account } = session;
+    if (!this.#documents.mayMatter(account.jid)) return void this.#ended.take(jid);
     const known = this.#ended.get(jid);
     const before = known?.generation === generation ? known.lost : [];
-    const lost = [...new Set([...before, ...(this.#documents.mayMatter(account.jid) ? unreceivedBy(session) : [])])];
-    if (client === undefined && lost.length === 0) this.#ended.take(jid);
-    else this.#ended.set(jid, { generation, device: deviceOf(session), lost });
+    const lost = [...new Set([...before, ...unreceivedBy(session)])];
+    this.#ended.set(jid, { generation, device: deviceOf(session), lost });
   }
 
   /** Takes a message of a group of this server, and ends when a crash would not lose its notifications.
@@ -178,8 +178,9 @@ export class Groups {
   #isMissed(said: Said): boolean {
     const sessions = this.#readersOf(said);
     const name = copyName(said.unread.conversation, said.id);
+    // Of a session that has ended with a former home, no receipt is known.
     const hasGoneWithIt = (jid: string): boolean =>
-      !sessions.some((each) => each.jid === jid) && this.#ended.get(jid)?.lost.includes(name) !== true;
+      !sessions.some((each) => each.jid === jid) && this.#ended.get(jid)?.lost.includes(name) === false;
     const lacks = (session: Resource): boolean =>
       session.isDetached && (said.id === undefined || isDiscarding(session) || findCopy(session, name) !== undefined);
     return sessions.every(lacks) && !said.member.readers.some(hasGoneWithIt);
