@@ -90,8 +90,8 @@ function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
     );
     // Anything written from now on would pass for sent.
     congest(kernel, resource);
+    for (const { waiters } of lost) waiters?.splice(0).forEach((waiter) => waiter(false));
     for (const parcel of lost) {
-      parcel.waiters?.splice(0).forEach((waiter) => waiter(false));
       if (!isCopy(parcel)) admitUnsent(kernel, account.jid, parse(parcel.xml));
       else if (kernel.accounts.get(account.jid) === account) settleCopy(kernel, parcel, false);
       // The inbox was let go on the presumption that its messages had left.
