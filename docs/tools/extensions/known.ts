@@ -63,6 +63,7 @@ export const knownXeps: readonly KnownXep[] = [
   ['0280', 'Message Carbons', '1.0.1'],
   ['0288', 'Bidirectional Server-to-Server Connections', '1.0.1'],
   ['0313', 'Message Archive Management', '1.1.3'],
+  ['0333', 'Displayed Markers', '1.0.0'],
   ['0334', 'Message Processing Hints', '1.0.0'],
   ['0352', 'Client State Indication', '1.0.0'],
   ['0357', 'Push Notifications', '0.4.1'],
