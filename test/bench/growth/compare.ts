@@ -6,7 +6,7 @@ import { microsOf } from '../load/process.ts';
 import { show, table } from '../report.ts';
 import { filledStore, type Database } from './filled.ts';
 import { latenciesOf, maintenances } from './maintenance.ts';
-import { operationCases, operatorCases } from './operations.ts';
+import { operationCases, operatorCases, settingsOfCases } from './operations.ts';
 import { requestCases } from './requests.ts';
 import { mostCalls, Subject, type Case } from './subject.ts';
 
@@ -109,9 +109,12 @@ export async function compareStores(comparison: Comparison): Promise<string> {
     const starts = only.test('start') ? await startRows(both, rounds) : [];
     for (const row of starts) say(`${database}: ${row.join('  ')}`);
     for (const subject of both) await subject.start();
-    const work = await rowsOf([...requestCases, ...operatorCases, ...operationCases], async (name, prepare) =>
-      rowOf(name, goals.work, await inTurns(both, rounds, (subject, round) => roundOf(subject, prepare, round))),
-    );
+    const work = await rowsOf([...requestCases, ...operatorCases, ...operationCases], async (name, prepare) => {
+      const settings = settingsOfCases[name];
+      for (const subject of settings === undefined ? [] : both)
+        await subject.stop().then(() => subject.start(settings));
+      return rowOf(name, goals.work, await inTurns(both, rounds, (subject, round) => roundOf(subject, prepare, round)));
+    });
     const [small, large] = both as [Subject, Subject];
     await small.stop();
     const latencies = await rowsOf(Object.entries(maintenances), async (name, maintenance) => {

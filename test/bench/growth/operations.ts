@@ -49,8 +49,13 @@ const membership: Input = async (given) => ({ ...(await newGroup(given)), accoun
 const fullGroup: Input = async (given) => (await after('groups.addMember', membership)(given), { group: given.fresh });
 const named: Input = ({ fresh }) => ({ name: fresh });
 
-const jwt = { issuer: 'bench', audience: 'chat', algorithms: ['HS256'], secret: 'x'.repeat(32) };
-const withJwt = new WeakSet<Subject>();
+/** The cases for which the server is started anew, with these settings. They come behind all others. */
+export const settingsOfCases: Readonly<Partial<Record<string, object>>> = {
+  'accounts.find': {
+    jwt: { issuer: 'bench', audience: 'chat', algorithms: ['HS256'], secret: 'x'.repeat(32) },
+    openRegistration: false,
+  },
+};
 
 const inputs: Readonly<Record<string, Input>> = {
   'accounts.list': ({ account }) => ({ after: `${account}@localhost` }),
@@ -129,12 +134,7 @@ const inputs: Readonly<Record<string, Input>> = {
   'groups.remove': fullGroup,
   'accounts.add, with groups': ({ fresh }) => ({ account: fresh, password: PASSWORD }),
   'accounts.remove, with groups': newAccount,
-  // The key jwt turns invitations off, so the server is started anew with it, behind all other cases.
-  async 'accounts.find'({ subject, account }) {
-    if (!withJwt.has(subject)) await subject.stop().then(() => subject.start({ jwt }));
-    withJwt.add(subject);
-    return { subject: account };
-  },
+  'accounts.find': ({ account }) => ({ subject: account }),
 };
 
 export const operationIn = (name: string): string => name.replace(/,.*/, '');
