@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { performAt } from '../../src/server/control/control.ts';
 import { ownerOf } from '../../src/stores/sqlite/owner.ts';
@@ -41,7 +42,7 @@ async function install() {
     cwd,
     url: `http://127.0.0.1:${port}/`,
     admin: (words: string) => run(process.execPath, main, 'admin', ...words.split(' '), '--config', 'shop.json'),
-    ship: (order: string) => run(python, script, 'ship', 'juliet', order),
+    command: (words: string) => run(python, script, ...words.split(' ')),
     startServer: async () => {
       const server = spawnServer(['--config', 'shop.json'], { cwd });
       onTestFinished(async () => void (await server.stop('SIGKILL')));
@@ -59,47 +60,79 @@ async function install() {
   };
 }
 
+/** A GIF of one pixel. */
+const photo = {
+  name: 'my chair.gif',
+  mimeType: 'image/gif',
+  buffer: Buffer.from('R0lGODlhAQABAAAAACH5BAEKAAEALAAAAAABAAEAAAICTAEAOw==', 'base64'),
+};
+
+const shownOn = (page: Page) => eventually(() => page.locator('li, output').allTextContents());
+const photoWidthOn = (page: Page) =>
+  eventually(() => page.getByAltText('A photo').evaluate((image: { naturalWidth: number }) => image.naturalWidth));
+
+async function write(page: Page, text: string): Promise<void> {
+  await page.getByLabel('Message').fill(text);
+  await page.getByRole('button', { name: 'Send' }).click();
+}
+
 test.runIf(hasAll || process.env['WAYSTATE_REQUIRE_ALL'])(
-  `a shop logs its customer in, tells her of orders, and learns after a crash that she was away${skipped}`,
+  `an order has a photo and a corrected price, and a closed tab gets one e-mail across a crash${skipped}`,
   async () => {
-    const { cwd, url, admin, ship, startServer, startShop } = await install();
+    const { cwd, url, admin, command, startServer, startShop } = await install();
     const server = await startServer();
-    await admin('accounts add shop');
-    writeFileSync(
-      join(cwd, 'token.json'),
-      await admin('tokens create shop --scopes messages:send messages:read --json'),
-    );
+    const scopes = 'conversations messages:send messages:edit messages:read';
+    writeFileSync(join(cwd, 'token.json'), await admin(`tokens create shop --scopes ${scopes} --json`));
     const [shop, browser] = await Promise.all([startShop(), launch()]);
     onTestFinished(() => browser.close());
-    let page = await browser.newPage();
-    const shown = () => eventually(() => page.locator('p, q, output').allTextContents());
-    const status = 'Logged in as juliet@localhost';
-    await page.goto(url);
-    await shown().toEqual([status]);
+    async function open(role: string): Promise<Page> {
+      const page = await browser.newPage();
+      await page.goto(`${url}${role}/17`);
+      await eventually(() => page.locator('p').textContent()).toBe(`You are the ${role}.`);
+      return page;
+    }
+    const [buyer, seller] = await Promise.all([open('buyer'), open('seller')]);
 
-    expect([await ship('<16>'), await ship('<17>'), await ship('<17>')]).toEqual([
-      'Sent.\n',
-      'Sent.\n',
-      'Sent before.\n',
-    ]);
-    await shown().toEqual([status, 'Order <17> has shipped.', '2 unread']);
-    await page.getByRole('button').click();
-    await shown().toEqual([status, 'Order <17> has shipped.', '0 unread']);
+    await buyer.getByLabel('Photo').setInputFiles(photo);
+    await shownOn(seller).toEqual(['They: ', '1 unread']);
+    await photoWidthOn(seller).toBe(1);
+    await seller.getByRole('button', { name: 'Mark as read' }).click();
+    await shownOn(seller).toEqual(['They: ', '0 unread']);
+    expect([await command('offer 17 120'), await command('offer 17 120')]).toEqual(['Sent.\n', 'Sent before.\n']);
+    await shownOn(buyer).toEqual(['You: ', 'They: The price is 120 euros.', '1 unread']);
+    expect(await command('correct 17 100')).toBe('Sent.\n');
+    const price = 'The price is 100 euros.';
+    await shownOn(buyer).toEqual(['You: ', `They: ${price}`, '1 unread']);
     expect((await fetch(`${url}webhook`, { method: 'POST', body: '{}' })).status).toBe(401);
 
-    await page.close();
-    const control = ownerOf(join(cwd, 'data'))?.control ?? '';
-    await eventually(() => performAt(control, 'sessions.list', {})).toMatchObject({ total: 0 });
+    await buyer.close();
+    const control = () => ownerOf(join(cwd, 'data'))?.control ?? '';
+    await eventually(() => performAt(control(), 'sessions.list', {})).toMatchObject({ total: 1 });
     await shop.stop();
-    expect([shop.mails(), await ship('18')]).toEqual([null, 'Sent.\n']);
+    const texts = ['It is <b>ready</b>.', 'Shall I ship it?'];
+    for (const text of texts) await write(seller, text);
+    const room = 'conversation+order-17@rooms.localhost';
+    await eventually(() => performAt(control(), 'messages.history', { with: room })).toHaveProperty('items.length', 5);
     await server.stop('SIGKILL');
+    expect(shop.mails()).toBeNull();
+
     const { mails } = await startShop();
     await startServer();
-    await eventually(mails).toEqual(['E-mail to juliet@localhost: Order 18 has shipped.']);
-    expect(await ship('18')).toBe('Sent before.\n');
-    page = await browser.newPage();
-    await page.goto(url);
-    await shown().toEqual([status, 'Order 18 has shipped.', '1 unread']);
+    const mail = 'E-mail to juliet@mail.example: you have messages about order-17.';
+    await eventually(mails).toEqual([mail]);
+    expect(await command('offer 17 120')).toBe('Sent before.\n');
+    await write(seller, 'Hello?');
+    const later = [...texts, 'Hello?'];
+    await shownOn(seller).toEqual(['They: ', ...[price, ...later].map((text) => `You: ${text}`), '0 unread']);
+    const returned = await open('buyer');
+    await shownOn(returned).toEqual(['You: ', ...[price, ...later].map((text) => `They: ${text}`), '4 unread']);
+    await photoWidthOn(returned).toBe(1);
+
+    // The seller's e-mail is made last, so no second one for the buyer can still come.
+    await seller.close();
+    await eventually(() => performAt(control(), 'sessions.list', {})).toMatchObject({ total: 1 });
+    await write(returned, 'Yes, please.');
+    await eventually(mails).toEqual([mail, mail.replace('juliet', 'romeo')]);
   },
   240_000,
 );
