@@ -6,6 +6,7 @@ import { writeRoom } from '../../properties/world/contents.ts';
 import type { StoreRequest } from '../../src/core/store/store.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { drain, joining, until } from '../embedded/embedded.ts';
+import { Receiver } from '../webhooks/receiver.ts';
 import { display, marker, say, withBackend } from './backend.ts';
 
 const order = { id: 'order-17', members: ['juliet', 'romeo'] };
@@ -124,4 +125,25 @@ test('a read position only moves forward, reaches her clients, and not the other
   await expect(mark(undefined, { ...chat, account: 'a b' })).rejects.toThrow(/^400 "account"/);
   await expect(mark(undefined, { ...chat, account: 'nobody' })).rejects.toThrow(/^404/);
   expect(await lines('juliet')).toEqual(['shop 1 e', 'romeo 0 d']);
+});
+
+test('once a backend has marked a conversation as read, its next message is reported as missed', async () => {
+  const { settings } = await Receiver.open();
+  const { server, call, send } = await withBackend({ webhooks: { ...settings, events: ['message.missed'] } });
+  const missed: unknown[] = [];
+  server.on('message.missed', ({ data }) => missed.push(data.archiveId));
+  await call('conversations.create', order);
+  for (const [to, other] of [
+    ['juliet', 'romeo'],
+    [room, room],
+  ]) {
+    const write = async () => (await send({ from: 'romeo', to, body: 'Hello?' })).archiveId;
+    const first = await write();
+    await expect.poll(() => missed).toEqual([first]);
+    await write();
+    await call('conversations.markRead', { account: 'juliet', with: other });
+    const third = await write();
+    await expect.poll(() => missed).toEqual([first, third]);
+    missed.length = 0;
+  }
 });
