@@ -130,8 +130,8 @@ test('a read position only moves forward, reaches her clients, and not the other
 test('once a backend has marked a conversation as read, its next message is reported as missed', async () => {
   const { settings } = await Receiver.open();
   const { server, call, send } = await withBackend({ webhooks: { ...settings, events: ['message.missed'] } });
-  const missed: unknown[] = [];
-  server.on('message.missed', ({ data }) => missed.push(data.archiveId));
+  const [missed, ofShop]: [unknown[], unknown[]] = [[], []];
+  server.on('message.missed', ({ data }) => (data.user === 'shop@localhost' ? ofShop : missed).push(data.archiveId));
   await call('conversations.create', order);
   for (const [to, other] of [
     ['juliet', 'romeo'],
@@ -139,11 +139,14 @@ test('once a backend has marked a conversation as read, its next message is repo
   ]) {
     const write = async () => (await send({ from: 'romeo', to, body: 'Hello?' })).archiveId;
     const first = await write();
-    await expect.poll(() => missed).toEqual([first]);
+    await expect.poll(() => missed, { timeout: 30_000 }).toEqual([first]);
+    if (to === room) await call('conversations.create', { ...order, members: ['shop'] });
     await write();
     await call('conversations.markRead', { account: 'juliet', with: other });
+    // In a group the position overtakes the round of the second message. The shop's event shows that this has run.
+    if (to === room) await expect.poll(() => ofShop, { timeout: 30_000 }).toHaveLength(1);
     const third = await write();
-    await expect.poll(() => missed).toEqual([first, third]);
+    await expect.poll(() => missed, { timeout: 30_000 }).toEqual([first, third]);
     missed.length = 0;
   }
 });

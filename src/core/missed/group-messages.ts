@@ -25,6 +25,7 @@ import type { Conversations } from './conversations.ts';
 import type { Documents } from './documents.ts';
 import { copyName, findCopy, isDiscarding, unreceivedBy } from './group-copies.ts';
 import type { GroupReceipts } from './group-receipts.ts';
+import type { Positions } from './positions.ts';
 import { keptId, unreadOf } from './unread.ts';
 
 /** After so long a notification no longer stands for a device that has not come: one can get lost. */
@@ -55,13 +56,15 @@ export class Groups {
   readonly #kernel: Kernel;
   readonly #documents: Documents;
   readonly #receipts: GroupReceipts;
+  readonly #positions: Positions;
   /** By full JID, since a round may name a session that has ended. */
   readonly #ended = new Recent<Ended>(MOST_ENDED);
 
-  constructor(kernel: Kernel, documents: Documents, receipts: GroupReceipts) {
+  constructor(kernel: Kernel, documents: Documents, receipts: GroupReceipts, positions: Positions) {
     this.#kernel = kernel;
     this.#documents = documents;
     this.#receipts = receipts;
+    this.#positions = positions;
   }
 
   /** A session is about to give up its copies. */
@@ -96,6 +99,7 @@ export class Groups {
     const kernel = this.#kernel;
     const { member, unread, id } = given;
     const { account } = member;
+    if (this.#positions.hasRead(account, unread)) return;
     const readers = id === undefined ? [] : this.#readersOf(given).filter((each) => !isDiscarding(each));
     const isWatched = this.#documents.mayMatter(account) || kernel.events.wants('session.ended');
     if (readers.length > 0 && isWatched) this.#receipts.expect(account, readers, unread, id);
@@ -147,7 +151,8 @@ export class Groups {
         all.advance(conversation, { type: member.hasLeft ? 'conversation.left' : 'conversation.muted' });
       return;
     }
-    // She may have entered while the store was asked.
+    // She may have read it, or have entered, while the store was asked.
+    if (this.#positions.hasRead(owner.jid, said.unread)) return;
     if (!this.#isMissed(said) && admitted.every((device) => this.#hasHad(said, device))) return;
     if (!this.#advance(all, conversation, said)) return;
     const due = admitted.filter((device) => this.#isDue(conversation, said, device));

@@ -14,12 +14,13 @@ export function missedOf(kernel: Kernel): Missed {
   const documents = new Documents(kernel);
   const receipts = new GroupReceipts(kernel, documents);
   const chats = new Chats(kernel, documents);
-  const groups = new Groups(kernel, documents, receipts);
+  const positions = new Positions(kernel, documents, receipts);
+  const groups = new Groups(kernel, documents, receipts, positions);
   const ends = new SessionEnds(kernel, chats, receipts);
   return {
     chats,
     groups,
-    positions: new Positions(kernel, documents, receipts),
+    positions,
     unreadOf: (message, account) => unreadOf(kernel.config, message, account),
     bound(session) {
       ends.flush(session.account.jid);

@@ -9,15 +9,21 @@ import { idsOf } from '../archive/marked.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { markedBy } from '../messages/content.ts';
 import { autojoinOf } from '../pubsub/bookmarks.ts';
+import { Recent } from '../recent.ts';
 import { asExplicitLeave } from '../stanzas/explicit-leave.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { presence } from '../stanzas/stanza.ts';
+import type { Unread } from '../state/parcel.ts';
 import type { Resource } from '../state/resources.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Conversation } from './conversation.ts';
 import type { Documents } from './documents.ts';
 import type { GroupReceipts } from './group-receipts.ts';
+import { numberOf } from './unread.ts';
+
+/** How many read positions in rooms are remembered. */
+const MOST_POSITIONS = 10_000;
 
 export class Positions {
   readonly #kernel: Kernel;
@@ -25,6 +31,8 @@ export class Positions {
   readonly #receipts: GroupReceipts;
   /** The rooms that sessions are still in, though their user has removed the bookmark. A sleeping one can't leave. */
   readonly #abandoned = new WeakMap<Resource, Set<BareJid>>();
+  /** Archive numbers by account and room. A position can overtake the round that tells of its message. */
+  readonly #published = new Recent<number>(MOST_POSITIONS);
 
   constructor(kernel: Kernel, documents: Documents, receipts: GroupReceipts) {
     this.#kernel = kernel;
@@ -44,8 +52,17 @@ export class Positions {
     const address = node === NS.displayed || node === NS.bookmarks ? parseJid(item) : undefined;
     if (address === undefined) return;
     if (node === NS.bookmarks) return this.#bookmark(account, address, xml);
-    const id = xml && this.#documents.mayBeBehind(account) ? parse(xml).getChild('stanza-id')?.attrs.id : undefined;
-    if (id !== undefined) this.#read(account, address, id);
+    const id = xml && this.#documents.mayMatter(account) ? parse(xml).getChild('stanza-id')?.attrs.id : undefined;
+    if (id === undefined) return;
+    const { archive, rooms } = this.#kernel.config;
+    const number = archive && address.domain === rooms?.domain && idsOf(this.#kernel, address.bare).numberOf(id);
+    if (typeof number === 'number') this.#published.set(`${account} ${address.bare}`, number);
+    if (this.#documents.mayBeBehind(account)) this.#read(account, address, id);
+  }
+
+  /** Whether an account has lately published a position at or behind a message of a group. */
+  hasRead(account: BareJid, unread: Unread): boolean {
+    return (this.#published.get(`${account} ${unread.conversation}`) ?? 0) >= (numberOf(unread) ?? Infinity);
   }
 
   /** A session has sent available presence to what may be a room. A client that enters one reads its archive. */
