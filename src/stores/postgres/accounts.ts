@@ -38,6 +38,8 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
     },
   },
   'account.list': {
+    // PostgreSQL refuses these texts, and no account has such an address.
+    send: ({ among }) => ({ among: among?.filter((each) => each.isWellFormed() && !each.includes('\0')) }),
     sql: `
       BEGIN
         IF r ? 'contact' THEN RETURN to_jsonb(ARRAY(

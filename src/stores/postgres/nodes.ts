@@ -9,8 +9,13 @@ import { all, define, found, pagingBy, parsed, refuse, texts } from './procedure
 import type { ProceduresOf } from './procedure.ts';
 
 const nodeId = "(SELECT id FROM node WHERE owner = r->>'owner' AND hashed(name) = hashed(r->>'node'))";
-const numberOf = (id: string): string => `(SELECT number FROM item WHERE node = _node AND hashed(id) = hashed(${id}))`;
-const isNamed = `number = ANY (ARRAY(SELECT ${numberOf('value')} FROM jsonb_array_elements_text(r->'ids')))`;
+/** Most nodes have one item, so with `node = _node` the planner would read the whole node instead of `item_name`. */
+const hasId = (id: string): string => `hashed(id) = hashed(${id}) AND node BETWEEN _node AND _node`;
+const numberOf = (id: string): string => `(SELECT number FROM item WHERE ${hasId(id)})`;
+const named = `
+  SELECT own.* FROM (SELECT DISTINCT jsonb_array_elements_text(r->'ids')) AS wanted (name), LATERAL (
+    SELECT number, id, publisher, at, xml FROM item WHERE ${hasId('name')} LIMIT 1) AS own
+  WHERE number > _after AND number < _before`;
 const hasWords = `(length(xml) <> octet_length(xml)
   OR lower(xml COLLATE "C") LIKE ALL (ARRAY(SELECT '%' || value || '%' FROM jsonb_array_elements_text(r->'words'))))`;
 const between =
@@ -107,7 +112,7 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
         IF r ? 'after' THEN _after := ${numberOf("r->>'after'")}; END IF;
         IF r ? 'before' THEN _before := ${numberOf("r->>'before'")}; END IF;
         IF num_nulls(_node, _after, _before) > 0 THEN RETURN NULL; END IF;
-        IF r ? 'ids' THEN ${pagingBy(`${between} AND ${isNamed}`, 'number')}
+        IF r ? 'ids' THEN ${pagingBy(named, 'number')}
         ELSIF r ? 'words' THEN ${pagingBy(`${between} AND ${hasWords}`, 'number')}
         ELSIF (r->'onlyEmpty')::boolean THEN ${pagingBy(`${between} AND xml = ''`, 'number')}
         ELSE ${pagingBy(between, 'number')} END IF;
@@ -139,10 +144,16 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
   },
   'item.remove': {
     sql: `
-      DECLARE _node bigint := ${nodeId}; _count bigint;
+      DECLARE _node bigint := ${nodeId}; _count bigint := 0; _id text;
       BEGIN
-        IF r ? 'ids' THEN DELETE FROM item WHERE node = _node AND ${isNamed}; ELSE DELETE FROM item WHERE node = _node; END IF;
-        GET DIAGNOSTICS _count = ROW_COUNT;
+        IF NOT r ? 'ids' THEN
+          DELETE FROM item WHERE node = _node;
+          GET DIAGNOSTICS _count = ROW_COUNT;
+        END IF;
+        FOR _id IN SELECT jsonb_array_elements_text(r->'ids') ORDER BY 1 LOOP
+          DELETE FROM item WHERE ${hasId('_id')};
+          _count := _count + FOUND::int;
+        END LOOP;
         RETURN to_jsonb(_count);
       END`,
   },

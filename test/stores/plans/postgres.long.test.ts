@@ -7,7 +7,7 @@ import { readOrigin } from '../../../src/core/store/origin.ts';
 import { postgresHubStore } from '../../../src/stores/hub/postgres.ts';
 import type { GroupedStore } from '../../../src/stores/postgres/store.ts';
 import { storeContract } from '../contract.ts';
-import { create, juliet, romeo } from '../fixtures.ts';
+import { create, jid, juliet, romeo } from '../fixtures.ts';
 import { withPostgres } from '../postgres/suite.ts';
 import { outdated, unlisted, type Scan } from './scans.ts';
 
@@ -110,6 +110,30 @@ withPostgres('plans', (cluster, open) => {
       unlisted: unlisted('postgres', scans),
       outdated: outdated('postgres', scans),
     }).toEqual({ unexplained: [], unlisted: [], outdated: [] });
+  });
+
+  test('an item is found by its id in a large node, also where the statistics expect one item in each', async () => {
+    await cluster.sql(`
+      INSERT INTO node (id, owner, name, record, people)
+      SELECT -n, 'large.example', n, '{"options":{}}', 0 FROM generate_series(1, 2000) AS n;
+      INSERT INTO item (node, id, publisher, at, xml)
+      SELECT -greatest(n, 1), n, '', 1, '' FROM generate_series(-500, 2000) AS n;
+      ANALYZE item`);
+    const store = await open();
+    await explained();
+    const named = { owner: jid('large.example'), node: '1', ids: ['-7', '-7', 'none'] };
+    const page = await store.perform({
+      op: 'item.read',
+      ...named,
+      isLast: false,
+      limit: 9,
+      maxLength: 9,
+      skipsCount: true,
+    });
+    expect([page?.items.length, await store.perform({ op: 'item.remove', ...named })]).toEqual([1, 1]);
+    const indexes = (await explained()).flatMap(({ Plan }) => nodesOf(Plan)).map((node) => node['Index Name']);
+    expect(new Set(indexes.filter((name) => name?.startsWith('item_')))).toEqual(new Set(['item_name']));
+    await store.close();
   });
 
   test('without the index roster_contact, a scan of roster is rejected', async () => {
