@@ -51,7 +51,7 @@ test('a read of all accounts has only a batch under way', async () => {
     open -= 1;
     return account;
   });
-  expect([read, most]).toEqual([accounts, 256]);
+  expect([read, most]).toEqual([accounts, 32]);
 });
 
 test('without groups, a registration does not go through the display names', async () => {

@@ -40,7 +40,10 @@ export function* askAccountPage(range: AccountRange, pagesAccounts: boolean): Ta
 }
 
 /** How many accounts are read at a time, so that the requests of users come in between. */
-const batchSize = 256;
+const batchSize = 32;
+
+/** For more addresses than so many, one list of all accounts costs less than to ask for each. */
+const mostAskedSingly = 256;
 
 /** Reads something of each account, a batch at a time.
  *  @returns the results in the order of the accounts */
@@ -58,8 +61,7 @@ export async function existingAmong(store: Store, addresses: Iterable<BareJid>):
   return all.filter((_, index) => found[index]?.exists);
 }
 
-/** Reads a page that has some further accounts, whatever their localparts are. Where those are many, one list of all
- *  accounts costs less than to ask for each. */
+/** Reads a page that has some further accounts, whatever their localparts are. */
 export async function readAccountPageWith(
   store: Store,
   range: AccountRange,
@@ -68,7 +70,7 @@ export async function readAccountPageWith(
   const { domain, search, after, limit } = range;
   const others = further.filter((account) => account.endsWith(`@${domain}`) && !isFound(account, search));
   if (others.length === 0) return readAccountPage(store, range);
-  if (others.length > batchSize || !isPaging(store))
+  if (others.length > mostAskedSingly || !isPaging(store))
     return accountPageOf(await store.perform({ op: 'account.list', domain }), range, new Set(others));
   const [page, added] = await Promise.all([readAccountPage(store, range), existingAmong(store, others)]);
   const behind = [...page.accounts, ...added.filter((account) => account > after)].sort();

@@ -46,7 +46,7 @@ async function backUp({ store: { data } }: Subject): Promise<void> {
   if (code !== 0) throw new Error(`the backup has ended with ${code}`);
 }
 
-/** In the order in which they run: the expiry leaves little of the store. */
+/** In the order in which they run: an expiry would first clear what the removal has left of an archive. */
 export const maintenances: Readonly<Record<string, Maintenance>> = {
   'a backup': { run: backUp },
   'changes of names': repeated((subject) =>
@@ -58,16 +58,16 @@ export const maintenances: Readonly<Record<string, Maintenance>> = {
       accounts: Array.from({ length: 1_000 }, () => ({ account: subject.fresh(), password: PASSWORD })),
     }),
   ),
+  'an expiry': {
+    settings: { archive: { accounts: true, rooms: true, days: 1 } },
+    run: (subject, signal) => whileRemoving(subject, signal, 'SELECT min(id) FROM archive'),
+  },
   'the removal of an account with a large archive': {
     async run(subject, signal) {
       const owner = await subject.store.number("SELECT id FROM owner WHERE jid = 'hoarder@localhost'");
       await subject.perform('accounts.remove', { account: 'hoarder' });
       await whileRemoving(subject, signal, `SELECT min(id) FROM archive WHERE owner = ${owner}`);
     },
-  },
-  'an expiry': {
-    settings: { archive: { accounts: true, rooms: true, days: 1 } },
-    run: (subject, signal) => whileRemoving(subject, signal, 'SELECT min(id) FROM archive'),
   },
 };
 
