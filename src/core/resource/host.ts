@@ -224,7 +224,7 @@ export class ResourceHost implements Machines {
     const { jid } = resource;
     for (const [each, visit] of this.visits.of(jid)) this.#expireIfLeft(jid, each, visit);
     if (this.visits.of(jid).size >= this.environment.config.directedLimit) this.#makeRoom(resource, room);
-    return this.visits.get(jid, room) ?? this.visits.add(jid, room);
+    return this.visits.add(jid, room, this.visits.get(jid, room));
   }
 
   /** Rooms that the resource is in are among those that it may tell, so only such as never answer a leave can be more.

@@ -66,8 +66,10 @@ export class Visits {
     return [...this.#all.keys()].filter((full) => this.owing(full).length > 0);
   }
 
+  /** Makes a visit the newest, also where its room was visited before. */
   add(full: FullJid, room: BareJid, visit: Visit = { state: stepVisit.initial, nick: '' }): Visit {
     const visits = this.#all.get(full) ?? new Map<BareJid, Visit>();
+    visits.delete(room);
     this.#all.set(full, visits.set(detached(room) as BareJid, visit));
     return visit;
   }

@@ -129,3 +129,7 @@ describe('a room elsewhere is told at the nick that it has given', () => {
     expect(await nicksToldAfter(...asked, 'welcome a', 'goodbye a', 'welcome c')).toEqual(['c']);
   });
 });
+
+test('of the silent rooms the oldest visit ends first, also after an earlier refusal by another', async () => {
+  expect(await checkModel(limitedPlaces, 415709632)).toBeUndefined();
+});
