@@ -66,9 +66,11 @@ export class Outbox {
   /** What the devices are to read, each line with the name of its device, and the fates that are to be reported. */
   readonly dueReads: string[] = [];
   readonly dueFates: object[] = [];
-  /** By sender and room: the requests since a join that have no answer, and whether a leave has followed them. */
-  readonly #joins = new Map<string, { unanswered: number; hasLeft: boolean }>();
-  /** The same keys, where the sender has read that it is out. It reads no more errors until it joins again. */
+  /** By sender and room: the requests since a join that have no answer, whether a leave has followed them, and whether
+   *  one lies between them. */
+  readonly #joins = new Map<string, { unanswered: number; hasLeft: boolean; hasReturned: boolean }>();
+  /** The same keys, where the sender has read that it is out. It reads only the errors for further requests, until one
+   *  of them ends a visit that another has followed. */
   readonly #withdrawn = new Set<string>();
   readonly #limit: number;
   #submitted = 0;
@@ -84,11 +86,12 @@ export class Outbox {
   /** Notes a new stanza, and gives it its number. */
   admit(stanza: Stanza): Stanza {
     const key = `${stanza.from} ${stanza.to}`;
-    const { unanswered = 0 } = this.#joins.get(key) ?? {};
+    const { unanswered, ...before } = this.#joins.get(key) ?? { unanswered: 0, hasLeft: false, hasReturned: false };
     const hasLeft = stanza.kind === 'unavailable presence';
+    const hasReturned = before.hasReturned || (before.hasLeft && !hasLeft);
     this.hasJoined ||= stanza.kind === 'join';
     if (stanza.kind === 'join' || (unanswered > 0 && isAvailability(stanza)))
-      this.#joins.set(key, { unanswered: unanswered + Number(!hasLeft), hasLeft });
+      this.#joins.set(key, { unanswered: unanswered + Number(!hasLeft), hasLeft, hasReturned });
     return { ...stanza, number: (this.#submitted += 1) };
   }
 
@@ -162,6 +165,7 @@ export class Outbox {
     const key = `${from} ${to}`;
     const join = this.#joins.get(key);
     if (join === undefined) return !this.#withdrawn.has(key);
+    if (join.hasReturned) this.#withdrawn.delete(key);
     if ((join.unanswered -= 1) === 0) this.#joins.delete(key);
     if (join.unanswered === 0 && condition === 'remote-server-timeout') {
       this.#withdrawn.add(key);

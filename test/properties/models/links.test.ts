@@ -36,3 +36,7 @@ describe.each([
     expect(failure?.fault).toMatch(fault);
   });
 });
+
+test('a client that has left a room and come back reads the errors for all that follows', async () => {
+  expect(await checkModel(lostStreams, 415709578)).toBeUndefined();
+});
