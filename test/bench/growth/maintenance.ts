@@ -25,14 +25,17 @@ const repeated = (work: (subject: Subject) => Promise<unknown>): Maintenance => 
   },
 });
 
-/** Work that the server does by itself. It counts as long as messages leave the archive. */
+/** In a cluster, seconds lie between the batches of one home. */
+const longestPauseMs = 30_000;
+
+/** Work that the server does by itself. It counts until the signal, unless no message is left before.
+ *  @param oldest the query for the oldest message that is to be removed */
 async function whileRemoving({ store }: Subject, signal: AbortSignal, oldest: string): Promise<void> {
-  const first = await store.number(oldest);
-  for (let last = NaN, now = first; now !== last && !signal.aborted; now = await store.number(oldest)) {
-    last = now;
+  const [first, end] = [await store.number(oldest), performance.now() + longestPauseMs];
+  for (let now = first; now === first || (now > 0 && !signal.aborted); now = await store.number(oldest)) {
+    if (now === first && performance.now() > end) throw new Error('no message was removed');
     await sleep(500);
   }
-  if ((await store.number(oldest)) === first) throw new Error('no message was removed');
 }
 
 async function backUp({ store: { data } }: Subject): Promise<void> {
