@@ -25,14 +25,17 @@ const repeated = (work: (subject: Subject) => Promise<unknown>): Maintenance => 
   },
 });
 
-/** Work that the server does by itself. It counts as long as messages leave the archive. */
+/** In a cluster, seconds lie between the batches of one home. */
+const longestPauseMs = 30_000;
+
+/** Work that the server does by itself. It counts until the signal, unless no message is left before.
+ *  @param oldest the query for the oldest message that is to be removed */
 async function whileRemoving({ store }: Subject, signal: AbortSignal, oldest: string): Promise<void> {
-  const first = await store.number(oldest);
-  for (let last = NaN, now = first; now !== last && !signal.aborted; now = await store.number(oldest)) {
-    last = now;
+  const [first, end] = [await store.number(oldest), performance.now() + longestPauseMs];
+  for (let now = first; now === first || (now > 0 && !signal.aborted); now = await store.number(oldest)) {
+    if (now === first && performance.now() > end) throw new Error('no message was removed');
     await sleep(500);
   }
-  if ((await store.number(oldest)) === first) throw new Error('no message was removed');
 }
 
 async function backUp({ store: { data } }: Subject): Promise<void> {
@@ -46,7 +49,7 @@ async function backUp({ store: { data } }: Subject): Promise<void> {
   if (code !== 0) throw new Error(`the backup has ended with ${code}`);
 }
 
-/** In the order in which they run: the expiry leaves little of the store. */
+/** In the order in which they run: an expiry would first clear what the removal has left of an archive. */
 export const maintenances: Readonly<Record<string, Maintenance>> = {
   'a backup': { run: backUp },
   'changes of names': repeated((subject) =>
@@ -58,16 +61,16 @@ export const maintenances: Readonly<Record<string, Maintenance>> = {
       accounts: Array.from({ length: 1_000 }, () => ({ account: subject.fresh(), password: PASSWORD })),
     }),
   ),
+  'an expiry': {
+    settings: { archive: { accounts: true, rooms: true, days: 1 } },
+    run: (subject, signal) => whileRemoving(subject, signal, 'SELECT min(id) FROM archive'),
+  },
   'the removal of an account with a large archive': {
     async run(subject, signal) {
       const owner = await subject.store.number("SELECT id FROM owner WHERE jid = 'hoarder@localhost'");
       await subject.perform('accounts.remove', { account: 'hoarder' });
       await whileRemoving(subject, signal, `SELECT min(id) FROM archive WHERE owner = ${owner}`);
     },
-  },
-  'an expiry': {
-    settings: { archive: { accounts: true, rooms: true, days: 1 } },
-    run: (subject, signal) => whileRemoving(subject, signal, 'SELECT min(id) FROM archive'),
   },
 };
 
