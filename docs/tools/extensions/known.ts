@@ -106,4 +106,8 @@ export const knownXeps: readonly KnownXep[] = [
 ];
 
 /** Specifications that headers name, and that are for clients or for other protocols to build on. */
-export const notSpoken: ReadonlySet<string> = new Set(['XEP-0068', 'XEP-0106', 'XEP-0384']);
+export const notSpoken: ReadonlySet<string> = new Set([
+  ...['XEP-0068', 'XEP-0106', 'XEP-0384'],
+  // Payloads between clients, which the server only reads and writes for a backend.
+  ...['XEP-0066', 'XEP-0308', 'XEP-0335', 'XEP-0385', 'XEP-0432', 'XEP-0447', 'XEP-0461'],
+]);
