@@ -118,7 +118,7 @@ def take_webhook(body, headers):
     for event in WEBHOOK.verify(body, headers)["data"]["events"]:
         if event["type"] == "message.missed" and event["id"] not in handled_events:
             user, room = (unquote(event["data"][key].split("@")[0]) for key in ("user", "conversation"))
-            print(f"E-mail to {user}: you have messages about {room.removeprefix('conversation+')}.", flush=True)
+            print(f"E-mail to {user}: you have messages about {room.rpartition('+')[0]}.", flush=True)
             handled_events.add(event["id"])
 
 

@@ -7,18 +7,21 @@ import type { StoreRequest } from '../../src/core/store/store.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { drain, joining, until } from '../embedded/embedded.ts';
 import { Receiver } from '../webhooks/receiver.ts';
+import { conversationName } from '../../src/core/rooms/creation.ts';
 import { display, marker, say, withBackend } from './backend.ts';
 
 const order = { id: 'order-17', members: ['juliet', 'romeo'] };
-const [name, room] = ['conversation+order-17', 'conversation+order-17@rooms.localhost'];
+const [name, room] = ['order-17+72a90ea3', 'order-17+72a90ea3@rooms.localhost'];
 
 test('no client is there first, only members enter, and none of them owns it', async () => {
   const { server, call, online, log } = await withBackend();
   const [romeo, shop] = [await online('romeo'), await online('shop')];
-  for (const spelling of [name, 'ｃONVERSATION＋order-17']) {
+  for (const spelling of [name, name.toUpperCase().replace('+', '＋')]) {
     romeo.send(joining(spelling, 'R'));
     expect(await drain(romeo)).toContain('<not-allowed');
   }
+  shop.send(joining('order-17+00000000', 'S'));
+  expect(await drain(shop)).toContain('code="201"');
   expect(await call('conversations.create', { ...order, name: 'Order 17' })).toEqual({ room, isNew: true });
   expect((await until(romeo, '<invite')).attrs.from).toBe(room);
   romeo.send(joining(name, 'R'));
@@ -53,14 +56,14 @@ test('a repetition only adds members, and another id is another room', async () 
     ['%4frder-17', '%254frder-17'],
     ['a/b@c é', 'a%2fb%40c%20%c3%a9'],
   ]) {
-    const other = `conversation+${escaped}@rooms.localhost`;
+    const other = `${conversationName(escaped!)}@rooms.localhost`;
     expect(await call('conversations.create', { ...order, id })).toEqual({ room: other, isNew: true });
   }
 });
 
 test('a refusal names its field and creates nothing, and the room of a user is not taken over', async () => {
   const store = memoryStore();
-  await store.perform(writeRoom('conversation+old@rooms.localhost', 'romeo@localhost' as BareJid));
+  await store.perform(writeRoom('old+cba06b57@rooms.localhost', 'romeo@localhost' as BareJid));
   const { server, call } = await withBackend({ store, rooms: { limits: { affiliations: 2 } } });
   for (const [input, refusal] of [
     [{ id: '' }, '400 "id" must be a text that is not empty.'],
@@ -74,10 +77,10 @@ test('a refusal names its field and creates nothing, and the room of a user is n
     [{ members: ['@localhost'] }, '400 "members": '],
     [{ members: ['juliet@example.org'] }, '400 "members": \'juliet@example.org\' is not an address of localhost.'],
     [{ members: ['juliet', 'nobody'] }, '404 "members": there is no account nobody@localhost.'],
-    [{ id: 'old' }, '409 conversation+old@rooms.localhost: A user has created it.'],
+    [{ id: 'old' }, '409 old+cba06b57@rooms.localhost: A user has created it.'],
   ] as const)
     await expect(call('conversations.create', { ...order, ...input })).rejects.toThrow(refusal);
-  expect((await server.rooms.list()).map(({ jid }) => jid)).toEqual(['conversation+old@rooms.localhost']);
+  expect((await server.rooms.list()).map(({ jid }) => jid)).toEqual(['old+cba06b57@rooms.localhost']);
   await call('conversations.create', order);
   await expect(call('conversations.create', { ...order, members: ['shop'] })).rejects.toThrow(/^429 .* affiliations/);
 });

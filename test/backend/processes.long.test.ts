@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { EmbeddedServerOptions } from '../../src/index.ts';
+import { conversationName } from '../../src/core/rooms/creation.ts';
 import { performAt } from '../../src/server/control/control.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { ownerOf } from '../../src/stores/sqlite/owner.ts';
@@ -67,7 +68,7 @@ test('with workers each key has one message, also when a worker is killed among 
     await Promise.all(orders.map((order) => eventually(() => backend.send(order)).toHaveProperty('archiveId')));
     await Promise.all([...attempts, ...creations]);
     for (const id of texts.slice(0, 8)) {
-      const created = `conversation+${id}@rooms.localhost`;
+      const created = `${conversationName(id)}@rooms.localhost`;
       await eventually(() => create(id)).toMatchObject({ room: created });
       expect(await performAt(control, 'rooms.members', { room: created })).toMatchObject({ total: 2 });
     }

@@ -98,11 +98,11 @@ export async function createAndMark(backends: readonly [Backend, Backend]): Prom
   const order = { id: 'order', members: [shop, juliet] };
   const answers = await Promise.all([...backends, ...backends].map((each) => each.call('conversations.create', order)));
   expect(answers.map((each) => each['isNew']).sort()).toEqual([false, false, false, true]);
-  const to = 'conversation+order@rooms.localhost';
+  const to = 'order+3eeb7e96@rooms.localhost';
   const { archiveId } = await send({ from: shop, to, body: 'one' });
   await send({ from: shop, to, body: 'two' });
   await call('conversations.markRead', { account: juliet, with: to, archiveId });
-  expect(await other.lines(juliet)).toContain('conversation+order 1 two');
+  expect(await other.lines(juliet)).toContain('order+3eeb7e96 1 two');
   await other.call('conversations.markRead', { account: juliet, with: to });
-  expect(await other.lines(juliet)).toContain('conversation+order 0 two');
+  expect(await other.lines(juliet)).toContain('order+3eeb7e96 0 two');
 }

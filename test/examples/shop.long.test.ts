@@ -111,7 +111,7 @@ test.runIf(hasAll || process.env['WAYSTATE_REQUIRE_ALL'])(
     await shop.stop();
     const texts = ['It is <b>ready</b>.', 'Shall I ship it?'];
     for (const text of texts) await write(seller, text);
-    const room = 'conversation+order-17@rooms.localhost';
+    const room = 'order-17+72a90ea3@rooms.localhost';
     await eventually(() => performAt(control(), 'messages.history', { with: room })).toHaveProperty('items.length', 5);
     await server.stop('SIGKILL');
     expect(shop.mails()).toBeNull();

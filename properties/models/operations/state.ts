@@ -14,7 +14,7 @@ import { DOMAIN, JULIET, ROOM } from '../cast.ts';
 import { Stage } from '../stage.ts';
 
 export const [, OTHER_DOMAIN] = DOMAINS;
-export const CONVERSATION = `conversation+order@rooms.${DOMAIN}`;
+export const CONVERSATION = `order+3eeb7e96@rooms.${DOMAIN}`;
 
 type Output = Readonly<Record<string, string>>;
 

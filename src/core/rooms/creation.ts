@@ -1,5 +1,7 @@
 /** Who may create a room, and how many. Spec: XEP-0045 §10.1.1. Not here: the creation itself (service.ts), the
  *  counting (survey.ts). @module */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig, RoomLimits } from '../config.ts';
 import { isAdmin, type Source } from '../kernel/authority.ts';
@@ -25,13 +27,14 @@ export const isCounted = ({ domain, rooms }: CoreConfig, creator: string): boole
 /** All other servers share one limit: one per domain would not hold, since subdomains cost nothing. */
 export const remoteLimitOf = (limits: RoomLimits): number => limits.roomsOfRemoteUsers ?? Math.floor(limits.rooms / 2);
 
-/** How the localparts of an application's conversations begin. Only the server creates such a room, so that no client
- *  can be there first and own it. */
-export const conversationPrefix = 'conversation+';
+/** The localpart of an application's conversation. Only the server creates such a room, so that no client can be there
+ *  first and own it. It ends with a checksum, since a reserved prefix would take names that users may have chosen.
+ *  @param id valid as a localpart, and in its normal form */
+export const conversationName = (id: string): string => `${id}+${bytesToHex(sha256(utf8ToBytes(id))).slice(0, 8)}`;
 
 /** The error for a user who would create a room under a name that is the server's; undefined for another name. */
-export const nameRefusal = ({ local }: Jid): StanzaError | undefined =>
-  local?.startsWith(conversationPrefix) === true
+export const nameRefusal = ({ local = '' }: Jid): StanzaError | undefined =>
+  local === conversationName(local.slice(0, local.lastIndexOf('+')))
     ? new StanzaError('not-allowed', 'There is no such conversation, and only the application can create it.')
     : undefined;
 

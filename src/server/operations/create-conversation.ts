@@ -1,7 +1,7 @@
 /** The operation that creates an application's conversation: a room whose name no client can take. Not here: what the
  *  room does for it (src/core/rooms/use-cases/backend.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { conversationPrefix } from '../../core/rooms/creation.ts';
+import { conversationName } from '../../core/rooms/creation.ts';
 import { escapeLocalpart } from '../../core/stanzas/escape.ts';
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { BackendError } from '../calls/backend-error.ts';
@@ -48,7 +48,7 @@ export const createConversation = operation({
 });
 
 function roomOf(context: Context, id: string): string {
-  const name = prepareLocalpart(conversationPrefix + (escapeLocalpart(id) ?? ''));
+  const name = prepareLocalpart(conversationName(escapeLocalpart(id) ?? ''));
   if (name === undefined) throw new BackendError('bad-request', '"id" is too long for the address of a room.');
   return roomIn(context, name);
 }
