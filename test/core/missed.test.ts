@@ -161,6 +161,19 @@ test('a notification for what the desk has got stands until he reads it, or the 
   expect(await say(room)).toMatchObject(missedIn(room, '3'));
 });
 
+test('a session under another name keeps the phone silent only while it is in the room', async () => {
+  const { venue, say } = await open();
+  await say(room);
+  await venue.send(DESK, join);
+  expect(await say(room)).toEqual(nothing);
+  await venue.send('romeo/f81d', join);
+  expect((await say(ROMEO)).counts).toEqual(['1']);
+  await venue.logOut('romeo/f81d');
+  expect((await say(room)).counts).toEqual(['2']);
+  await venue.send('romeo/c3e7', join, marker(room, 'm4'));
+  expect((await say(room)).counts).toEqual(['1']);
+});
+
 test('what he has read before its round wakes nobody', async () => {
   const { venue, told } = await open();
   await venue.send(DESK, join);

@@ -63,8 +63,8 @@ export const absentMembers: Theorem = {
     const isAllAbsentAt = ({ account }: Device, at: number): boolean =>
       devices.every((each) => each.account !== account || isAbsentAt(each, at))
       && world.sessions.every((each) => each.account !== account || (each.askedAt.get(GROUP) ?? -1) < at);
-    /** When each account made the last request to enter that the room has granted. Another may have been lost. */
-    const enteredAt = new Map<string, number>();
+    /** When each device made the last request to enter that the room has granted. Another may have been lost. */
+    const enteredAt = new Map<Device, number>();
     const said: Message[] = [];
     const notifications: Notification[] = [];
     /** When the last message was sent that has woken each absent device. */
@@ -104,7 +104,7 @@ export const absentMembers: Theorem = {
         said.push(message);
         for (const device of devices) {
           const isOwed = device.registration.state === 'on' && device.account !== message.from.account;
-          const since = Math.max(enteredAt.get(device.account) ?? 0, loop.now - REMINDER_MS);
+          const since = Math.max(enteredAt.get(device) ?? 0, loop.now - REMINDER_MS);
           if (isOwed && isAbsentAt(device, loop.now)) dues.add({ device, message, since });
         }
       },
@@ -123,9 +123,10 @@ export const absentMembers: Theorem = {
         ledger.check(isEarly && `${node} is woken again by ${GROUP}, though it has not been back`);
       },
       rested() {
-        for (const { account, view, enteredAt: own } of world.connected) {
-          const at = view.rooms.get(GROUP)?.nick === undefined ? 0 : (own.get(GROUP) ?? 0);
-          enteredAt.set(account, Math.max(at, enteredAt.get(account) ?? 0));
+        for (const device of devices) {
+          const { session } = device;
+          if (session && world.connected.includes(session) && session.view.rooms.get(GROUP)?.nick !== undefined)
+            enteredAt.set(device, session.enteredAt.get(GROUP) ?? 0);
         }
         if (!failures.isHealed([GROUP, ...devices.map(({ account }) => account)], loop.now)) return;
         const readyAt = Math.max(world.pushServiceOf(GROUP)?.readySince ?? Infinity, conditions.diskStalledUntil);

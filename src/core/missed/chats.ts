@@ -64,7 +64,7 @@ export class Chats {
     const [id, bare] = [entry.about?.id, sender.split('/', 1)[0] ?? ''];
     this.#documents.use(account.jid, (all) => {
       const chat = all?.find('chat', sender) ?? all?.find('chat', bare);
-      if (chat === undefined || chat.phase === 'sent' || chat.countUpTo({ id, number }) < chat.count) return;
+      if (chat === undefined || chat.phase === 'sent' || chat.countUpTo({ id, number }) !== chat.count) return;
       all?.advance(chat, { type: 'message.received' });
     });
   }

@@ -27,7 +27,10 @@ const ways = {
 } as const satisfies Record<string, readonly MissedEvent['type'][]>;
 
 /** A conversation as the store has it. */
-export interface StoredConversation extends Pick<Conversation, 'type' | 'address' | 'isGroup' | 'at' | 'named'> {
+export interface StoredConversation extends Pick<
+  Conversation,
+  'type' | 'address' | 'isGroup' | 'at' | 'named' | 'visitor'
+> {
   readonly phase: keyof typeof ways;
   readonly woken: readonly (readonly [string, number])[];
 }
@@ -44,6 +47,9 @@ export class Conversation {
   named: readonly Named[] = [];
   /** The devices for which a notification stands, each with its time. */
   woken = new Map<string, number>();
+  /** The full JID of a session that has entered the group while other devices were woken. Their notifications stand
+   *  while it is in the room: it may be one of them under a new resource. */
+  visitor: string | undefined;
 
   constructor(type: Unread['type'], address: string) {
     this.type = type;
@@ -81,11 +87,17 @@ export class Conversation {
     return true;
   }
 
-  /** How many of the unread messages lie at or before a position; 0 for one that is not known. */
-  countUpTo({ id, number }: Position): number {
+  /** How many of the unread messages lie at or before a position; undefined if it is before all, or not known. */
+  countUpTo({ id, number }: Position): number | undefined {
     const isBefore = (each: Named): boolean =>
       number !== undefined && each.number !== undefined ? each.number <= number : id !== undefined && each.id === id;
-    return this.named.findLast(isBefore)?.count ?? 0;
+    return this.named.findLast(isBefore)?.count;
+  }
+
+  /** No notification stands any more. */
+  withdraw(): void {
+    this.woken.clear();
+    this.visitor = undefined;
   }
 
   /** Takes the oldest messages out of the count. */
@@ -94,7 +106,7 @@ export class Conversation {
   }
 
   toJSON(): Omit<StoredConversation, 'phase'> & Pick<Conversation, 'phase'> {
-    const { type, address, phase, isGroup, at, named, woken } = this;
-    return { type, address, phase, isGroup, at, named, woken: [...woken] };
+    const { type, address, phase, isGroup, at, named, visitor, woken } = this;
+    return { type, address, phase, isGroup, at, named, visitor, woken: [...woken] };
   }
 }

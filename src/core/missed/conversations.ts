@@ -58,7 +58,7 @@ export class Conversations {
     this.isChanged ||= conversation.phase !== before;
     if (before === 'caughtUp' && conversation.phase !== before) this.#keep(conversation);
     for (const { type } of effects) {
-      if (type === 'withdraw') conversation.woken.clear();
+      if (type === 'withdraw') conversation.withdraw();
       if (type === 'forget') this.#all = this.#all.filter((each) => each !== conversation);
       if (type === 'report' && unread !== undefined) this.#report(conversation, unread);
     }
@@ -75,10 +75,22 @@ export class Conversations {
   /** Takes a read position. One that lies before all unread messages, or is unknown, changes nothing. */
   read(conversation: Conversation, position: Position): void {
     const count = conversation.countUpTo(position);
-    if (count === 0) return;
+    if (count === undefined) return;
     conversation.drop(count);
     this.isChanged = true;
     this.advance(conversation, { type: 'position.read', isLast: conversation.count === 0 });
+  }
+
+  /** A session has entered a room, and its client reads the archive. */
+  enter(conversation: Conversation, session: string, device: string): void {
+    const { type, address, isGroup, at, named, woken } = conversation;
+    woken.delete(device);
+    this.advance(conversation, { type: 'conversation.opened' });
+    if (!isGroup || woken.size === 0) return;
+    // Nothing counts as unread now, but a read position can still end the other devices' notifications.
+    const last = named.slice(-1).map((each) => ({ ...each, count: 0 }));
+    const rest = { isGroup, at, named: last, woken, visitor: session };
+    this.advance(Object.assign(new Conversation(type, address), rest), { type: 'message.sent' });
   }
 
   expire(): void {

@@ -132,6 +132,10 @@ export class Groups {
    *  @returns false if somebody may have to be told */
   #countOnly(all: Conversations, said: Said): boolean {
     const conversation = all.find('groupchat', said.unread.conversation);
+    if (conversation?.visitor !== undefined && !said.member.readers.includes(conversation.visitor)) {
+      const hasStayed = this.#readersOf(said).some(({ jid }) => jid === conversation.visitor);
+      if (!hasStayed) all.advance(conversation, { type: 'conversation.opened' });
+    }
     const stands = conversation?.phase === 'notified' || (conversation?.phase === 'sent' && !this.#isMissed(said));
     if (!stands || said.devices.some((device) => this.#isDue(conversation, said, device))) return false;
     this.#advance(all, conversation, said);

@@ -6,6 +6,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { claimedNumberOf } from '../archive/ids.ts';
 import { idsOf } from '../archive/marked.ts';
+import { deviceOf } from '../features/push/push-session.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { markedBy } from '../messages/content.ts';
 import { autojoinOf } from '../pubsub/bookmarks.ts';
@@ -18,6 +19,7 @@ import type { Unread } from '../state/parcel.ts';
 import type { Resource } from '../state/resources.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Conversation } from './conversation.ts';
+import type { Conversations } from './conversations.ts';
 import type { Documents } from './documents.ts';
 import type { GroupReceipts } from './group-receipts.ts';
 import { numberOf } from './unread.ts';
@@ -68,7 +70,7 @@ export class Positions {
   /** A session has sent available presence to what may be a room. A client that enters one reads its archive. */
   entering(session: Resource, room: BareJid): void {
     this.#abandoned.get(session)?.delete(room);
-    this.#end(session.account.jid, room, 'conversation.opened');
+    this.#with(session.account.jid, room, (all, each) => all.enter(each, session.jid, deviceOf(session)));
   }
 
   /** A client has sent unavailable presence to what may be a room.
@@ -104,11 +106,15 @@ export class Positions {
     if (room.local !== undefined && room.resource === undefined) kernel.deliver(leave, room);
   }
 
-  #end(account: BareJid, room: BareJid, type: `conversation.${'opened' | 'left' | 'muted'}`): void {
+  #end(account: BareJid, room: BareJid, type: 'conversation.left' | 'conversation.muted'): void {
+    this.#with(account, room, (all, each) => all.advance(each, { type }));
+  }
+
+  #with(account: BareJid, room: BareJid, use: (all: Conversations, conversation: Conversation) => void): void {
     if (!this.#documents.mayBeBehind(account)) return;
     this.#documents.use(account, (all) => {
       const conversation = all?.find('groupchat', room);
-      if (conversation !== undefined) all?.advance(conversation, { type });
+      if (all !== undefined && conversation !== undefined) use(all, conversation);
     });
   }
 

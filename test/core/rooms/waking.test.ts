@@ -139,11 +139,12 @@ test('a contact wakes a member who has never entered, whatever the limit on stra
   expect(await say()).toEqual(['phone']);
 });
 
-test('a device is woken once until its user has entered, or an hour has passed, and finds everything archived', async () => {
+test('a device is woken once until it has entered, or an hour has passed, and finds everything archived', async () => {
   const { venue, say } = await open();
   expect([await say(), await say()]).toEqual([['phone'], []]);
   await venue.logOut(PHONE);
   await venue.send(PHONE, '<presence/>');
+  await venue.send(DESK, join);
   expect(await say()).toEqual([]);
   venue.world.now += 3_600_000;
   expect([await say(), await say()]).toEqual([['phone'], []]);
