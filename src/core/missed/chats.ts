@@ -1,6 +1,6 @@
 /** Tells an account's conversations what becomes of the messages in its inbox, and which devices were woken for them.
- *  Spec: XEP-0198 §4, XEP-0160 §2, THEOREMS T16. Not here: the messages of groups (group-messages.ts), the rule that each
- *  message of a chat wakes each device that lacks it (features/push/notifier.ts). @module */
+ *  Spec: XEP-0198 §4, XEP-0160 §2, THEOREMS T16. Not here: the messages of groups (group-messages.ts), the rule that
+ *  each message of a chat wakes each device that lacks it (features/push/notifier.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
