@@ -3,7 +3,6 @@
 import type { Element } from 'ltx';
 import { stepSubscription } from '../../machines/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
-import { chatEventTypes } from '../../src/core/chat-event.ts';
 import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
@@ -55,7 +54,7 @@ const webhookKeysOf = ({ webhooks }: Settings): Record<string, unknown> | undefi
   webhooks && {
     'webhooks.url': 'https://application.test/webhook',
     'webhooks.secret': `whsec_${btoa('s'.repeat(32))}`,
-    ...(webhooks.asksForMissed && { 'webhooks.events': chatEventTypes }),
+    ...(webhooks.asksForMissed && { 'webhooks.missed': true }),
   };
 
 /** How long a sleeping session lasts. The real 72 hours take long to simulate, since the server looks at its

@@ -14,6 +14,8 @@ export interface WebhookSettings {
   readonly events: readonly ChatEventType[];
   /** Whether the events of messages have their text. */
   readonly text: boolean;
+  /** Whether `message.missed` is sent too. */
+  readonly missed?: boolean;
   /** The most events in one request. */
   readonly batchSize: number;
   /** The most first attempts at a time. */

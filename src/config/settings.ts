@@ -760,13 +760,13 @@ export interface ServerSettings {
         readonly secret?: string | undefined;
         /** A file that contains the secret. Set either this or webhooks.secret. */
         readonly secretFile?: string | undefined;
-        /** The types of events that are sent. message.missed is sent only if it is listed. Default:
+        /** The types of events that are sent. Default:
          *  `["message.sent","session.started","session.ended","room.joined","room.left"]`. */
         readonly events?:
-          | readonly (
-              'message.sent' | 'session.started' | 'session.ended' | 'room.joined' | 'room.left' | 'message.missed'
-            )[]
-          | undefined;
+          readonly ('message.sent' | 'session.started' | 'session.ended' | 'room.joined' | 'room.left')[] | undefined;
+        /** Whether message.missed is sent too: once for each conversation in which a user is behind. Off unless
+         *  it is set. */
+        readonly missed?: boolean | undefined;
         /** Whether the event of a message has its text, attachments and data. Default: `false`. */
         readonly text?: boolean | undefined;
         /** The most events in one request. Default: `250`. */

@@ -105,7 +105,6 @@ export interface ChatEventData {
   readonly 'session.ended': SessionEventData;
   readonly 'room.joined': RoomEventData;
   readonly 'room.left': RoomEventData;
-  readonly 'message.missed': MissedEventData;
 }
 
 /** The type of an event. Later releases may add types. */
@@ -116,11 +115,16 @@ export type ChatEvent<T extends ChatEventType = ChatEventType> = {
   [K in T]: { readonly id: string; readonly type: K; readonly timestamp: string; readonly data: ChatEventData[K] };
 }[T];
 
+/** The event that only webhooks get, and only with `webhooks.missed`. */
+export interface MissedEvent extends Pick<ChatEvent, 'id' | 'timestamp'> {
+  readonly type: 'message.missed';
+  readonly data: MissedEventData;
+}
+
 export const chatEventTypes: readonly ChatEventType[] = [
   'message.sent',
   'session.started',
   'session.ended',
   'room.joined',
   'room.left',
-  'message.missed',
 ];

@@ -190,8 +190,8 @@ export interface CoreConfig extends AccountLimits {
    *  core. A home of a cluster keeps notes in any case. */
   readonly recovery?: { readonly epoch: number; readonly acrossRestarts?: boolean };
   /** Set by `waystate serve` for webhooks: the events that the core writes to the store, and whether those of messages
-   *  have the text. It needs one of the package's own stores. */
-  readonly events?: { readonly types: readonly ChatEventType[]; readonly text: boolean };
+   *  have the text; with `missed`, also `message.missed`. It needs one of the package's own stores. */
+  readonly events?: { readonly types: readonly ChatEventType[]; readonly text: boolean; readonly missed?: true };
   /** Whether the store keeps who has missed what, so that unread counts and the notifications that stand outlive the
    *  core. False unless given; `createServer` and `waystate serve` set it. */
   readonly keepsMissed?: boolean;

@@ -6,6 +6,7 @@ import { writeRoom } from '../../properties/world/contents.ts';
 import type { StoreRequest } from '../../src/core/store/store.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { drain, joining, until } from '../embedded/embedded.ts';
+import type { MissedEvent } from '../../src/core/chat-event.ts';
 import { Receiver } from '../webhooks/receiver.ts';
 import { conversationName } from '../../src/core/rooms/creation.ts';
 import { display, marker, say, withBackend } from './backend.ts';
@@ -131,25 +132,28 @@ test('a read position only moves forward, reaches her clients, and not the other
 });
 
 test('once a backend has marked a conversation as read, its next message is reported as missed', async () => {
-  const { settings } = await Receiver.open();
-  const { server, call, send } = await withBackend({ webhooks: { ...settings, events: ['message.missed'] } });
-  const [missed, ofShop]: [unknown[], unknown[]] = [[], []];
-  server.on('message.missed', ({ data }) => (data.user === 'shop@localhost' ? ofShop : missed).push(data.archiveId));
+  const receiver = await Receiver.open();
+  const { call, send } = await withBackend({ webhooks: { ...receiver.settings, missed: true } });
+  const missedBy = (user: string, type: string): unknown[] =>
+    (receiver.events as unknown as MissedEvent[])
+      .filter((event) => event.type === 'message.missed' && event.data.user === user && event.data.type === type)
+      .map(({ data }) => data.archiveId);
   await call('conversations.create', order);
   for (const [to, other] of [
     ['juliet', 'romeo'],
     [room, room],
   ]) {
     const write = async () => (await send({ from: 'romeo', to, body: 'Hello?' })).archiveId;
+    const missed = (): unknown[] => missedBy('juliet@localhost', to === room ? 'groupchat' : 'chat');
     const first = await write();
-    await expect.poll(() => missed, { timeout: 30_000 }).toEqual([first]);
+    await expect.poll(missed, { timeout: 30_000 }).toEqual([first]);
     if (to === room) await call('conversations.create', { ...order, members: ['shop'] });
     await write();
     await call('conversations.markRead', { account: 'juliet', with: other });
     // In a group the position overtakes the round of the second message. The shop's event shows that this has run.
-    if (to === room) await expect.poll(() => ofShop, { timeout: 30_000 }).toHaveLength(1);
+    if (to === room)
+      await expect.poll(() => missedBy('shop@localhost', 'groupchat'), { timeout: 30_000 }).toHaveLength(1);
     const third = await write();
-    await expect.poll(() => missed, { timeout: 30_000 }).toEqual([first, third]);
-    missed.length = 0;
+    await expect.poll(missed, { timeout: 30_000 }).toEqual([first, third]);
   }
 });

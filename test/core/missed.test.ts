@@ -2,7 +2,6 @@
  *  Not here: who is a member (rooms/waking.test.ts), crashes (test/properties/absent-members.long.test.ts). @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
-import type { ChatEventType } from '../../src/core/chat-event.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
 import type { Feature } from '../../src/core/kernel/feature.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
@@ -27,7 +26,7 @@ const position = (to: string, id: string): string =>
   );
 const [join, acks] = [enter('romeo'), '<enable xmlns="urn:xmpp:sm:3"/>'];
 const sleepy = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
-const asked: readonly ChatEventType[] = ['message.missed', 'session.ended'];
+const asked: readonly string[] = ['message.missed', 'session.ended'];
 
 /** Juliet is in her group. Romeo is a member, whose phone has push and has logged out. */
 async function open(types = asked, config: Partial<CoreConfig> = {}) {
@@ -44,7 +43,8 @@ async function open(types = asked, config: Partial<CoreConfig> = {}) {
       },
     }),
   };
-  const events = { types, text: false };
+  const listed = types.filter((type) => type === 'session.ended');
+  const events = { types: listed, text: false, ...(types.includes('message.missed') && { missed: true as const }) };
   const venue = new Venue({ push: true, pubsub: {}, keepsMissed: true, events, ...config }, [service]);
   await venue.send(PHONE, own(`<enable xmlns="${NS.push}" jid="push.localhost" node="phone"/>`));
   await venue.send('juliet', enter('juliet'), configure(privateGroup), affiliate('romeo', 'member'));
@@ -187,7 +187,7 @@ test('what he has read before its round wakes nobody', async () => {
 describe.each([ROMEO, room])('a tab is closed with a message for %s on its way', (to) => {
   const conversation = to === room ? room : JULIET;
   const ended = { event: 'session.ended', session: `${ROMEO}/tab`, missed: [conversation] };
-  async function lose(types: readonly ChatEventType[], ...others: string[]) {
+  async function lose(types: readonly string[], ...others: string[]) {
     const scene = await open(types, { push: false });
     await scene.venue.send('romeo/tab', '<presence/>', join, acks);
     if (others.length > 0) await scene.venue.send(DESK, '<presence/>', join, ...others);

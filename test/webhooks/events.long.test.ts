@@ -240,7 +240,7 @@ test('a session that outlasts a restart ends once, when it really does', async (
   await server.stop();
   const next = await hooked({ ...options, webhooks: receiver.settings });
   await next.server.accounts.remove('juliet');
-  await eventually(() => receiver.events.map(({ type }) => type).sort()).toEqual(chatEventTypes.slice(1, 5).sort());
+  await eventually(() => receiver.events.map(({ type }) => type).sort()).toEqual(chatEventTypes.slice(1).sort());
   expect(JSON.stringify(receiver.events)).not.toContain('recovered');
 });
 

@@ -2,7 +2,7 @@
  *  without its delays, and nobody waits for its timers, so an endpoint that is down keeps no world from resting.
  *  Not here: HTTP and signatures (test/webhooks). @module */
 import type { WebhookSettings } from '../../../src/config/config-webhooks.ts';
-import type { ChatEvent } from '../../../src/core/chat-event.ts';
+import type { ChatEvent, MissedEvent } from '../../../src/core/chat-event.ts';
 import type { FullStore } from '../../../src/core/store/operations.ts';
 import { disabledMarkOf } from '../../../src/server/webhooks/disabled.ts';
 import type { Failure } from '../../../src/server/webhooks/endpoint.ts';
@@ -13,6 +13,9 @@ import type { EventLoop } from './event-loop.ts';
 import { EPOCH, secretOf } from './server.ts';
 import type { Server } from './server.ts';
 import type { Site } from './site.ts';
+
+/** What an endpoint can get. */
+export type WebhookEvent = ChatEvent | MissedEvent;
 
 /** What an endpoint does while it is in trouble. `slow`: it takes a request at once, and may answer too late. `busy`:
  *  it refuses most with 429. `down`: it can't be reached. */
@@ -26,7 +29,7 @@ const nothing = (): void => {};
 
 export class Application {
   /** Each event that the endpoint has taken, as often as it has. */
-  readonly events: ChatEvent[] = [];
+  readonly events: WebhookEvent[] = [];
   readonly #loop: EventLoop;
   readonly #random: Random;
   readonly #site: Site;
@@ -92,7 +95,7 @@ export class Application {
     if (trouble === 'down') return answer(1, { kind: 'unreachable', reason: 'ECONNREFUSED' });
     if (trouble === 'busy' && this.#random.chance(0.7))
       return answer(1, { kind: 'unavailable', reason: 'HTTP 429', retryAfterMs: this.#random.below(5_000) });
-    this.events.push(...(JSON.parse(body) as { data: { events: ChatEvent[] } }).data.events);
+    this.events.push(...(JSON.parse(body) as { data: { events: WebhookEvent[] } }).data.events);
     const ms = trouble === 'slow' ? this.#random.below(2 * timeoutMs) : 1;
     return ms < timeoutMs ? answer(ms) : answer(timeoutMs, { kind: 'refused', reason: 'no answer' });
   }

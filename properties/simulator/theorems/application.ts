@@ -1,9 +1,9 @@
 /** T16 for the application (`Settings.webhooks`), judged by what its endpoint has taken when all is over. Not here:
  *  devices (push.ts, absent-members.ts). @module */
-import type { ChatEvent } from '../../../src/core/chat-event.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
+import type { WebhookEvent } from '../environment/application.ts';
 import { EPOCH } from '../environment/server.ts';
 import { citing, lostIn } from '../excuses.ts';
 import { RESTARTS, siteOf } from '../failures.ts';
@@ -27,10 +27,10 @@ interface Missed {
 const isText = (message: Message): boolean =>
   isWorthwhile(message) && contents[message.content].isArchived && !['call', 'invitation'].includes(message.content);
 
-const eventsFor = (world: World, user: string): readonly ChatEvent[] =>
+const eventsFor = (world: World, user: string): readonly WebhookEvent[] =>
   world.applications.get(siteOf(user))?.events ?? [];
 
-const timeOf = ({ timestamp }: ChatEvent): number => Date.parse(timestamp) - EPOCH;
+const timeOf = ({ timestamp }: WebhookEvent): number => Date.parse(timestamp) - EPOCH;
 
 /** Whether a user is sure to have no session. Ask at a rest. */
 const isAway = (world: World, user: string): boolean =>
@@ -78,7 +78,7 @@ function judgeTold(world: World, ledger: Obligations, missed: Missed): void {
 
 /** Two events for one conversation need a client of the user between them. */
 function judgeOnce(world: World, ledger: Obligations, user: string, away: readonly (readonly number[])[]): void {
-  const last = new Map<string, ChatEvent>();
+  const last = new Map<string, WebhookEvent>();
   const events = new Map(eventsFor(world, user).map((event) => [event.id, event]));
   for (const event of [...events.values()].sort((one, other) => timeOf(one) - timeOf(other))) {
     if (event.type !== 'message.missed' || event.data.user !== user) continue;

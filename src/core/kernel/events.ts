@@ -1,7 +1,14 @@
 /** Makes the events for applications, and gives them to the store and to observers. Not here: which messages have one
  *  (messages/events.ts), what they look like (../chat-event.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ChatEvent, ChatEventData, ChatEventType, RoomEventData, SessionEventData } from '../chat-event.ts';
+import type {
+  ChatEvent,
+  ChatEventData,
+  ChatEventType,
+  MissedEventData,
+  RoomEventData,
+  SessionEventData,
+} from '../chat-event.ts';
 import type { CoreConfig } from '../config.ts';
 import { stampOf } from '../stanzas/time.ts';
 import type { ArchiveEntry } from '../store/archive-operations.ts';
@@ -53,6 +60,17 @@ export class Events {
   }
 
   create<T extends ChatEventType>(type: T, data: ChatEventData[T], at = this.#host.at): ChatEvent<T> {
+    return this.#create(type, data, at);
+  }
+
+  /** Stores the event that a user has missed something. */
+  reportMissed(data: MissedEventData): void {
+    const { at } = this.#host;
+    const json = JSON.stringify(this.#create('message.missed', data, at));
+    this.#host.ask({ op: 'event.append', owner: data.user, at, json } as unknown as StoreRequest, ignore, ignore);
+  }
+
+  #create<T, D>(type: T, data: D, at: number): { id: string; type: T; timestamp: string; data: D } {
     if (at !== this.#moment.at) {
       const { home, startedAt = 0 } = this.#host.config;
       const parts = [Math.floor(at), home?.epoch ?? startedAt, home?.shard ?? 0].map((part) => part.toString(36));

@@ -10,8 +10,7 @@ import type { Task } from '../store/task.ts';
 import type { MissedMessage } from './shard-request.ts';
 
 /** Whether the application has asked to be told who has missed something. */
-export const isReported = ({ config }: { readonly config: CoreConfig }): boolean =>
-  config.events?.types.includes('message.missed') === true;
+export const isReported = ({ config }: { readonly config: CoreConfig }): boolean => config.events?.missed === true;
 
 export interface Missed {
   /** The messages of an account's inbox (missed/chats.ts). */

@@ -109,8 +109,7 @@ export class Conversations {
   #report(conversation: Conversation, unread: Unread): void {
     const { account: user } = this;
     const { events } = this.#kernel;
-    if (isReported(this.#kernel))
-      events.report(user, events.create('message.missed', { user, absent: [user], ...unread }));
+    if (isReported(this.#kernel)) events.reportMissed({ user, absent: [user], ...unread });
     else if (conversation.woken.size === 0) return;
     this.advance(conversation, { type: 'notification.sent' });
   }

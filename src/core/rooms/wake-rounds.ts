@@ -209,9 +209,7 @@ export class WakeRounds {
 
 /** Whether there are push services, or an application that is told who has missed something. */
 const isAnybodyTold = ({ push, config: { events, keepsMissed } }: Kernel): boolean =>
-  push !== undefined
-  || (keepsMissed === true
-    && events?.types.some((type) => type === 'message.missed' || type === 'session.ended') === true);
+  push !== undefined || (keepsMissed === true && (events?.missed ?? events?.types.includes('session.ended')) === true);
 
 /** Whether a stanza marks a message as read (XEP-0333 §4). */
 function marks(room: Room, stanza: Element, { stanza: message }: GroupMessage): boolean {

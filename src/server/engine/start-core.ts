@@ -68,7 +68,13 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...(push !== undefined && { push }),
     ...(config.pushText && { pushText: config.pushText }),
     ...(pubsub?.enabled === true && { pubsub: pubsubOf(pubsub, config) }),
-    ...(config.webhooks && { events: { types: config.webhooks.events, text: config.webhooks.text } }),
+    ...(config.webhooks && {
+      events: {
+        types: config.webhooks.events,
+        text: config.webhooks.text,
+        ...(config.webhooks.missed && { missed: true }),
+      },
+    }),
     keepsMissed: true,
     ...externals,
     ...(contacts && { contacts }),
