@@ -1,7 +1,7 @@
 /** T16 for the application (`Settings.webhooks`), judged by what its endpoint has taken when all is over. Not here:
  *  devices (push.ts, absent-members.ts). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
-import type { Message } from '../client/session.ts';
+import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import type { WebhookEvent } from '../environment/application.ts';
 import { EPOCH } from '../environment/server.ts';
@@ -22,6 +22,8 @@ interface Missed {
   readonly conversation: string;
   /** She had caught up in the conversation at some time from this one on, so no earlier event stands. */
   readonly since: number;
+  /** Her sessions until then, which had all ended. */
+  readonly former: readonly Session[];
 }
 
 const isText = (message: Message): boolean =>
@@ -53,9 +55,10 @@ function isTold(world: World, { user, message, conversation, since }: Missed): b
 
 function judgeTold(world: World, ledger: Obligations, missed: Missed): void {
   const { conditions, failures, config } = world;
-  const { user, message, conversation, since } = missed;
-  // What a dead socket has taken is received, as far as the server can know.
-  const isKept = readingsBy(world, user, message).some(({ how }) => how === 'live');
+  const { user, message, conversation, since, former } = missed;
+  // What a socket has taken is received, as far as the server can know, also if a slow client reads it after its end.
+  const readings = readingsBy(world, user, message);
+  const isKept = readings.some(({ how, session }) => how === 'live' && !former.includes(session));
   if (conversation === GROUP ? !world.readings.has(message.id) : !isKept) return;
   if (isTold(world, missed)) return ledger.check(false);
   const isSkipped = ledger.skipIf({
@@ -108,7 +111,7 @@ export const application: Theorem = {
   judge: (world, ledger) => {
     const { settings, accounts, loop, failures } = world;
     if (settings.webhooks === undefined) return {};
-    const open = new Set<Omit<Missed, 'since'>>();
+    const open = new Set<Omit<Missed, 'since' | 'former'>>();
     const missed: Missed[] = [];
     /** By user and conversation, as {@link Missed.since}. */
     const caughtUp = new Map<string, number>();
@@ -117,7 +120,7 @@ export const application: Theorem = {
     const isStillAway = (user: string): boolean => away.get(user)?.at(-1)?.[1] === Infinity;
 
     /** Follows one message at a rest. */
-    const review = (each: Omit<Missed, 'since'>): void => {
+    const review = (each: Omit<Missed, 'since' | 'former'>): void => {
       const { user, message, conversation } = each;
       const key = `${user} ${conversation}`;
       const readers = readingsBy(world, user, message).filter(({ how }) => how === 'live');
@@ -129,7 +132,8 @@ export const application: Theorem = {
       if (message.acceptedAt === undefined || !isStillAway(user)) return;
       if (failures.settledAfter([user, conversation], message.acceptedAt) + 5_000 > loop.now) return;
       open.delete(each);
-      missed.push({ ...each, since: caughtUp.get(key) ?? 0 });
+      const former = world.sessions.filter(({ account }) => account === user);
+      missed.push({ ...each, since: caughtUp.get(key) ?? 0, former });
     };
 
     return {
