@@ -9,7 +9,7 @@ import type { Credentials } from '../../../src/core/store/store.ts';
 import { removeFromStore } from '../../../src/server/control/offline-removal.ts';
 import type { Disk } from './disk.ts';
 import type { EventLoop } from './event-loop.ts';
-import { Server, logTo } from './server.ts';
+import { EPOCH, Server, logTo } from './server.ts';
 import type { ServerParts } from './server.ts';
 
 /** How long a server is down between its end and its next start. */
@@ -58,6 +58,8 @@ export class Site {
   readonly #parts: SiteParts;
   /** What a removal while the server was down has left for other servers. */
   readonly #unsent: string[] = [];
+  /** For each jump of the clock, the time of day that it has led to, and the skew since. */
+  readonly #jumps: { readonly to: number; readonly skewMs: number }[] = [];
   /** The failures that wait for their step. */
   readonly #aimed = new Set<{ steps: number; readonly isAtStore: boolean; readonly run: () => void }>();
 
@@ -84,6 +86,16 @@ export class Site {
 
   get credentials(): Credentials {
     return this.#parts.credentials;
+  }
+
+  advanceClock(ms: number): void {
+    const skewMs = (this.clockSkewMs += ms);
+    this.#jumps.push({ to: EPOCH + Math.floor(this.#parts.loop.now) + skewMs, skewMs });
+  }
+
+  /** The time of the history at which its clock, moved by {@link advanceClock} alone, has shown a time of day. */
+  historyTimeOf(timeOfDay: number): number {
+    return timeOfDay - EPOCH - (this.#jumps.findLast(({ to }) => to <= timeOfDay)?.skewMs ?? 0);
   }
 
   /** What `waystate account add` does. An account that a login by JWT has made gets the password too. */

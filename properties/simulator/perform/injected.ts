@@ -74,7 +74,7 @@ export const injected: Performers<'cut' | 'cutComponent' | 'abort' | 'link' | 'd
   },
   clock: (world, { server, aheadMs }) => {
     const site = serverOf(world, server);
-    site.clockSkewMs += aheadMs;
+    site.advanceClock(aheadMs);
     if (aheadMs < DAY_MS) return;
     const { now } = world.loop;
     world.failures.add({ kind: 'clock', at: site.domain, from: now, until: Infinity, isOver: () => true });

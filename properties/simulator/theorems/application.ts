@@ -4,7 +4,6 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import type { WebhookEvent } from '../environment/application.ts';
-import { EPOCH } from '../environment/server.ts';
 import { citing, lostIn } from '../excuses.ts';
 import { RESTARTS, siteOf } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
@@ -32,7 +31,9 @@ const isText = (message: Message): boolean =>
 const eventsFor = (world: World, user: string): readonly WebhookEvent[] =>
   world.applications.get(siteOf(user))?.events ?? [];
 
-const timeOf = ({ timestamp }: WebhookEvent): number => Date.parse(timestamp) - EPOCH;
+/** When an event of a user's server has happened, in the time of the history. */
+const timeIn = (world: World, user: string, { timestamp }: WebhookEvent): number =>
+  world.siteOf(user)?.historyTimeOf(Date.parse(timestamp)) ?? NaN;
 
 /** Whether a user is sure to have no session. Ask at a rest. */
 const isAway = (world: World, user: string): boolean =>
@@ -45,7 +46,7 @@ function isTold(world: World, { user, message, conversation, since }: Missed): b
   return eventsFor(world, user).some((event) => {
     if (world.settings.webhooks?.asksForMissed === true) {
       const isOwn = event.type === 'message.missed' && event.data.user === user;
-      return isOwn && event.data.conversation === conversation && timeOf(event) >= Math.floor(since);
+      return isOwn && event.data.conversation === conversation && timeIn(world, user, event) >= Math.floor(since);
     }
     if (event.type === 'message.sent') return event.data.id === message.id && event.data.absent.includes(user);
     const isOwn = event.type === 'session.ended' && event.data.absent?.includes(user) === true;
@@ -81,6 +82,7 @@ function judgeTold(world: World, ledger: Obligations, missed: Missed): void {
 
 /** Two events for one conversation need a client of the user between them. */
 function judgeOnce(world: World, ledger: Obligations, user: string, away: readonly (readonly number[])[]): void {
+  const timeOf = (event: WebhookEvent): number => timeIn(world, user, event);
   const last = new Map<string, WebhookEvent>();
   const events = new Map(eventsFor(world, user).map((event) => [event.id, event]));
   for (const event of [...events.values()].sort((one, other) => timeOf(one) - timeOf(other))) {
