@@ -31,6 +31,13 @@ interface PageKind {
   readonly isWatched?: boolean;
 }
 
+/** What a machine's files have and the page does not need: it takes the style of all drawings from machines.css, and
+ *  shows the drawing, so the same diagram in Mermaid would only repeat it as source text. */
+const unusedParts: Readonly<Record<string, RegExp>> = {
+  '.svg': /<style>[^<]*<\/style>/,
+  '.md': / The same as text,[^`]*```mermaid[^`]*```/,
+};
+
 const outdated = `The machine has changed since this page was written, and only its diagram follows. To renew the
 tables, run \`node docs/tools/generate.ts\`.\n\n`;
 
@@ -48,10 +55,9 @@ export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind)
     const page = files.get(`/machines/${name}.md`);
     if (page) files.set(`/machines/${name}.md`, { ...page, body: Buffer.from(`${outdated}${page.body.toString()}`) });
   }
-  // The page takes the style of all drawings from machines.css, so a copy in each would only be loaded to be dropped.
   for (const [path, file] of files) {
-    if (path.startsWith('/machines/') && path.endsWith('.svg'))
-      files.set(path, { ...file, body: Buffer.from(file.body.toString().replace(/<style>[^<]*<\/style>/, '')) });
+    const unused = path.startsWith('/machines/') ? unusedParts[extname(path)] : undefined;
+    if (unused !== undefined) files.set(path, { ...file, body: Buffer.from(file.body.toString().replace(unused, '')) });
   }
   const first = files.get('/');
   const marks = [live !== 'server' && `data-live="${live}" `, hasOwn && 'data-own ', isWatched && 'data-watched '];
