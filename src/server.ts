@@ -9,10 +9,10 @@ export type { ServerAccounts } from './embedded/accounts.ts';
 export type { ServerAdmin } from './embedded/admin-type.ts';
 export type { HistoryMessage, HistoryOptions, HistoryPage, ServerArchive } from './embedded/archive.ts';
 export { BackendError } from './server/calls/backend-error.ts';
-export type { Contact, ServerContacts } from './server/control/contacts.ts';
+export type { Contact, ServerContacts } from './server/changes/contacts.ts';
 export type { ServerEvents } from './embedded/events.ts';
 export type { Message, MessageContent, MessageFilter, OutgoingMessage, SentMessage } from './embedded/messages.ts';
-export type { RoomSettings } from './server/control/room-settings.ts';
+export type { RoomSettings } from './server/changes/room-settings.ts';
 export type { RoomDescription, RoomSummary, ServerRooms } from './embedded/rooms.ts';
 
 // The configuration.

@@ -4,7 +4,10 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
-import { baseOfCore, folders, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/tools/layers.ts';
+import {
+  baseOfCore, folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
+  partsOfServer, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore,
+} from '../docs/tools/layers.ts';
 import { catalogue } from '../machines/catalogue.ts';
 
 const modules = [...files, ...pageModules];
@@ -31,9 +34,19 @@ describe('imports', () => {
     expect(reached.filter((file) => isIn(file, 'properties'))).toEqual([]);
   });
 
-  test('the operations build on the changes of accounts and rooms, and not the reverse', () => {
-    const imported = files.filter((file) => isIn(file, 'src/server/calls', 'src/server/control')).flatMap(importsOf);
-    expect(imported.filter((target) => isIn(target, 'src/server/operations'))).toEqual([]);
+  test('each part of the server builds only on those before it', () => {
+    const ofServer = files.filter((file) => isIn(file, 'src/server'));
+    expect(ofServer.flatMap((file) => importsAgainstOrder(file).map((target) => `${file} → ${target}`))).toEqual([]);
+    expect([...new Set(ofServer.map((file) => file.split('/')[2]))].sort()).toEqual(partsOfServer.toSorted());
+  });
+
+  test('that check finds an import of a later part, also of a type alone, and of a part without a place', () => {
+    const file = 'src/server/operations/operation.ts';
+    const later = importsAgainstOrder('src/server/calls/calls.ts', importsOf(file));
+    expect(sourceOf(file)).toContain("import type { AuditTrail } from '../changes/audit.ts'");
+    expect(later).toContain('src/server/changes/audit.ts');
+    expect(later).not.toContain('src/server/calls/schema.ts');
+    expect(importsAgainstOrder(file, ['src/server/new/part.ts'])).toEqual(['src/server/new/part.ts']);
   });
 
   test('nothing that is published imports the simulation of the whole server', () => {

@@ -40,7 +40,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
     'src/machine-formats/model.ts', 'src/machine-formats/history.ts', 'src/machine-formats/diagram'],
   ['src/console', 'src/inspector/http', 'src/runtime', 'src/core', 'machines', 'src/node-http.ts', 'src/version.ts'],
   // The page is a client of the operations, and takes only their types.
-  ['src/console/page', 'src/server/operations'],
+  ['src/console/page', 'src/server/operations', 'src/server/calls/schema.ts', 'src/server/calls/page.ts'],
   ['src/machine-formats', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/import-export', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],
@@ -79,6 +79,19 @@ export const sharedByCore = ['src/core/xml', 'src/core/stanzas', 'src/core/priva
 
 /** These put the parts together. */
 export const wholeOfCore = ['src/core/server.ts', 'src/core/secrets.ts', 'src/core/index.ts'];
+
+/** The folders and files of `src/server`, each of which builds only on those before it. */
+export const partsOfServer = [
+  'cleanup.ts', 'reload.ts', 'running-server.ts', 'young-generation.ts', 'calls', 'data', 'logging', 'network',
+  'engine', 'server-parts.ts', 'shared-groups', 'changes', 'logins', 'control', 'monitoring', 'conversations',
+  'webhooks', 'check', 'operations', 'program-parts.ts', 'pages', 'administration', 'start.ts', 'processes',
+];
+
+/** The imports of a file of `src/server` that lead to a later part, or to one that `partsOfServer` lacks. */
+export function importsAgainstOrder(file: string, imports: readonly string[] = importsOf(file)): string[] {
+  const rankOf = (path: string): number => partsOfServer.findIndex((part) => isIn(path, `src/server/${part}`));
+  return imports.filter((to) => isIn(to, 'src/server') && (rankOf(to) < 0 || rankOf(to) > rankOf(file)));
+}
 
 /** The text of a source. */
 export const sourceOf = (file: string): string => readFileSync(join(root, file), 'utf8');

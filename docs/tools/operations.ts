@@ -7,8 +7,8 @@ import packageFile from '../../package.json' with { type: 'json' };
 import { operations, operationsByName } from '../../src/server/operations/all.ts';
 import { membersOf } from '../../src/server/operations/members.ts';
 import type { Operation } from '../../src/server/operations/operation.ts';
-import { paging } from '../../src/server/operations/page.ts';
-import type { Schema } from '../../src/server/operations/schema.ts';
+import { paging } from '../../src/server/calls/page.ts';
+import type { Schema } from '../../src/server/calls/schema.ts';
 import { commentOf, objectOf } from './settings-type.ts';
 
 const page = new URL('../reference/operations.md', import.meta.url);

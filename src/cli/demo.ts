@@ -6,7 +6,7 @@ import { loadCounterexamples } from '../counterexamples/load.ts';
 import { serverAccounts } from '../embedded/accounts.ts';
 import type { Chat, ChatUser } from '../inspector/data/chat.ts';
 import type { Log } from '../runtime/log.ts';
-import { serverContacts } from '../server/control/contacts.ts';
+import { serverContacts } from '../server/changes/contacts.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import { startServer } from '../server/start.ts';

@@ -3,7 +3,7 @@
  *  do (program.ts). @module */
 import { nodeFault } from '../node-version.ts';
 import { servingFor, warnIfOutdated } from '../server/processes/built.ts';
-import { boundYoungGeneration, resetFlags } from '../server/processes/young-generation.ts';
+import { boundYoungGeneration, resetFlags } from '../server/young-generation.ts';
 
 const fault = nodeFault(process.versions.node);
 if (fault === undefined) {

@@ -1,5 +1,6 @@
 /** The keys `ldap` and `invitations`. Not here: what they switch on (src/runtime/ldap,
  *  src/core/features/invitations). @module */
+import type { ChangeHost } from '../core/accounts/changes.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 
@@ -71,3 +72,10 @@ export function checkLandingPage({ invitations }: Beside, sources: readonly Conf
   if (page === undefined || source === undefined || (/^https:\/\/[^\s#]+$/.test(page) && URL.canParse(page))) return;
   conflict(source, ['invitations', 'landingPage'], 'is not an https URL without a fragment', 'Correct it.');
 }
+
+/** What the keys `ldap` and `jwt` mean for the passwords in the store.
+ *  @internal */
+export const passwordPolicyOf = ({ ldap, jwt }: { ldap?: object; jwt?: object }): ChangeHost['policy'] => ({
+  ...(ldap && { hasExternalPasswords: true }),
+  ...(jwt && { hasJwtLogins: true }),
+});

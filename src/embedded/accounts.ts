@@ -1,15 +1,15 @@
-/** Accounts, for backend code. The operations are those of `waystate account` (src/server/control/accounts.ts).
+/** Accounts, for backend code. The operations are those of `waystate account` (src/server/changes/accounts.ts).
  *  @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { addAccount, lockOut } from '../core/accounts/changes.ts';
-import { accountsOf, made, type Made } from '../server/control/accounts.ts';
-import { makeChange } from '../server/control/change-host.ts';
+import { accountsOf, made, type Made } from '../server/changes/accounts.ts';
+import { makeChange } from '../server/changes/change-host.ts';
 import { BackendError } from '../server/calls/backend-error.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
 import type { Profile } from '../core/kernel/shard-request.ts';
 import type { Credentials } from '../core/store/store.ts';
-import { localOf } from '../server/control/addresses.ts';
+import { localOf } from '../server/calls/addresses.ts';
 
 /** The accounts of a server. An account is given as `juliet` or `juliet@capulet.lit`. A change is stored when its
  *  promise resolves, and is logged. A malformed name rejects with a `TypeError`, a password that nobody could log in

@@ -7,7 +7,7 @@ import { parseJid } from '../core/stanzas/jid.ts';
 import { messageTypeOf, ownChildren } from '../core/stanzas/stanza.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { serialize } from '../core/xml/writer.ts';
-import { addressOf, localOf } from '../server/control/addresses.ts';
+import { addressOf, localOf } from '../server/calls/addresses.ts';
 import { BackendError } from '../server/calls/backend-error.ts';
 import type { Calls } from '../server/calls/calls.ts';
 import type { Message } from './messages.ts';

@@ -8,7 +8,7 @@ import type { EnteringMessage, Fate } from '../core/kernel/observer.ts';
 import { messageTypeOf, ownChildren } from '../core/stanzas/stanza.ts';
 import { serialize } from '../core/xml/writer.ts';
 import { stanzaOf } from '../runtime/stanza-of.ts';
-import { addressOf, localOf } from '../server/control/addresses.ts';
+import { addressOf, localOf } from '../server/calls/addresses.ts';
 import type { Calls } from '../server/calls/calls.ts';
 import { isDuration } from './duration.ts';
 

@@ -1,8 +1,8 @@
-/** Rooms, for backend code. Not here: the requests to a room (src/server/control/rooms.ts). @module */
+/** Rooms, for backend code. Not here: the requests to a room (src/server/changes/rooms.ts). @module */
 import type { Affiliation } from '../../machines/vocabulary.ts';
-import { memberChangeOf, type MemberChange } from '../server/control/room-members.ts';
-import type { RoomSettings } from '../server/control/room-settings.ts';
-import { affiliations, Rooms, type RoomDescription, type RoomSummary } from '../server/control/rooms.ts';
+import { memberChangeOf, type MemberChange } from '../server/changes/room-members.ts';
+import type { RoomSettings } from '../server/changes/room-settings.ts';
+import { affiliations, Rooms, type RoomDescription, type RoomSummary } from '../server/changes/rooms.ts';
 import type { OperatedServer } from '../server/operations/operation.ts';
 import { messageOf, type MessageContent } from './messages.ts';
 

@@ -8,7 +8,7 @@ import type { ListenerKind } from '../runtime/listeners/listener.ts';
 import type { ServerAccounts } from './accounts.ts';
 import type { ServerAdmin } from './admin-type.ts';
 import type { ServerArchive } from './archive.ts';
-import type { ServerContacts } from '../server/control/contacts.ts';
+import type { ServerContacts } from '../server/changes/contacts.ts';
 import type { ServerEvents } from './events.ts';
 import type { OutgoingMessage, SentMessage } from './messages.ts';
 import type { ServerRooms } from './rooms.ts';

@@ -1,7 +1,7 @@
 /** Synchronization with directories that answer in part, and with the habits of Active Directory. @module */
 import { describe, expect, test } from 'vitest';
 import { checkLdap } from '../../src/server/check/ldap.ts';
-import { directoryOf } from '../../src/server/ldap/start-ldap.ts';
+import { directoryOf } from '../../src/server/logins/start-ldap.ts';
 import { fakeDirectory, type Asked, type Behaviour, type FakeEntry, type Page } from './fake-directory.ts';
 import { colleague } from './office.ts';
 import { configWith, serve, tryPlain } from './served.ts';

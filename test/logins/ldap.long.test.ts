@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { checkLdap } from '../../src/server/check/ldap.ts';
 import { parseConfig } from '../../src/config/config.ts';
 import { createServer as createEmbedded } from '../../src/embedded/create-server.ts';
-import { directoryOf } from '../../src/server/ldap/start-ldap.ts';
+import { directoryOf } from '../../src/server/logins/start-ldap.ts';
 import { waystate } from '../cli/command-line.ts';
 import { pair } from '../operators/pair.ts';
 import { createAuthority } from '../peers/authority.ts';

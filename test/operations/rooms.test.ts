@@ -1,7 +1,7 @@
 /** The operations on rooms, announcements and reports, judged by what users read. @module */
 import { expect, test } from 'vitest';
 import { NS } from '../../src/core/xml/namespaces.ts';
-import { mostReports, readReports, reportKeeper } from '../../src/server/control/reports.ts';
+import { mostReports, readReports, reportKeeper } from '../../src/server/monitoring/reports.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { joining, temporaryFolder, until } from '../embedded/embedded.ts';
 import { KeptLog } from '../runtime/running.ts';

@@ -3,7 +3,7 @@
 import { connect } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Accounts } from '../../src/server/control/accounts.ts';
+import type { Accounts } from '../../src/server/changes/accounts.ts';
 import { accountsAt } from '../../src/server/control/control.ts';
 import { openHealth } from '../../src/server/monitoring/health.ts';
 import type { RunningServer } from '../../src/server/running-server.ts';

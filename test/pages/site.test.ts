@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseConfig } from '../../src/config/config.ts';
-import { pagesOriginOf } from '../../src/server/pages/origin.ts';
+import { pagesOriginOf } from '../../src/server/network/pages-origin.ts';
 import { gistOf, gists, serve, settings, visit } from './visiting.ts';
 
 const domain = 'example.org';

@@ -1,6 +1,6 @@
 /** A model of every operation that changes something, and of each such call of the control socket. @module */
-import { draftInvitation } from '../../../src/server/control/invitations.ts';
-import { findPasswordLink } from '../../../src/server/pages/password-links.ts';
+import { draftInvitation } from '../../../src/server/changes/invitations.ts';
+import { findPasswordLink } from '../../../src/server/changes/password-links.ts';
 import { PASSWORD } from '../../simulator/client/login.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';

@@ -1,9 +1,9 @@
 /** What the operations should have made of a server, and how that is compared with its lists and with what its clients
  *  can do. Not here: the operations (operations.ts). @module */
-import { accountsOf } from '../../../src/server/control/accounts.ts';
-import type { Accounts } from '../../../src/server/control/accounts.ts';
+import { accountsOf } from '../../../src/server/changes/accounts.ts';
+import type { Accounts } from '../../../src/server/changes/accounts.ts';
 import { BackendError } from '../../../src/server/calls/backend-error.ts';
-import type { Page } from '../../../src/server/operations/page.ts';
+import type { Page } from '../../../src/server/calls/page.ts';
 import { operator } from '../../../src/server/operations/operation.ts';
 import { perform } from '../../../src/server/operations/perform.ts';
 import type { Device } from '../../simulator/client/device.ts';

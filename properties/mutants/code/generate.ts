@@ -15,7 +15,7 @@ const measured = [
   /^src\/core\/state\/session-cursor\./,
   /^src\/runtime\/bosh\//,
   /^src\/server\/operations\//,
-  /^src\/server\/control\/(accounts|invitations|rooms)\./,
+  /^src\/server\/changes\/(accounts|invitations|rooms)\./,
 ];
 
 /** The most characters of code that a name quotes. */

@@ -1,4 +1,4 @@
-/** The real verifier of JWTs in a simulated process. It stands in for src/server/network/start-jwt.ts, which has the
+/** The real verifier of JWTs in a simulated process. It stands in for src/server/logins/start-jwt.ts, which has the
  *  real clock. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { JwtSettings } from '../../../src/config/config-jwt.ts';
@@ -7,7 +7,7 @@ import { KeyCache } from '../../../src/runtime/jwt/key-cache.ts';
 import { keySourceOf } from '../../../src/runtime/jwt/key-sources.ts';
 import { JwtVerifier } from '../../../src/runtime/jwt/verifier.ts';
 import type { BearerVerifier } from '../../../src/runtime/sasl/bearer.ts';
-import { ensureAccount, type ChangedServer } from '../../../src/server/control/change-host.ts';
+import { ensureAccount, type ChangedServer } from '../../../src/server/changes/change-host.ts';
 import type { EventLoop } from './event-loop.ts';
 
 /** A signature is checked in Node's thread pool, for which the simulated loop stands still. So the account is made

@@ -11,7 +11,7 @@ import { memoryStore } from '../../stores/memory/memory.ts';
 import type { Config } from '../../config/config.ts';
 import { explainStopped, hasStore, openStopped, secretOfServer } from '../../server/data/stopped.ts';
 import { placeOf } from '../../server/data/store.ts';
-import { ldapNoteWarning } from '../../server/ldap/ldap-note.ts';
+import { ldapNoteWarning } from '../../server/logins/ldap-note.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { printable } from '../../printable.ts';
 import { Progress, type ProgressOutput } from '../terminal/progress.ts';
@@ -86,7 +86,7 @@ async function directorySections(
   if (config.ldap === undefined) return [ldapNoteWarning(config) ?? []].flat();
   progress.show('Looking up the accounts in the directory');
   // Loaded only here: no other import needs the LDAP library.
-  const entries = await (await import('../../server/ldap/start-ldap.ts')).entriesOf(config.ldap, accounts);
+  const entries = await (await import('../../server/logins/start-ldap.ts')).entriesOf(config.ldap, accounts);
   const absent = accounts.filter((account) => entries.get(account) === false);
   const unchecked = accounts.length - entries.size;
   return [

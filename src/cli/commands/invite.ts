@@ -3,8 +3,8 @@
 import { encode } from 'uqr';
 import { landingUrlOf, tokenIn, uriOf } from '../../core/features/invitations/link.ts';
 import { idOf } from '../../core/features/invitations/records.ts';
-import { draftInvitation } from '../../server/control/invitations.ts';
-import { pagesOriginOf } from '../../server/pages/origin.ts';
+import { draftInvitation } from '../../server/changes/invitations.ts';
+import { pagesOriginOf } from '../../server/network/pages-origin.ts';
 import { ownerOf } from '../../stores/sqlite/owner.ts';
 import type { Config } from '../../config/config.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';

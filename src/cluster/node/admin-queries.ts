@@ -1,5 +1,5 @@
 /** Admin queries: what one member asks the others for its operator. Unlike a shard request, a query is sent once and
- *  has a deadline. Not here: which questions there are (src/server/control/overview.ts, src/server/monitoring,
+ *  has a deadline. Not here: which questions there are (src/server/engine/overview.ts, src/server/monitoring,
  *  src/inspector/cluster). @module */
 import type { AdminQuery } from './envelope.ts';
 

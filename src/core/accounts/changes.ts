@@ -1,5 +1,5 @@
 /** The changes of an account, each with its checks, its consequences and its audit record. Every interface runs these
- *  tasks: inside a core (../sessions/change-host.ts), or beside one (src/server/control/change-host.ts). Tokens and
+ *  tasks: inside a core (../sessions/change-host.ts), or beside one (src/server/changes/change-host.ts). Tokens and
  *  links need no step, since each use compares them with the account (grant.ts).
  *  Spec: XEP-0133 §4.1, §4.2, §4.3, §4.4, §4.7. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';

@@ -1,5 +1,5 @@
 /** The time of an account's last login. It is a document of the account, so every store can keep it. Not here: when it
- *  is written (src/server/control/last-logins.ts). @module */
+ *  is written (src/server/monitoring/last-logins.ts). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StoreRequest } from '../store/store.ts';

@@ -1,6 +1,6 @@
 /** What the server knows of the directory. It is one item of a node that the server's domain owns: so it is replaced
  *  atomically, all processes read the same, and it outlasts a restart while the directory is down. Not here: when it is
- *  renewed (src/server/ldap/ldap-sync.ts). @module */
+ *  renewed (src/server/logins/ldap-sync.ts). @module */
 import { createHash } from 'node:crypto';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';

@@ -1,20 +1,27 @@
 /** Turns the calls of backend code into orders for the core, and their results into promises. Not here: what the core
  *  does with them (src/core/backend). @module */
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { ServerParts } from '../server-parts.ts';
 import type { AnyCall, Call, CallResult } from '../../core/call.ts';
+import type { Driver } from '../../runtime/driver/driver.ts';
+import type { ServerOptions } from '../../runtime/server.ts';
 import { BackendError } from './backend-error.ts';
 
 const stopped = { condition: 'service-unavailable', text: 'The server has been stopped.' } as const;
 
+/** What calls need of a server: the core that reports their results, and the way into it. */
+interface CalledServer {
+  readonly engine: { readonly driven: Pick<ServerOptions, 'core'> };
+  readonly feed: Driver['feed'];
+}
+
 /** The calls of one server. They reach the core in the order in which they are made. */
 export class Calls {
-  readonly #parts: ServerParts;
+  readonly #parts: CalledServer;
   readonly #waiting = new Map<number, (result: CallResult) => void>();
   #lastId = 0;
   #isRefusing = false;
 
-  constructor(parts: ServerParts) {
+  constructor(parts: CalledServer) {
     this.#parts = parts;
   }
 

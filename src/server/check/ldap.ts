@@ -11,7 +11,7 @@ const largeGroup = 3_000;
 export async function checkLdap({ ldap }: Config): Promise<readonly Finding[]> {
   if (ldap === undefined) return [];
   // Loaded only here: the other checks need no LDAP library.
-  const { directoryOf } = await import('../ldap/start-ldap.ts');
+  const { directoryOf } = await import('../logins/start-ldap.ts');
   const { url, base, timeoutMs } = ldap;
   try {
     const directory = await directoryOf(ldap);

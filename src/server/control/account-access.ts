@@ -5,13 +5,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';
 import { isOwned, ownerOf } from '../../stores/sqlite/owner.ts';
-import { accountsOf, type Accounts } from './accounts.ts';
+import { accountsOf, type Accounts } from '../changes/accounts.ts';
 import type { Config } from '../../config/config.ts';
-import { AuditTrail } from './audit.ts';
-import type { ChangedServer } from './change-host.ts';
+import { AuditTrail } from '../changes/audit.ts';
+import type { ChangedServer } from '../changes/change-host.ts';
 import { accountsAt } from './control.ts';
 import { openStore } from '../data/store.ts';
-import { ldapNoteWarning } from '../ldap/ldap-note.ts';
+import { ldapNoteWarning } from '../logins/ldap-note.ts';
 
 const defaultPatienceMs = 5_000;
 const stepMs = 200;
@@ -78,7 +78,7 @@ function alone(store: Store, config: Config, log: Log): Accounts {
   const ldap: ChangedServer['ldap'] = settings && {
     // Loaded only here: no other change needs the LDAP library.
     hasEntry: async (account) =>
-      (await (await import('../ldap/start-ldap.ts')).entriesOf(settings, [account])).get(account),
+      (await (await import('../logins/start-ldap.ts')).entriesOf(settings, [account])).get(account),
   };
   const accounts = accountsOf(
     { store, runtime, engine: {}, audit: { record }, ldap, config: () => config },

@@ -1,7 +1,7 @@
 /** How `account`, `admin` and `status` reach the server that has their data directory: a Unix socket that its user
  *  alone can open, a named pipe on Windows. A connection is one call: a line of JSON with its name and arguments, and a
  *  line with the result. Nothing of it is logged, since it may have a password. Not here: what can be called
- *  (accounts.ts, ../operations). @module */
+ *  (../changes, ../operations). @module */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
@@ -13,7 +13,7 @@ import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Status } from '../../cluster/node/status.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import type { Accounts } from './accounts.ts';
+import type { Accounts } from '../changes/accounts.ts';
 
 /** A server's control socket. */
 export interface Control {

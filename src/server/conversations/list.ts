@@ -3,6 +3,7 @@
  *  says (summary.ts). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Config } from '../../config/config.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import { rights } from '../../core/rooms/state/access.ts';
 import { restored } from '../../core/rooms/state/configuration-form.ts';
@@ -13,7 +14,7 @@ import type { FullStore } from '../../core/store/operations.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { unbounded } from '../../core/store/server-list.ts';
 import { NS } from '../../core/xml/namespaces.ts';
-import type { OperatedServer } from '../operations/operation.ts';
+import type { Log } from '../../runtime/log.ts';
 import type { Conversation } from './archived.ts';
 import { readCache, writeCache, type Cache, type Summaries } from './cache.ts';
 import { entriesOf } from './entries.ts';
@@ -26,7 +27,9 @@ const concurrency = 16;
 /** No archive has longer ids. */
 const longestId = 256;
 
-export interface ArchiveServer extends Pick<OperatedServer, 'config' | 'log'> {
+export interface ArchiveServer {
+  config(): Config;
+  readonly log: Log;
   readonly store: FullStore;
   readonly secret: string;
 }

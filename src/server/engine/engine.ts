@@ -13,7 +13,7 @@ import type { Metric } from '../../runtime/driver/metrics.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import type { OpenedStore } from '../data/store.ts';
 import type { Config } from '../../config/config.ts';
-import type { WebhookStatus } from '../webhooks/status.ts';
+import type { WebhookStatus } from './webhook-status.ts';
 import type { Chat } from '../../inspector/data/chat.ts';
 
 export type Phase = Exclude<NodeState, 'without lease'>;

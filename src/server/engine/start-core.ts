@@ -17,8 +17,8 @@ import { version } from '../../version.ts';
 import type { ComponentSettings, PubsubSettings, S2sConfig } from '../../config/config-federation.ts';
 import type { CallsSettings, Config } from '../../config/config.ts';
 import { keptSecret, makeSecret, readSecret } from '../../config/secret.ts';
-import { passwordPolicyOf } from '../control/change-host.ts';
-import { pagesOriginOf } from '../pages/origin.ts';
+import { passwordPolicyOf } from '../../config/config-logins.ts';
+import { pagesOriginOf } from '../network/pages-origin.ts';
 
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
 export type CoreExternals = Pick<

@@ -16,7 +16,7 @@ import { HomeMonitors } from '../../monitors/homes.ts';
 import { Metrics } from '../../runtime/driver/metrics.ts';
 import type { Config } from '../../config/config.ts';
 import { isMonitored, type Engine, type EngineParts } from './engine.ts';
-import { Overview } from '../control/overview.ts';
+import { Overview } from './overview.ts';
 import { stopTimeoutOf } from '../network/start-runtime.ts';
 
 /** How long a page waits for a node. */

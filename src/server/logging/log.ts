@@ -6,7 +6,7 @@ import type { Log } from '../../runtime/log.ts';
 import type { LogLevel } from '../../config/config.ts';
 import { LogFile } from './log-file.ts';
 import { isConfidential } from './log-keys.ts';
-import { withWarnings } from '../monitoring/warnings.ts';
+import { withWarnings } from './warnings.ts';
 
 /** How a log is made. */
 export interface LogOptions {

@@ -1,13 +1,21 @@
 /** How much of each limit is in use that all users share, for `waystate status`, the health and the metrics. Not here:
  *  the limits of one account or room, and the backlog of webhooks (../webhooks/status.ts). @module */
+import type { AskAll } from '../../cluster/node/admin-queries.ts';
 import type { Config } from '../../config/config.ts';
 import type { Survey } from '../../core/kernel/shard-request.ts';
 import { remoteLimitOf } from '../../core/rooms/creation.ts';
 import type { Metric } from '../../runtime/driver/metrics.ts';
+import type { Calls } from '../calls/calls.ts';
 import { within } from '../calls/deadline.ts';
 import type { Engine } from '../engine/engine.ts';
-import type { OperatedServer } from '../operations/operation.ts';
-import type { ProcessUsage } from './queries.ts';
+import type { NodeQueries, ProcessUsage } from './queries.ts';
+
+/** What the measuring needs of a server. */
+interface MeasuredServer {
+  config(): Config;
+  readonly calls: Calls;
+  readonly askNodes: AskAll<NodeQueries>;
+}
 
 /** One limit. Where each process or home has its own, `used` is that of the fullest. */
 export interface LimitUse {
@@ -33,13 +41,13 @@ const meanings: Readonly<Record<string, readonly [unit: string, consequence: str
 };
 
 /** The limits that could be measured in time. */
-export async function limitUsesOf(server: OperatedServer): Promise<readonly LimitUse[]> {
+export async function limitUsesOf(server: MeasuredServer): Promise<readonly LimitUse[]> {
   const config = server.config();
   const [ofRooms, { answers }] = await Promise.all([roomUsesOf(server), server.askNodes('server.usage', null)]);
   return [...ofRooms, ...(answers.size === 0 ? [] : processUsesOf(config, [...answers.values()]))];
 }
 
-async function roomUsesOf({ config, calls }: OperatedServer): Promise<readonly LimitUse[]> {
+async function roomUsesOf({ config, calls }: MeasuredServer): Promise<readonly LimitUse[]> {
   const { domain, rooms, s2s } = config();
   if (rooms.domain === false) return [];
   const counting = calls.make<Survey>({ type: 'rooms.count', address: domain });
@@ -82,7 +90,7 @@ export const limitWarnings = (uses: readonly LimitUse[]): readonly string[] =>
 
 /** Adds the limits to an engine's metrics.
  *  @param server the server, once it can be operated */
-export function withLimitMetrics(engine: Engine, server: () => OperatedServer | undefined): Engine {
+export function withLimitMetrics(engine: Engine, server: () => MeasuredServer | undefined): Engine {
   return {
     ...engine,
     async metrics() {

@@ -12,12 +12,12 @@ import type { RunningServer } from '../../runtime/server.ts';
 import type { BlockedDomains } from '../network/blocked-domains.ts';
 import type { Certificates } from '../network/certificates.ts';
 import type { Engine } from '../engine/engine.ts';
-import { cutPage, type Page } from '../operations/page.ts';
+import { cutPage, type Page } from '../calls/page.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
 import type { Subject } from '../shared-groups/stored.ts';
-import type { RunningLdap } from '../ldap/start-ldap.ts';
+import type { RunningLdap } from '../logins/start-ldap.ts';
 import { readLastBackup, type LastBackup } from './last-backup.ts';
-import type { Warning } from './warnings.ts';
+import type { Warning } from '../logging/warnings.ts';
 
 /** How long an operation waits for a node. */
 const deadlineMs = 3_000;

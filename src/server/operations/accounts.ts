@@ -7,14 +7,14 @@ import { readAccountPageWith, type AccountPage, type AccountRange } from '../../
 import type { Credentials } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { makeChange } from '../control/change-host.ts';
-import { nameIn, setDisplayName } from '../shared-groups/changes.ts';
+import { makeChange } from '../changes/change-host.ts';
+import { nameIn, setDisplayName } from './group-changes.ts';
 import { accountIn, accountName, existingAccountIn } from './addresses.ts';
 import { publish, source } from './groups.ts';
 import { silentNodes } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
-import { defaultPageLength, pageOf, paging } from './page.ts';
-import { boolean, object, oneOf, text, time, type ValueOf } from './schema.ts';
+import { defaultPageLength, pageOf, paging } from '../calls/page.ts';
+import { boolean, object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
 
 const address = text('The address of the account.');
 const named = object({ account: accountName });

@@ -1,11 +1,11 @@
-/** The addresses in the input of operations. Not here: how they are read (../control/addresses.ts). @module */
+/** The addresses in the input of operations. Not here: how they are read (../calls/addresses.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { noSuchAccount } from '../../core/accounts/changes.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { localOf } from '../control/addresses.ts';
-import { backendErrorOf } from '../control/change-host.ts';
+import { localOf } from '../calls/addresses.ts';
+import { backendErrorOf } from '../changes/change-host.ts';
 import type { OperatedServer } from './operation.ts';
-import { text } from './schema.ts';
+import { text } from '../calls/schema.ts';
 
 /** The member of an input that names an account. */
 export const accountName = text('The account, as juliet or juliet@example.org.', { minLength: 1 });

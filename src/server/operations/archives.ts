@@ -4,7 +4,7 @@ import { parseJid } from '../../core/stanzas/jid.ts';
 import { keepsArchives } from '../../core/store/archive-operations.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { userOf } from '../control/addresses.ts';
+import { userOf } from '../calls/addresses.ts';
 import type { ArchiveServer } from '../conversations/list.ts';
 import { addressIn } from './addresses.ts';
 import type { Context } from './operation.ts';

@@ -1,12 +1,12 @@
-/** Operations on the contacts of an account. Not here: their steps (../control/contacts.ts). @module */
+/** Operations on the contacts of an account. Not here: their steps (../changes/contacts.ts). @module */
 import { BackendError } from '../calls/backend-error.ts';
 import { inTime } from '../calls/deadline.ts';
-import { userOf } from '../control/addresses.ts';
-import { serverContacts, type ServerContacts } from '../control/contacts.ts';
+import { userOf } from '../calls/addresses.ts';
+import { serverContacts, type ServerContacts } from '../changes/contacts.ts';
 import { accountIn, accountName, addressIn, refuseService } from './addresses.ts';
 import { operation, type Context } from './operation.ts';
-import { cutPage, pageOf, paging } from './page.ts';
-import { boolean, listOf, object, oneOf, text } from './schema.ts';
+import { cutPage, pageOf, paging } from '../calls/page.ts';
+import { boolean, listOf, object, oneOf, text } from '../calls/schema.ts';
 
 const contact = text('The contact, as romeo or romeo@example.org.', { minLength: 1 });
 const name = text('What the account calls the contact.');

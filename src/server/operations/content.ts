@@ -3,7 +3,7 @@
 import type { ChatContent } from '../../core/chat-event.ts';
 import { deepestData, isNestedAtMost, isWebAddress } from '../../core/messages/meaning.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { anyObject, integer, listOf, object, text } from './schema.ts';
+import { anyObject, integer, listOf, object, text } from '../calls/schema.ts';
 
 /** The most characters of `attachments`, and of `data`, as JSON. Other servers limit the size of stanzas. */
 const mostCharacters = 10_000;

@@ -8,7 +8,7 @@ import { parseJid } from '../../core/stanzas/jid.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { inTime } from '../calls/deadline.ts';
-import { noRoom } from '../control/rooms.ts';
+import { noRoom } from '../changes/rooms.ts';
 import { entryOf, type Conversation, type Unchecked } from '../conversations/archived.ts';
 import { editOf, entriesOf, mostScanned } from '../conversations/entries.ts';
 import { conversationsOf, isRoom, mostChats, roomFor } from '../conversations/list.ts';
@@ -18,8 +18,8 @@ import { archivesOf, peerIn } from './archives.ts';
 import { shownContent } from './content.ts';
 import { timeText } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
-import { cutPage, defaultPageLength, pageOf, paging } from './page.ts';
-import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } from './schema.ts';
+import { cutPage, defaultPageLength, pageOf, paging } from '../calls/page.ts';
+import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
 
 /** A page of a history ends once its stanzas have so many characters. */
 const mostCharacters = 1_000_000;

@@ -5,11 +5,11 @@ import { conversationName } from '../../core/rooms/creation.ts';
 import { escapeLocalpart } from '../../core/stanzas/escape.ts';
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { ensureAccount } from '../control/change-host.ts';
+import { ensureAccount } from '../changes/change-host.ts';
 import { accountIn } from './addresses.ts';
 import { operation, type Context } from './operation.ts';
 import { roomIn, roomsOf, roomSettings } from './rooms.ts';
-import { boolean, listOf, object, text } from './schema.ts';
+import { boolean, listOf, object, text } from '../calls/schema.ts';
 
 export const createConversation = operation({
   title: 'Create a conversation',

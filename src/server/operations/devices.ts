@@ -8,8 +8,8 @@ import { tokenLifetimeOf } from '../network/start-runtime.ts';
 import { accountName, existingAccountIn } from './addresses.ts';
 import { gatheredPageOf, timeText } from './nodes.ts';
 import { operation } from './operation.ts';
-import { cutPage, paging } from './page.ts';
-import { object, text, time } from './schema.ts';
+import { cutPage, paging } from '../calls/page.ts';
+import { object, text, time } from '../calls/schema.ts';
 import { endingMs, gatherSessions } from './sessions.ts';
 
 export const deviceOperations = {

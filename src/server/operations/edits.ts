@@ -18,7 +18,7 @@ import { copiesOf, originalNamed, type Copy } from '../conversations/versions.ts
 import { archivesOf, peerIn } from './archives.ts';
 import { contentIn, givenContent } from './content.ts';
 import { operation, type Context } from './operation.ts';
-import { integer, object, text } from './schema.ts';
+import { integer, object, text } from '../calls/schema.ts';
 import { digestOf, idempotencyKey, parties, partiesIn, submit, submitContent, submitted } from './send.ts';
 
 const id = text('The id or the archiveId of the message, or of one of its corrections.', { minLength: 1 });

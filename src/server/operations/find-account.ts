@@ -2,10 +2,10 @@
  *  @module */
 import { nameOf } from '../../runtime/jwt/names.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { localOf } from '../control/addresses.ts';
+import { localOf } from '../calls/addresses.ts';
 import { addressIn } from './addresses.ts';
 import { operation } from './operation.ts';
-import { boolean, object, text } from './schema.ts';
+import { boolean, object, text } from '../calls/schema.ts';
 
 export const find = operation({
   title: 'Find the account of a subject',

@@ -1,21 +1,13 @@
 /** Operations on shared groups, whose members are each other's contacts. Not here: the changes
- *  (../shared-groups/changes.ts). @module */
-import {
-  addMember,
-  createGroup,
-  nameIn,
-  noGroup,
-  removeGroup,
-  removeMember,
-  setRoom,
-} from '../shared-groups/changes.ts';
+ *  (./group-changes.ts). @module */
+import { addMember, createGroup, nameIn, noGroup, removeGroup, removeMember, setRoom } from './group-changes.ts';
 import { sources, type GroupPart } from '../shared-groups/registry.ts';
 import type { Subject } from '../shared-groups/stored.ts';
 import { accountIn, accountName, existingAccountIn } from './addresses.ts';
 import { silentNodes } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
-import { cutPage, pageOf, paging } from './page.ts';
-import { boolean, integer, listOf, object, oneOf, text, type ValueOf } from './schema.ts';
+import { cutPage, pageOf, paging } from '../calls/page.ts';
+import { boolean, integer, listOf, object, oneOf, text, type ValueOf } from '../calls/schema.ts';
 
 const groupName = text('The name of the group, as contact lists show it.', { minLength: 1 });
 const roomName = text('The room of the group, such as design. It is created for members only, unless it exists.');

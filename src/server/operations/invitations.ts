@@ -5,12 +5,12 @@ import { listOpen, shortIdOf, type Invitation } from '../../core/features/invita
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { draftInvitation, invitationsOf } from '../control/invitations.ts';
-import { pagesOriginOf } from '../pages/origin.ts';
+import { draftInvitation, invitationsOf } from '../changes/invitations.ts';
+import { pagesOriginOf } from '../network/pages-origin.ts';
 import { issuerOf } from './issuer.ts';
 import { operation, type OperatedServer } from './operation.ts';
-import { cutPage, pageOf, paging } from './page.ts';
-import { boolean, integer, object, text, time } from './schema.ts';
+import { cutPage, pageOf, paging } from '../calls/page.ts';
+import { boolean, integer, object, text, time } from '../calls/schema.ts';
 
 const id = text('Names the invitation in lists. Nobody can accept it with this.');
 const expires = time('When the invitation expires.');

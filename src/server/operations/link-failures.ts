@@ -2,7 +2,7 @@
  *  the causes (src/core/kernel/link-cause.ts). @module */
 import type { LastFailure } from '../../core/federation/link-status.ts';
 import { linkFailureText, type LinkCause } from '../../core/kernel/link-cause.ts';
-import { oneOf, type ValueOf } from './schema.ts';
+import { oneOf, type ValueOf } from '../calls/schema.ts';
 
 export const failedStep = oneOf(
   'The step that failed. policy: this server does not speak with the domain. stream: what answers is no XMPP server '

@@ -10,8 +10,8 @@ import { BlockList, mostBlockedDomains } from '../network/blocked-domains.ts';
 import { explainFailure, failedStep } from './link-failures.ts';
 import { gatheredPageOf, silentNodes, timeText } from './nodes.ts';
 import { operation, type OperatedServer } from './operation.ts';
-import { cutPage, pageOf, paging } from './page.ts';
-import { boolean, integer, object, oneOf, text, time, type ValueOf } from './schema.ts';
+import { cutPage, pageOf, paging } from '../calls/page.ts';
+import { boolean, integer, object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
 
 /** The core gives up on a ping by itself; this is for a home that doesn't answer. */
 const testMs = defaultConfig.delays.requestTimeout + 5_000;

@@ -7,13 +7,13 @@ import { StanzaError } from '../../core/stanzas/error.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Credentials } from '../../core/store/store.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { backendErrorOf, changeHostOf } from '../control/change-host.ts';
-import { nameIn, setDisplayName } from '../shared-groups/changes.ts';
+import { backendErrorOf, changeHostOf } from '../changes/change-host.ts';
+import { nameIn, setDisplayName } from './group-changes.ts';
 import { credentialsOf, needsPasswords, newPassword } from './accounts.ts';
 import { accountIn, accountName } from './addresses.ts';
 import { publish } from './groups.ts';
 import { operation, type Context } from './operation.ts';
-import { listOf, object, text, type ValueOf } from './schema.ts';
+import { listOf, object, text, type ValueOf } from '../calls/schema.ts';
 
 /** The most entries of one call. Their passwords take some seconds, and the body of a request has room for them. */
 const mostEntries = 1_000;

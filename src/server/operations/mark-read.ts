@@ -8,7 +8,7 @@ import { accountIn, accountName } from './addresses.ts';
 import { archivesOf, peerIn } from './archives.ts';
 import { conversationIn } from './conversations.ts';
 import { operation } from './operation.ts';
-import { object, text } from './schema.ts';
+import { object, text } from '../calls/schema.ts';
 
 /** An archived message, by its stanza id and its number. */
 interface Position {

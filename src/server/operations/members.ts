@@ -1,6 +1,6 @@
 /** The members of inputs and outputs as people read them, in forms and in a terminal. @module */
 import type { Operation } from './operation.ts';
-import type { Schema } from './schema.ts';
+import type { Schema } from '../calls/schema.ts';
 
 /** A member of an object's schema. */
 export interface Member {

@@ -9,8 +9,8 @@ import { unlessOutage } from '../monitoring/store-outage.ts';
 import { storedMessages, type Search } from '../monitoring/stored-messages.ts';
 import { silentNodes, timeText } from './nodes.ts';
 import { operation, type Context } from './operation.ts';
-import { cutPage, paging } from './page.ts';
-import { boolean, integer, listOf, object, text, time, type ValueOf } from './schema.ts';
+import { cutPage, paging } from '../calls/page.ts';
+import { boolean, integer, listOf, object, text, time, type ValueOf } from '../calls/schema.ts';
 
 /** All pages together have the newest so many matches: each node sends its own in one answer. */
 const mostMessages = 200;

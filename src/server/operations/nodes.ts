@@ -1,7 +1,7 @@
 /** What operations share that gather from all workers and nodes: the silent ones are named. @module */
 import type { SchemaNode } from '../../config/config-schema.ts';
-import { pageOf, type Page } from './page.ts';
-import { listOf, text, type Schema } from './schema.ts';
+import { pageOf, type Page } from '../calls/page.ts';
+import { listOf, text, type Schema } from '../calls/schema.ts';
 
 /** The member of an output that names the processes without an answer. */
 export const silentNodes = listOf(

@@ -1,15 +1,16 @@
-/** Announcements, reports of spam and audit records. Not here: how they are stored (../control). @module */
+/** Announcements, reports of spam and audit records. Not here: how they are stored (../monitoring/reports.ts,
+ *  ../changes/audit.ts). @module */
 import { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { within } from '../calls/deadline.ts';
-import { mostRecords, type StoredRecord } from '../control/audit.ts';
-import { mostReports, readReports } from '../control/reports.ts';
+import { mostRecords, type StoredRecord } from '../changes/audit.ts';
+import { mostReports, readReports } from '../monitoring/reports.ts';
 import { timeText } from './nodes.ts';
 import { operation } from './operation.ts';
-import { cutPage, defaultPageLength, pageOf, paging } from './page.ts';
-import { listOf, object, oneOf, text, time } from './schema.ts';
+import { cutPage, defaultPageLength, pageOf, paging } from '../calls/page.ts';
+import { listOf, object, oneOf, text, time } from '../calls/schema.ts';
 
 const timeoutMs = 10_000;
 const late = "A node does not answer. Its users get the announcement when it does, so don't send it again.";

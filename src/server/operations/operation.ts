@@ -8,14 +8,14 @@ import { allScopes, type Scope } from '../../console/scopes.ts';
 import type { AuditedChange } from '../../core/kernel/audit.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { Calls } from '../calls/calls.ts';
-import type { AuditTrail } from '../control/audit.ts';
-import type { LastLogins } from '../control/last-logins.ts';
+import type { AuditTrail } from '../changes/audit.ts';
+import type { LastLogins } from '../monitoring/last-logins.ts';
 import type { NodeQueries } from '../monitoring/queries.ts';
 import type { ServerParts } from '../server-parts.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
-import type { RunningLdap } from '../ldap/start-ldap.ts';
-import type { RunningJwt } from '../network/start-jwt.ts';
-import type { Schema } from './schema.ts';
+import type { RunningLdap } from '../logins/start-ldap.ts';
+import type { RunningJwt } from '../logins/start-jwt.ts';
+import type { Schema } from '../calls/schema.ts';
 
 /** The running server, as operations see it. With workers or nodes it is the process that was asked. */
 export interface OperatedServer extends ServerParts {

@@ -1,17 +1,18 @@
-/** Operations on the links with which users set new passwords. Not here: the link and its page (../pages).
- *  @module */
+/** Operations on the links with which users set new passwords. Not here: the link
+ *  (../changes/password-links.ts), its page (../pages). @module */
 import { passwordRefusal } from '../../core/accounts/changes.ts';
 import { isDisabledMark, readDisabled } from '../../core/accounts/disabled.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { backendErrorOf, passwordPolicyOf } from '../control/change-host.ts';
-import { pagesOriginOf } from '../pages/origin.ts';
-import { issuePasswordLink, openPasswordLinks, revokePasswordLink } from '../pages/password-links.ts';
+import { passwordPolicyOf } from '../../config/config-logins.ts';
+import { backendErrorOf } from '../changes/change-host.ts';
+import { pagesOriginOf } from '../network/pages-origin.ts';
+import { issuePasswordLink, openPasswordLinks, revokePasswordLink } from '../changes/password-links.ts';
 import { accountIn, accountName, noAccount } from './addresses.ts';
 import { issuerOf } from './issuer.ts';
 import { timeText } from './nodes.ts';
 import { operation } from './operation.ts';
-import { cutPage, pageOf, paging } from './page.ts';
-import { integer, object, text, time } from './schema.ts';
+import { cutPage, pageOf, paging } from '../calls/page.ts';
+import { integer, object, text, time } from '../calls/schema.ts';
 
 const defaultHours = 24;
 const noPages = "Browsers can't reach this server. Set ports.https or, behind a proxy, ports.http and webSocket.url.";

@@ -8,7 +8,7 @@ import { outageOf, unlessOutage } from '../monitoring/store-outage.ts';
 import { existingAccountIn } from './addresses.ts';
 import { operationsByName } from './all.ts';
 import type { OperatedServer, Operation } from './operation.ts';
-import type { Schema } from './schema.ts';
+import type { Schema } from '../calls/schema.ts';
 
 /** The most characters of a text in an input. */
 const mostCharacters = 10_000;

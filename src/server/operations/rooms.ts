@@ -1,13 +1,13 @@
-/** Operations on rooms. Not here: the requests to a room (../control/rooms.ts). @module */
+/** Operations on rooms. Not here: the requests to a room (../changes/rooms.ts). @module */
 import { BackendError } from '../calls/backend-error.ts';
 import { within } from '../calls/deadline.ts';
-import { memberChangeOf } from '../control/room-members.ts';
-import type { RoomSettings } from '../control/room-settings.ts';
-import { Rooms, affiliations, noRoom, type RoomDescription, type RoomSummary } from '../control/rooms.ts';
+import { memberChangeOf } from '../changes/room-members.ts';
+import type { RoomSettings } from '../changes/room-settings.ts';
+import { Rooms, affiliations, noRoom, type RoomDescription, type RoomSummary } from '../changes/rooms.ts';
 import { addressIn } from './addresses.ts';
 import { operation, type Context } from './operation.ts';
-import { cutPage, defaultPageLength, pageOf, paging } from './page.ts';
-import { boolean, integer, object, oneOf, text, type ValueOf } from './schema.ts';
+import { cutPage, defaultPageLength, pageOf, paging } from '../calls/page.ts';
+import { boolean, integer, object, oneOf, text, type ValueOf } from '../calls/schema.ts';
 
 const timeoutMs = 30_000;
 /** A search reads so many rooms at a time, so that the requests of users come in between. */

@@ -9,12 +9,12 @@ import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { inTime } from '../calls/deadline.ts';
-import { userOf } from '../control/addresses.ts';
+import { userOf } from '../calls/addresses.ts';
 import { isRoom } from '../conversations/list.ts';
 import { accountIn, addressIn, refuseService } from './addresses.ts';
 import { contentIn, givenContent } from './content.ts';
 import { operation, type Context } from './operation.ts';
-import { boolean, object, text } from './schema.ts';
+import { boolean, object, text } from '../calls/schema.ts';
 
 export const digestOf = (...parts: readonly unknown[]): string => hash('sha256', JSON.stringify(parts), 'base64url');
 

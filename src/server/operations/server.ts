@@ -10,12 +10,13 @@ import { checkNamedFiles } from '../check/named-files.ts';
 import { limitUsesOf, limitWarnings } from '../monitoring/limits.ts';
 import { filesBytes, storeBytes } from '../monitoring/storage.ts';
 import { outageOf } from '../monitoring/store-outage.ts';
-import type { Warning } from '../monitoring/warnings.ts';
-import { webhookProblem, webhookStatus } from '../webhooks/status.ts';
+import type { Warning } from '../logging/warnings.ts';
+import { webhookStatus } from '../engine/webhook-status.ts';
+import { webhookProblem } from '../webhooks/status.ts';
 import { gatheredPageOf, silentNodes, timeText } from './nodes.ts';
 import { operation } from './operation.ts';
-import { cutPage, paging } from './page.ts';
-import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } from './schema.ts';
+import { cutPage, paging } from '../calls/page.ts';
+import { boolean, integer, listOf, object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
 
 const dayMs = 86_400_000;
 /** Let's Encrypt's clients renew 30 days ahead, so a certificate with less than this is overdue. */

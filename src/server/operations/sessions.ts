@@ -8,13 +8,13 @@ import { networkText } from '../../runtime/address.ts';
 import type { ConnectionStatus } from '../../runtime/driver/transport.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { within } from '../calls/deadline.ts';
-import { addressOf } from '../control/addresses.ts';
+import { addressOf } from '../calls/addresses.ts';
 import type { SessionsWanted } from '../monitoring/queries.ts';
 import { accountIn, accountName, addressIn } from './addresses.ts';
 import { gatheredPageOf, timeText } from './nodes.ts';
 import { operation, type OperatedServer } from './operation.ts';
-import { cutPage, paging, type Page } from './page.ts';
-import { object, oneOf, text, time, type ValueOf } from './schema.ts';
+import { cutPage, paging, type Page } from '../calls/page.ts';
+import { object, oneOf, text, time, type ValueOf } from '../calls/schema.ts';
 
 /** How long the home of an account may take to end a session. */
 export const endingMs = 10_000;

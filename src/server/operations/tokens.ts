@@ -7,8 +7,8 @@ import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { grantOf } from './issuer.ts';
 import { operation, type Context } from './operation.ts';
-import { cutPage, pageOf, paging } from './page.ts';
-import { boolean, listOf, object, oneOf, text, time } from './schema.ts';
+import { cutPage, pageOf, paging } from '../calls/page.ts';
+import { boolean, listOf, object, oneOf, text, time } from '../calls/schema.ts';
 
 const id = text('The ID of the token. It is no secret.');
 const name = text('What the log calls the program: up to 64 letters, digits, spaces and punctuation marks.', {

@@ -3,7 +3,7 @@ import { landingPath } from '../../core/features/invitations/link.ts';
 import type { PageHandler } from '../../runtime/listeners/http-door.ts';
 import type { CountAttempt } from '../../runtime/logins/throttle.ts';
 import type { OperatedServer } from '../operations/operation.ts';
-import { passwordPath } from './password-links.ts';
+import { passwordPath } from '../changes/password-links.ts';
 import type { Site } from './site.ts';
 
 /** Makes the handler.

@@ -7,8 +7,8 @@ import { accountAt, find, type Invitation } from '../../core/features/invitation
 import { signUp, type SignUpHost, type SignUpRefusal } from '../../core/features/invitations/sign-up.ts';
 import { runTask, type TaskPerformer } from '../../core/store/run-task.ts';
 import { performCommand } from '../operations/ad-hoc.ts';
-import { changeHostOf } from '../control/change-host.ts';
-import { nameIn } from '../control/invitations.ts';
+import { changeHostOf } from '../changes/change-host.ts';
+import { nameIn } from '../changes/invitations.ts';
 import type { OperatedServer } from '../operations/operation.ts';
 import { coreConfigWith } from '../engine/start-core.ts';
 import { storedSpellingOf } from '../engine/start-nodeprep.ts';

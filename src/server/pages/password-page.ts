@@ -2,12 +2,13 @@
 import { passwordRefusal, setPassword, type ChangeHost } from '../../core/accounts/changes.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Credentials } from '../../core/store/store.ts';
-import { changeHostOf, passwordPolicyOf } from '../control/change-host.ts';
+import { passwordPolicyOf } from '../../config/config-logins.ts';
+import { changeHostOf } from '../changes/change-host.ts';
 import { loginDetails } from './apps.ts';
 import { field, html, type Page } from './html.ts';
 import type { LinkPage, Visit } from './link-page.ts';
 import { passwordFields, passwordIn, type FormErrors } from './password-fields.ts';
-import { findPasswordLink, type PasswordLink } from './password-links.ts';
+import { findPasswordLink, type PasswordLink } from '../changes/password-links.ts';
 
 export const passwordPage: LinkPage<PasswordLink> = {
   async find({ server, path }) {

@@ -21,7 +21,7 @@ import type { Config } from '../../config/config.ts';
 import { cleanUp } from '../cleanup.ts';
 import { storageOf } from '../data/files.ts';
 import { keptSecret, makeSecret } from '../../config/secret.ts';
-import { withWarnings, type LogWithWarnings } from '../monitoring/warnings.ts';
+import { withWarnings, type LogWithWarnings } from '../logging/warnings.ts';
 import type { Links, RunningServer } from '../running-server.ts';
 import { stopTimeoutOf, throttleOptionsOf } from '../network/start-runtime.ts';
 import { domainsOf, openStore, type OpenedStore } from '../data/store.ts';

@@ -14,7 +14,7 @@ import type { Config } from '../../config/config.ts';
 import type { LoadTraces } from '../engine/engine.ts';
 import { createLog, type LeveledLog } from '../logging/log.ts';
 import type { MachineState } from '../monitoring/queries.ts';
-import { tapWarnings, type Warning } from '../monitoring/warnings.ts';
+import { tapWarnings, type Warning } from '../logging/warnings.ts';
 import type { RunningServer } from '../running-server.ts';
 import { explainError } from '../data/server-error.ts';
 

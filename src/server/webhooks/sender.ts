@@ -11,7 +11,8 @@ import { Backlog, type Waiting } from './backlog.ts';
 import { batchMaker, firstRowToLeave, groupsOf, halvesOf } from './batches.ts';
 import type { DisabledMark } from './disabled.ts';
 import type { Endpoint, Failure } from './endpoint.ts';
-import { howToEnable, type WebhookStatus } from './status.ts';
+import type { WebhookStatus } from '../engine/webhook-status.ts';
+import { howToEnable } from './status.ts';
 
 export interface SenderParts {
   readonly settings: WebhookSettings;

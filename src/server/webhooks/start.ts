@@ -10,7 +10,8 @@ import type { Engine, EngineParts } from '../engine/engine.ts';
 import { disabledMarkOf } from './disabled.ts';
 import { httpEndpoint } from './endpoint.ts';
 import { Sender, type SenderParts } from './sender.ts';
-import { webhookMetrics, type WebhookStatus } from './status.ts';
+import type { WebhookStatus } from '../engine/webhook-status.ts';
+import { webhookMetrics } from './status.ts';
 
 /** How often the store is asked for events. Those of one interval share a request and a commit. */
 const pollMs = 200;

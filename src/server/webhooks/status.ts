@@ -1,24 +1,7 @@
 /** What operators see of webhooks, in the server's health and in its metrics. @module */
 import { counted } from '../../counted.ts';
 import type { Metric } from '../../runtime/driver/metrics.ts';
-import { integer, object, text, time, type ValueOf } from '../operations/schema.ts';
-
-export const webhookStatus = object(
-  {
-    backlog: integer('How many events the endpoint has not accepted yet.'),
-    limit: integer('How many may wait; beyond that the oldest are dropped.'),
-    oldestSeconds: integer('The age of the oldest of them; 0 without any.'),
-    delivered: integer('How many events were accepted since the sending process took over.'),
-    dropped: integer('How many were given up since then.'),
-    failedRequests: integer('How many requests have failed since then.'),
-  },
-  {
-    lastFailure: text('Why the last request failed, while any waits to be repeated.'),
-    disabledSince: time('When the endpoint answered 410, if it has got no requests since.'),
-  },
-);
-
-export type WebhookStatus = ValueOf<typeof webhookStatus>;
+import type { WebhookStatus } from '../engine/webhook-status.ts';
 
 /** A shorter wait is a deploy of the endpoint, and needs no attention. */
 const overdueSeconds = 60;

@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseConfig } from '../../../src/config/config.ts';
 import type { Service } from '../../../src/core/kernel/service.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
-import { accountsOf } from '../../../src/server/control/accounts.ts';
+import { accountsOf } from '../../../src/server/changes/accounts.ts';
 import { passwordChange } from '../../../src/core/features/register.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../world/in-process.ts';

@@ -15,7 +15,7 @@ import {
   removeAccount,
   type AccountContext,
 } from '../../../src/cli/commands/account.ts';
-import type { Accounts } from '../../../src/server/control/accounts.ts';
+import type { Accounts } from '../../../src/server/changes/accounts.ts';
 import { accountsAt, openControl } from '../../../src/server/control/control.ts';
 import { localServers } from '../../../src/server/control/local-servers.ts';
 import { withAccounts } from '../../../src/server/control/account-access.ts';

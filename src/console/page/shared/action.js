@@ -8,7 +8,7 @@ import { messageOf, reload } from './loaded.js';
 import { notify } from './notice.js';
 
 /** @import { Child } from '/inspector/shared/dom.js' */
-/** @import { Schema } from '../../../server/operations/schema.ts' */
+/** @import { Schema } from '../../../server/calls/schema.ts' */
 /** @import { Input, Name, Output } from './api.js' */
 /** @import { FieldOptions } from './form.js' */
 

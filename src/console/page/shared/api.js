@@ -2,7 +2,7 @@
  *  that is out of date. @module */
 
 /** @import { operations } from '../../../server/operations/all.ts' */
-/** @import { Schema } from '../../../server/operations/schema.ts' */
+/** @import { Schema } from '../../../server/calls/schema.ts' */
 
 /** @typedef {typeof operations} Table */
 /** @typedef {{ [S in keyof Table]: `${S}.${keyof Table[S] & string}` }[keyof Table]} Name */

@@ -4,7 +4,7 @@ import { sentenceCase } from './format.js';
 import { messageOf } from './loaded.js';
 
 /** @import { Child } from '/inspector/shared/dom.js' */
-/** @import { Schema } from '../../../server/operations/schema.ts' */
+/** @import { Schema } from '../../../server/calls/schema.ts' */
 /** @typedef {HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement} Control */
 
 let lastId = 0;

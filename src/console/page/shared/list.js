@@ -7,7 +7,7 @@ import { callout } from './layout.js';
 import { loaded, reload } from './loaded.js';
 
 /** @import { Child } from '/inspector/shared/dom.js' */
-/** @import { Page } from '../../../server/operations/page.ts' */
+/** @import { Page } from '../../../server/calls/page.ts' */
 
 const typingPauseMs = 200;
 

@@ -1,9 +1,9 @@
 /** The latest warnings and errors of a log, kept in memory for administrators. Not here: the log itself
- *  (../logging/log.ts). @module */
+ *  (./log.ts). @module */
 import { DirectoryFailure } from '../../runtime/ldap/failure.ts';
 import type { Log, LogLine } from '../../runtime/log.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
-import { isConfidential } from '../logging/log-keys.ts';
+import { isConfidential } from './log-keys.ts';
 
 /** A sentence of the log, with the facts of its last occurrence. */
 export interface Warning {

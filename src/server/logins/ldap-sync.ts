@@ -10,7 +10,7 @@ import type { Directory } from '../../runtime/ldap/directory.ts';
 import { nextSnapshot, readSnapshot, writeSnapshot, type StoredSnapshot } from '../../runtime/ldap/snapshot.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { LdapSettings } from '../../config/config-logins.ts';
-import { makeChange, type ChangedServer } from '../control/change-host.ts';
+import { makeChange, type ChangedServer } from '../changes/change-host.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
 

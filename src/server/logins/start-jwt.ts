@@ -7,7 +7,7 @@ import { keySourceOf } from '../../runtime/jwt/key-sources.ts';
 import { JwtVerifier } from '../../runtime/jwt/verifier.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { BearerVerifier } from '../../runtime/sasl/bearer.ts';
-import { ensureAccount, type ChangedServer } from '../control/change-host.ts';
+import { ensureAccount, type ChangedServer } from '../changes/change-host.ts';
 
 export interface RunningJwt {
   readonly verifier: BearerVerifier;

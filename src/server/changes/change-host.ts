@@ -1,6 +1,7 @@
 /** A server, or its store alone, as the host of changes that are asked for outside the core. Not here: the changes
  *  (src/core/accounts/changes.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { passwordPolicyOf } from '../../config/config-logins.ts';
 import type { Config } from '../../config/config.ts';
 import type { Caller } from '../../console/host.ts';
 import { addAccount, type Change, type Changed, type ChangeHost } from '../../core/accounts/changes.ts';
@@ -29,11 +30,6 @@ export interface ChangedServer {
 }
 
 const removalMs = 60_000;
-
-export const passwordPolicyOf = ({ ldap, jwt }: Config): ChangeHost['policy'] => ({
-  ...(ldap && { hasExternalPasswords: true }),
-  ...(jwt && { hasJwtLogins: true }),
-});
 
 export const backendErrorOf = ({ condition, text = condition }: StanzaError): BackendError =>
   new BackendError(condition, text);

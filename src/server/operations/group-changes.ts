@@ -1,17 +1,17 @@
 /** An administrator's changes of groups and display names, with their consequences for rooms and invitations. A room is
  *  changed before the group, so a change that fails half-way can be repeated. Not here: the operations
- *  (../operations/groups.ts). @module */
+ *  (./groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { longestName } from '../../core/accounts/group-entries.ts';
 import { listOpen } from '../../core/features/invitations/records.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { BackendError } from '../calls/backend-error.ts';
-import { invitationsOf } from '../control/invitations.ts';
-import { noAccount } from '../operations/addresses.ts';
-import type { Context } from '../operations/operation.ts';
-import { roomIn, roomsOf } from '../operations/rooms.ts';
-import type { Source } from './registry.ts';
-import type { GroupRoom, StoredGroup, StoredGroups } from './stored.ts';
+import { invitationsOf } from '../changes/invitations.ts';
+import { noAccount } from './addresses.ts';
+import type { Context } from './operation.ts';
+import { roomIn, roomsOf } from './rooms.ts';
+import type { Source } from '../shared-groups/registry.ts';
+import type { GroupRoom, StoredGroup, StoredGroups } from '../shared-groups/stored.ts';
 
 /** Each member of a group holds all others in memory, and gets their presence. */
 export const groupLimits = { groups: 1_000, members: 3_000 } as const;

@@ -1,5 +1,5 @@
 /** The changes of accounts in the form that `waystate account`, the control socket and `server.accounts` have. Not
- *  here: the changes (src/core/accounts/changes.ts), how a command reaches a running server (control.ts). @module */
+ *  here: the changes (src/core/accounts/changes.ts), how a command reaches a running server (../control). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Caller } from '../../console/host.ts';
 import { addAccount, deleteAccount, setDisabled, setPassword, type Changed } from '../../core/accounts/changes.ts';

@@ -1,6 +1,6 @@
 /** Password links in the store. An account has at most one, as a document that is removed with the account. The
  *  document has one hash of the token and the account's keys together. So any new password makes the link void, and
- *  the link is used up by the very write that it allows. Not here: the page (password-page.ts). @module */
+ *  the link is used up by the very write that it allows. Not here: the page (../pages). @module */
 import { createHash, randomBytes } from 'node:crypto';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';

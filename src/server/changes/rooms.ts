@@ -12,7 +12,7 @@ import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { succeeds, type Calls } from '../calls/calls.ts';
-import { localOf } from './addresses.ts';
+import { localOf } from '../calls/addresses.ts';
 import type { ChangedServer } from './change-host.ts';
 import { resolved, warningOf, type MemberChange } from './room-members.ts';
 import { formOf, settingsIn, type RoomSettings } from './room-settings.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-const begun = new URL('../../../src/server/processes/young-generation.ts', import.meta.url).href;
+const begun = new URL('../../src/server/young-generation.ts', import.meta.url).href;
 
 let directory: string;
 let program: string;

@@ -2,7 +2,7 @@
  *  domain (XEP-0045 §5.2). Not here: the request to the room (rooms.ts). @module */
 import type { Affiliation, BareJid } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import { userOf } from './addresses.ts';
+import { userOf } from '../calls/addresses.ts';
 
 /** A change of a room's lists. */
 export interface MemberChange {

@@ -8,7 +8,7 @@ import { unpack } from '../../core/xml/packed.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { succeeds, type Calls } from '../calls/calls.ts';
-import { localOf, userOf } from './addresses.ts';
+import { localOf, userOf } from '../calls/addresses.ts';
 
 /** An entry of a user's contact list (RFC 6121 §2.1.2).
  *  @public */
