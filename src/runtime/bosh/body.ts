@@ -4,6 +4,7 @@ import { escapeXML } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
 import { StreamReader } from '../../core/xml/reader.ts';
+import { elementNameOf } from '../../core/xml/start-tag.ts';
 
 const httpBind = 'http://jabber.org/protocol/httpbind';
 export const xbosh = 'urn:xmpp:xbosh';
@@ -93,6 +94,20 @@ export function payloadOf({ length, endTag }: Head, bytes: Buffer): Buffer | und
   return isClosed ? trimmed(inside.subarray(0, end)) : undefined;
 }
 
+/** More than the `<iq/>` that asks for a session has. A longer payload is not worth a second reading. */
+const sessionRequestBytes = 256;
+const sessionRequestLimits = { ...headLimits, maxDepth: 8 };
+
+/** Whether a payload asks for a session (RFC 3921 §3). */
+export function asksForSession({ root }: Head, payload: Buffer): boolean {
+  if (payload.length >= sessionRequestBytes) return false;
+  const reader = new StreamReader(sessionRequestLimits);
+  reader.push(Buffer.from(root, 'latin1'));
+  const isRequest = (element: Element): boolean =>
+    element.name === 'iq' && element.attrs.type === 'set' && element.getChild('session', NS.session) !== undefined;
+  return reader.push(payload).some((event) => event.type === 'element' && isRequest(event.element));
+}
+
 function trimmed(bytes: Buffer): Buffer {
   const last = bytes.findLastIndex((byte) => byte !== 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09);
   return bytes.subarray(0, last + 1);
@@ -101,11 +116,13 @@ function trimmed(bytes: Buffer): Buffer {
 export type Attributes = Readonly<Record<string, string | number>>;
 
 /** An answer.
- *  @param content elements that declare their own namespaces */
-export function bodyOf(attributes: Attributes = {}, content = ''): string {
+ *  @param elements each declares its own namespaces */
+export function bodyOf(attributes: Attributes = {}, elements: readonly string[] = []): string {
   const written = Object.entries(attributes).map(([name, value]) => ` ${name}='${escapeXML(String(value))}'`);
   // XEP-0206 §2 wants the prefix declared here, although each element that uses it declares it too.
-  const prefix = content.includes('<stream:') ? ` xmlns:stream='${NS.streams}'` : '';
+  const usesPrefix = elements.some((element) => elementNameOf(element).startsWith('stream:'));
+  const prefix = usesPrefix ? ` xmlns:stream='${NS.streams}'` : '';
+  const content = elements.join('');
   return `<body xmlns='${httpBind}'${prefix}${written.join('')}${content === '' ? '/>' : `>${content}</body>`}`;
 }
 
@@ -119,5 +136,5 @@ export type Condition =
   | 'system-shutdown';
 
 /** The answer that ends a session, or refuses one. */
-export const terminalOf = (condition?: Condition, content = ''): string =>
-  bodyOf({ type: 'terminate', ...(condition && { condition }) }, content);
+export const terminalOf = (condition?: Condition, elements: readonly string[] = []): string =>
+  bodyOf({ type: 'terminate', ...(condition && { condition }) }, elements);

@@ -1,6 +1,6 @@
 /** A stream over BOSH. Its session stands in for a socket that accepts messages only when the client has read them, so
  *  the core gets back whatever the client may lack. Spec: XEP-0206, XEP-0124 §7, §13. Not here: the order of requests
- *  (session.ts), HTTP (handler.ts), how much may wait and when the stream ends (../connection). @module */
+ *  (session.ts), HTTP (endpoint.ts), how much may wait and when the stream ends (../connection). @module */
 import type { StreamHeader } from '../../core/input.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { SECOND_HEADER, StreamReader } from '../../core/xml/reader.ts';
@@ -219,10 +219,10 @@ export class BoshConnection extends Connection {
     this.#answered = this.#waiting.splice(0);
     // Clients skip the stanzas in an answer that terminates, so the end of the stream gets an answer of its own.
     if (frames.length > 0) {
-      session.send(frames.join(''), this.#mustArrive(frames));
+      session.send(frames, this.#mustArrive(frames));
       if (this.#answered.length > 0) this.reportBlocked();
     } else if (this.#answered.length > 0) this.#release();
-    else if (this.#end !== undefined) session.close(this.#lastAnswer(''));
+    else if (this.#end !== undefined) session.close(this.#lastAnswer([]));
   }
 
   protected override reportBlocked(): void {
@@ -242,9 +242,9 @@ export class BoshConnection extends Connection {
     this.session.close(this.#lastAnswer(withoutMessages(this.#waiting)), withoutMessages(this.#answered));
   }
 
-  #lastAnswer(content: string): string {
-    if (this.#streamError !== undefined) return terminalOf('remote-stream-error', content + this.#streamError);
-    return terminalOf(this.#end === 'closing tag' ? undefined : 'remote-connection-failed', content);
+  #lastAnswer(elements: readonly string[]): string {
+    if (this.#streamError !== undefined) return terminalOf('remote-stream-error', [...elements, this.#streamError]);
+    return terminalOf(this.#end === 'closing tag' ? undefined : 'remote-connection-failed', elements);
   }
 
   #release(): void {
@@ -295,8 +295,8 @@ const isMessage = (frame: string): boolean => elementNameOf(frame) === 'message'
 const isGoodbye = (frame: string): boolean =>
   elementNameOf(frame) === 'presence' && elementTypeOf(frame) === 'unavailable';
 
-const goodbyesIn = (batches: readonly Batch[]): string =>
-  batches.flatMap(({ frames }) => frames.filter(isGoodbye)).join('');
+const goodbyesIn = (batches: readonly Batch[]): readonly string[] =>
+  batches.flatMap(({ frames }) => frames.filter(isGoodbye));
 
-const withoutMessages = (batches: readonly Batch[]): string =>
-  batches.flatMap(({ frames }) => frames.filter((frame) => !isMessage(frame))).join('');
+const withoutMessages = (batches: readonly Batch[]): readonly string[] =>
+  batches.flatMap(({ frames }) => frames.filter((frame) => !isMessage(frame)));

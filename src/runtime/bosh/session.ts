@@ -3,11 +3,10 @@
  *  (machines/bosh.ts), what requests and answers carry (connection.ts). @module */
 import { stepBosh } from '../../../machines/bosh.ts';
 import type { Transition } from '../../core/kernel/observer.ts';
-import { NS } from '../../core/xml/namespaces.ts';
 import type { Clock } from '../clock.ts';
 import { MachineRunner } from '../connection/machine-runner.ts';
 import type { OwnEffect } from '../connection/machine-runner.ts';
-import { bodyOf, terminalOf } from './body.ts';
+import { asksForSession, bodyOf, terminalOf } from './body.ts';
 import type { Attributes, Head } from './body.ts';
 
 /** How many requests a client may have open, beside one that terminates (XEP-0124 §11). */
@@ -16,8 +15,6 @@ export const maxRequests = 2;
 const keptAnswers = 4;
 /** How many copies of one request are held. */
 const maxCopies = 3;
-/** More than the `<iq/>` that asks for a session has. */
-const sessionRequestBytes = 256;
 
 /** One HTTP request that has been read whole, or up to its limit. */
 export interface BoshRequest {
@@ -67,9 +64,9 @@ export class BoshSession {
   #greeting: Attributes | undefined;
   /** What the effects of the current step work on. */
   #forwarded: BoshRequest | undefined;
-  #output = '';
+  #output: readonly string[] = [];
   #last = terminalOf('item-not-found');
-  #remainder = '';
+  #remainder: readonly string[] = [];
 
   /** @param first the head of the request that creates the session; {@link receive} gets that request next */
   constructor(carried: Carried, first: Head, greeting: Attributes, clock: Clock) {
@@ -105,7 +102,7 @@ export class BoshSession {
     if (this.#open.has(rid)) return this.#repeat(request);
     this.#open.set(rid, { request, copies: new Set([request.respond]) });
     if (rid > this.#received + maxRequests + Number(isTerminate)) return this.fail(terminalOf('item-not-found'));
-    if (this.#lastReadBefore(request) >= (this.#unacknowledged ?? Infinity))
+    if (this.#unacknowledged !== undefined && this.#lastReadBefore(request) >= this.#unacknowledged)
       this.#lifecycle.advance({ type: 'answer.acknowledged' });
     this.proceed();
   }
@@ -129,7 +126,7 @@ export class BoshSession {
 
   /** Answers the held request.
    *  @param mustArrive the output is released only when the client has shown that it has read it */
-  send(output: string, mustArrive: boolean): void {
+  send(output: readonly string[], mustArrive: boolean): void {
     this.#output = output;
     // Until they are logged in, clients without `ack` send no request that only acknowledges.
     this.#lifecycle.advance({ type: 'output.ready', needsAck: mustArrive || this.#usesAcks });
@@ -137,7 +134,7 @@ export class BoshSession {
 
   /** Ends the session with the held request, or with the next.
    *  @param remainder what a repeated request still gets of an answer that is not acknowledged */
-  close(last: string, remainder = ''): void {
+  close(last: string, remainder: readonly string[] = []): void {
     this.#last = last;
     this.#remainder = remainder;
     this.#lifecycle.advance({ type: 'stream.closed' });
@@ -145,7 +142,7 @@ export class BoshSession {
 
   /** Ends the session at once.
    *  @param remainder as for {@link close} */
-  fail(last: string, remainder = ''): void {
+  fail(last: string, remainder: readonly string[] = []): void {
     if (this.hasEnded) return;
     this.#last = last;
     this.#remainder = remainder;
@@ -161,12 +158,13 @@ export class BoshSession {
   /** The last answer that the client had read when it sent a request. Without `ack` that follows from the rules for
    *  clients: one other request may be open, but none when a client polls (XEP-0124 §10, §11). A client that terminates
    *  reads its answers in order, and can repeat the request for one that it lacks (§14.2, §14.3). */
-  #lastReadBefore({ head: { rid, ack, isTerminate, isRestart }, payload }: BoshRequest): number {
+  #lastReadBefore({ head, payload }: BoshRequest): number {
+    const { rid, ack, isTerminate, isRestart } = head;
     if (this.#usesAcks) return ack ?? rid - 1;
     if (typeof payload === 'string' || isRestart) return rid - maxRequests;
     // A message can come with the result of binding. A client that then asks for a session (RFC 3921 §3) has read that
     // result, and would not poll if it got an empty answer.
-    const isAlone = payload.length === 0 || (payload.length < sessionRequestBytes && payload.includes(NS.session));
+    const isAlone = payload.length === 0 || asksForSession(head, payload);
     return isAlone || isTerminate ? rid - 1 : rid - maxRequests;
   }
 
@@ -195,11 +193,11 @@ export class BoshSession {
       case 'forwardPayload':
         return this.#forward();
       case 'answerEmpty':
-        return this.#answer('');
+        return this.#answer([]);
       case 'answerOutput':
         this.#unacknowledged = this.#answered + 1;
         this.#answer(this.#output);
-        this.#output = '';
+        this.#output = [];
         return;
       case 'releaseOutput':
         this.#unacknowledged = undefined;
@@ -207,7 +205,10 @@ export class BoshSession {
       case 'answerLast':
         // The core is about to get these messages back, so the client must not get them as well.
         if (this.#unacknowledged !== undefined)
-          this.#answers.set(this.#unacknowledged, this.#remainder === '' ? this.#last : bodyOf({}, this.#remainder));
+          this.#answers.set(
+            this.#unacknowledged,
+            this.#remainder.length === 0 ? this.#last : bodyOf({}, this.#remainder),
+          );
         for (const rid of [...this.#open.keys()]) this.#respond(rid, this.#last);
         return;
       default:
@@ -221,10 +222,10 @@ export class BoshSession {
     if (request !== undefined) this.#carried.forwardPayload(request);
   }
 
-  #answer(content: string): void {
+  #answer(elements: readonly string[]): void {
     const rid = (this.#answered += 1);
-    const body = bodyOf(this.#greeting, content);
-    if (content !== '' || this.#greeting !== undefined) this.#answers.set(rid, body);
+    const body = bodyOf(this.#greeting, elements);
+    if (elements.length > 0 || this.#greeting !== undefined) this.#answers.set(rid, body);
     this.#greeting = undefined;
     this.#dropped = Math.max(this.#dropped, Math.min(rid - keptAnswers, (this.#unacknowledged ?? Infinity) - 1));
     for (const kept of this.#answers.keys()) if (kept <= this.#dropped) this.#answers.delete(kept);

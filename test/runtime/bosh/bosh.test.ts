@@ -334,6 +334,23 @@ describe('requests (XEP-0124 §14)', () => {
     expect(answer.getChild('iq')?.attrs).toMatchObject({ id: 's', type: 'result' });
   });
 
+  test.each([
+    ['its text', chat('romeo', NS.session)],
+    ['a child', `<message to='romeo@localhost'><session xmlns='${NS.session}'/></message>`],
+  ])('a message confirms no answer, even if %s looks like the request for a session', async (_, imitation) => {
+    const { web, online } = await start();
+    const [juliet, romeo] = [await web('juliet'), await online('romeo')];
+    romeo.send(chat('juliet', 'unread'));
+    await juliet.until('unread');
+    // A client may send this before it has read that answer. A rid beyond the window then ends the session.
+    const sent = juliet.post(juliet.next(imitation));
+    await until(romeo, NS.session);
+    for (let skipped = 0; skipped < 2; skipped += 1) juliet.next();
+    await Promise.all([juliet.send(), sent]);
+    const next = await new RawClient(juliet.url).logIn('juliet');
+    expect(await next.until('id="p"', `<presence/>${ping('p')}`)).toContain('<body>unread');
+  });
+
   test('a tab with one request a minute keeps its session, whatever the request is (XEP-0124 §10)', async () => {
     const { web, online } = await start();
     const [juliet, romeo] = [await web('juliet'), await online('romeo')];
