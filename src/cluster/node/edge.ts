@@ -1,12 +1,14 @@
 /** The streams whose sockets this process has, and which core each belongs to: a client's to the pre-authentication
  *  core and then to the home of its account, any other to the first shard. A stream ends with its home. Not here: the
  *  other end (hosted-streams.ts). @module */
+import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { HomeNotice } from '../../core/kernel/shard-request.ts';
 import type { StreamId } from '../../core/input.ts';
 import { PRE_AUTH, FIRST_SHARD, shardOf } from '../../core/shards.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { pack } from '../../core/xml/packed.ts';
+import { elementNameOf } from '../../core/xml/start-tag.ts';
 import { sendsMessage } from './envelope.ts';
 import type { Address, FromEdge, NodeContext, StreamInput, ToEdge } from './envelope.ts';
 
@@ -260,4 +262,10 @@ export class Edge {
 const timerOf = ({ stream }: EdgeStream): string => `edge ${stream}`;
 
 /** `<enabled/>` or `<resumed/>`, alone or within the outcome of SASL2 (XEP-0198 §3, §5, XEP-0388 §2.6). */
-const enablesAcknowledgements = (xml: string): boolean => /^(?:<success.*)?<(?:enabled|resumed) /s.test(xml);
+function enablesAcknowledgements(xml: string): boolean {
+  const name = elementNameOf(xml);
+  if (name !== 'success') return name === 'enabled' || name === 'resumed';
+  const success = parse(xml);
+  const enabled = success.getChild('bound')?.getChild('enabled', NS.streamManagement);
+  return (enabled ?? success.getChild('resumed', NS.streamManagement)) !== undefined;
+}
