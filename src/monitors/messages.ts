@@ -1,12 +1,14 @@
 /** T1.a, T3 and T4 for messages that have an id, judged by what is written to streams. Not here: whether one is missed
  *  (message-reach.ts), the rules themselves (src/judges), and order and repetition of what says that it is delayed
  *  (XEP-0203), which may come late or again for many reasons. @module */
+import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Effect } from '../core/effect.ts';
 import type { ShardRequest } from '../core/kernel/shard-request.ts';
 import type { AnyOrder, Input } from '../core/input.ts';
 import type { Decision } from '../core/kernel/observer.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
+import { kindOf } from '../core/stanzas/kind.ts';
 import { childIn, ownChildren } from '../core/stanzas/stanza.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { unpack } from '../core/xml/packed.ts';
@@ -14,7 +16,7 @@ import { Memory, MOST_MESSAGES, MOST_WAITING, note, storedFor } from './message-
 import type { Message, Storing, Verdict } from './message-memory.ts';
 import { judgeReach } from './message-reach.ts';
 import type { Session, Sessions } from './sessions.ts';
-import { attributeIn, escaped } from './written.ts';
+import { attributeIn, escaped, firstChildAt } from './written.ts';
 
 const nameOf = (id: string, from: string): string => `${id} of ${from}`;
 
@@ -165,8 +167,9 @@ export class Messages {
   /** Whether what is written is certainly the message that came in: its sender may have used the same id for one
    *  that came in unseen. */
   #isSame(message: Message, stream: string, xml: string): boolean {
-    const start = xml.lastIndexOf('<stanza-id ');
-    if (start === -1) return this.#memory.isComplete && this.#sessions.on(stream)?.isAdopted !== true;
+    const start = firstChildAt(xml, '<stanza-id ');
+    if (start === undefined || attributeIn(xml, ' by="', start) !== escaped(message.account))
+      return this.#memory.isComplete && this.#sessions.on(stream)?.isAdopted !== true;
     const stanzaId = attributeIn(xml, ' id="', start) ?? '';
     return (message.stanzaId ??= stanzaId) === stanzaId;
   }
@@ -187,10 +190,15 @@ export class Messages {
   /** The account has a message once one of its clients has a carbon copy, or has read it in the archive (XEP-0280,
    *  XEP-0313 §6.3, DESIGN D11). */
   #noteCopied(stream: string, xml: string): void {
-    const start = xml.indexOf('<message', 1);
-    const isCopy = xml.includes(`<received xmlns="${NS.carbons}"`) || xml.includes(`<result xmlns="${NS.archive}"`);
-    const message = start !== -1 && isCopy ? this.#memory.messages.get(nameIn(xml, start)) : undefined;
-    if (message !== undefined && message.account === this.#sessions.on(stream)?.account) message.isExcused = true;
+    const account = this.#sessions.on(stream)?.account;
+    const wrapper =
+      firstChildAt(xml, `<received xmlns="${NS.carbons}"`) ?? firstChildAt(xml, `<result xmlns="${NS.archive}"`);
+    if (account === undefined || wrapper === undefined) return;
+    // Anybody can send such a child, but only the server writes in the name of the account (XEP-0280 §11).
+    const from = attributeIn(xml, ' from="');
+    const start = from === undefined || from === escaped(account) ? xml.indexOf('<message', wrapper) : -1;
+    const message = start === -1 ? undefined : this.#memory.messages.get(nameIn(xml, start));
+    if (message?.account === account) message.isExcused = true;
   }
 
   #noteBounced(stream: string, id: string, to: string): void {
@@ -250,8 +258,8 @@ export class Messages {
   }
 }
 
-/** A user's text can't have this, since its `<` is escaped. */
-const hasDelay = (xml: string): boolean => xml.includes(`<delay xmlns="${NS.delay}"`);
+/** The search only saves parsing most messages: a stamp may also belong to a message that this one forwards. */
+const hasDelay = (xml: string): boolean => xml.includes(NS.delay) && kindOf(parse(xml)).isDelayed;
 
 const nameIn = (xml: string, start = 0): string =>
   nameOf(attributeIn(xml, ' id="', start) ?? '', attributeIn(xml, ' from="', start) ?? '');

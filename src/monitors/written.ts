@@ -9,6 +9,12 @@ export function attributeIn(xml: string, prefix: ` ${string}="`, start = 0): str
   return xml.slice(at + prefix.length, xml.indexOf('"', at + prefix.length));
 }
 
+/** Where the first child of a stanza begins, if it begins with this text. Deeper elements are its sender's content. */
+export function firstChildAt(xml: string, beginning: `<${string}`): number | undefined {
+  const at = xml.indexOf('>') + 1;
+  return xml.startsWith(beginning, at) ? at : undefined;
+}
+
 /** A value as `attributeIn` would return it. */
 export const escaped = (value: string): string =>
   /["&<>\t\n\r]/.test(value) ? attributeXml('', value).slice(3, -1) : value;

@@ -157,6 +157,37 @@ test('a core that reports a delivery and writes nothing is found (THEOREMS T1.a)
   ]);
 });
 
+/** The theorems that a core breaks if it writes Romeo's first message so many times. */
+async function writingFirst(times: number, messages: string): Promise<string[]> {
+  let monitors: Monitors | undefined;
+  const tamper = writing((effect) => Array<Effect>(isMessage(effect, '1') ? times : 1).fill(effect));
+  const world = new InProcess({ around: (core) => (monitors = new Monitors(tamper(core))).core });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  const [romeo] = [await world.connect('romeo', 'orchard'), await world.connect('juliet', 'balcony')];
+  world.isStoreHeld = true;
+  romeo.send(messages);
+  await world.settle();
+  world.isStoreHeld = false;
+  await world.releaseStore();
+  await world.dispose();
+  return broken(monitors as Monitors);
+}
+
+const first = (more = ''): string =>
+  `<message id="1" to="juliet@localhost" type="chat"><body>1</body>${more}</message>`;
+const forwarded = (content: string): string => `<forwarded xmlns="urn:xmpp:forward:0">${content}</forwarded>`;
+
+test('the delay stamp of a forwarded message does not excuse a repetition (THEOREMS T3)', async () => {
+  const stamp = '<delay xmlns="urn:xmpp:delay" stamp="2002-09-10T23:08:25Z"/>';
+  expect(await writingFirst(2, first(forwarded(stamp)))).toEqual(['every message has one fate']);
+});
+
+test('a carbon that a user has made up does not excuse a loss (THEOREMS T1.a)', async () => {
+  const copy = forwarded('<message xmlns="jabber:client" id="1" from="romeo@localhost/orchard"/>');
+  const carbon = `<message to="juliet@localhost"><received xmlns="urn:xmpp:carbons:2">${copy}</received></message>`;
+  expect(await writingFirst(0, first() + carbon)).toEqual(['a connected resource is reached']);
+});
+
 test('a core that writes after the closing tag is found (THEOREMS T2.d)', async () => {
   const monitors = await meet(
     writing((effect) =>
