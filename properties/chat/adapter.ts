@@ -1,4 +1,4 @@
-/** The adapter by which `checkChat` drives a server of any protocol (docs/guides/check-your-server.md). @module */
+/** The adapter by which `checkChat` drives a server of any protocol (docs/guides/check-with-adapter.md). @module */
 import type { Awaitable } from '../server/tested-server.ts';
 
 /** A status that a user chooses. Others must see a `hidden` user as offline. */

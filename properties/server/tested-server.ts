@@ -1,5 +1,5 @@
 /** Any server, as it is checked: what its clients do. Whoever has another implementation writes this, and
- *  has the theorems (docs/guides/check-your-server.md). @module */
+ *  has the theorems (docs/guides/check-with-adapter.md). @module */
 
 /** What may be had at once, or later. */
 export type Awaitable<T> = T | Promise<T>;

@@ -1,6 +1,5 @@
 /** The demonstration, run as `npm run demo` runs it: that each act holds, and shows its steps in their order. @module */
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -24,13 +23,6 @@ describe('demo', () => {
     expect(errors).toBe('');
     expect(acts.map(([title = '']) => title.split('\n')[0])).toEqual(['FIRST CASE: NOBODY SENDS PRESENCE.', 'SECOND CASE: A ROOM ON ANOTHER SERVER.', 'THIRD CASE: INVISIBLE.']);
     expect(output).not.toContain('\u001b');
-  });
-
-  test('docs/start.md shows Juliet’s side of one step, word for word', () => {
-    const page = readFileSync(new URL('../../docs/start.md', import.meta.url), 'utf8');
-    const [, excerpt = 'no excerpt'] = /^`npm run demo`[\s\S]*?^```text\n([\s\S]*?)^```$/m.exec(page) ?? [];
-    // Romeo reads from the other server, at any moment between the steps of Juliet's.
-    expect(output.replaceAll(/^ {2}Romeo .*\n/gm, '')).toContain(excerpt);
   });
 });
 

@@ -118,5 +118,5 @@ function commandFaults(code: string): readonly string[] {
 
 /** Of a unit of systemd, what it starts. */
 function unitFaults(code: string): readonly string[] {
-  return [...code.matchAll(/^ExecStart=\S*\/(node .*)$/gm)].flatMap(([, command = '']) => commandFaults(command));
+  return [...code.matchAll(/^ExecStart=(.*)$/gm)].flatMap(([, command = '']) => commandFaults(command));
 }

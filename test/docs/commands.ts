@@ -114,16 +114,20 @@ function faultOfNode([file, ...words]: readonly string[]): string | undefined {
   if (solo !== undefined) return faultOfNode([`test/bench/${solo.names[0]}.ts`, ...solo.rest]);
   const fault = faultOfFile(file);
   if (fault !== undefined || file === undefined) return fault;
-  const text = readFileSync(existsSync(join(root, file)) ? join(root, file) : join(root, 'docs/examples', file), 'utf8');
+  const text = readFileSync(pathOf(file) ?? file, 'utf8');
   const isKnown = (word: string): boolean => new RegExp(`['\\s{]${word.slice(2)}'?: |'${word}( <|')`).test(text);
   const isHelp = (word: string): boolean => word === '--help' && text.includes('readCommandLine(');
   const strange = words.find((word) => word.startsWith('--') && !isKnown(word) && !isHelp(word));
   return strange === undefined ? undefined : `${file} has no option ${strange}`;
 }
 
-/** A file of the checkout, or an example that somebody has copied; capitals and brackets stand for a name of the reader's. */
+/** A file of the checkout, or an example that somebody has copied. */
+const pathOf = (file: string): string | undefined =>
+  ['', 'docs/examples', 'docs/guides'].map((folder) => join(root, folder, file)).find((path) => existsSync(path));
+
+/** Capitals and brackets stand for a name of the reader's. */
 function faultOfFile(file = ''): string | undefined {
-  if (/[A-Z<[]/.test(basename(file)) || existsSync(join(root, file)) || existsSync(join(root, 'docs/examples', file))) return undefined;
+  if (/[A-Z<[]/.test(basename(file)) || pathOf(file) !== undefined) return undefined;
   return `there is no file ${file}`;
 }
 

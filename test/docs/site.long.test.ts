@@ -141,7 +141,7 @@ describe('site: search', () => {
     ['certificate', ['guides/certificates.html']],
     ['SCRAM', ['reference/config.html#keys']],
     ['createCore', ['reference/api/functions/waystate_core.createCore.html']],
-    ['inspector token', ['guides/inspect.html#access-and-the-token']],
+    ['inspector token', ['guides/inspect-server.html#access-and-the-token']],
     ['presence machine', ['reference/machines/presence.html']],
     ['dialback', ['reference/conformance.html#xep-0220-server-dialback', 'explanation/federation.html#how-a-server-proves-its-domain']],
     ['resumption', ['explanation/delivery.html#resumption']],

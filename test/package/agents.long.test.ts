@@ -1,5 +1,5 @@
 /** docs/examples/agent-*.ts, against the installed package: a client writes to each, and has its answer.
- *  docs/guides/agent.md. @module */
+ *  docs/guides/extensions.md. @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** The section on servers of any protocol in docs/guides/check-your-server.md, from the installed package. @module */
+/** The section on servers of any protocol in docs/guides/check-with-adapter.md, from the installed package. @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -113,7 +113,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
     {
       title: 'Check your server',
       about: 'The same theorems judge your XMPP server, or any other chat, by what its clients read.',
-      guide: 'guides/check-your-server.md',
+      guide: 'guides/check-with-adapter.md',
       first: ['checkServer', 'checkChat'],
       paths: ['properties/server/', 'properties/chat/'],
     },

@@ -32,11 +32,11 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
   }
 
   test(
-    'the exercise of docs/start.md: the bug gives short stories, and without it both guarantees hold',
+    'the exercise of docs/guides/inspect.md: the bug gives short stories, and without it both guarantees hold',
     slowly,
     async () => {
       const [, anchor = '', bug = ''] =
-        /```text\n(export const wires = \{\n)(.*\n)```/.exec(textOf('docs/start.md')) ?? [];
+        /```text\n(export const wires = \{\n)(.*\n)```/.exec(textOf('docs/guides/inspect.md')) ?? [];
       const page = await open(copy.address, { viewport: { width: 1440, height: 900 } });
       await page.locator('.tie', { hasText: 'no influence' }).waitFor();
 
