@@ -52,7 +52,7 @@ export const slowStoreChangesNothing: Model = {
         // Directed presence needs no store, and must not overtake a message either.
         const reader = account.clients.find(({ jid }) => jid === to);
         if (!sender || !reader || denies(sender, 'everything', to) || denies(reader, 'everything', from)) continue;
-        // It does not wait while another client reads stored messages (decision 0013).
+        // It does not wait while another client reads stored messages (decision 0003).
         if (account.hasStored || !random.chance(0.5)) continue;
         run.say(`${from} → ${to}: presence`);
         sender.session.send(`<presence id="${message.id}" to="${to}"/>`);
