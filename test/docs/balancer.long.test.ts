@@ -2,7 +2,6 @@
  *  are changed in its text, the third node is left out, and health checks wait for a busy machine. Clients have
  *  addresses of their own on loopback. @module */
 import { spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -17,7 +16,7 @@ import { serve, site } from '../cli/site.ts';
 import { isInstalled as hasNats, Nats } from '../cluster/network/nats.ts';
 import { until } from '../cluster/workers/serving.ts';
 import { FrameClient, StreamClient } from '../hostile/raw-client.ts';
-import { freePorts } from '../network/free-port.ts';
+import { freeNetwork, freePorts } from '../network/free-port.ts';
 import { creation, RawClient as BoshClient } from '../runtime/bosh/client.ts';
 import { line } from '../runtime/listeners/proxy-headers.ts';
 import { certificate } from '../runtime/running.ts';
@@ -46,7 +45,7 @@ async function startNodes() {
   const [database, nats] = [new Cluster(), new Nats()];
   onTestFinished(() => Promise.all([database.dispose(), nats.stop()]).then(() => {}));
   const [{ key, cert }] = await Promise.all([certificate(), database.create(), nats.start()]);
-  const network = `127.${randomInt(200, 250)}.${randomInt(256)}`;
+  const network = freeNetwork();
   const [c2s = 0, c2sTls = 0, s2s = 0, s2sTls = 0, https = 0, health = 0] = await freePorts(6);
   const ports = { c2s, c2sTls, s2s, s2sTls, https };
   const nodes = ['verona', 'mantua'].map((name, index) => {

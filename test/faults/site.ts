@@ -1,10 +1,11 @@
 /** A server whose processes are started as an operator would: PostgreSQL, NATS and three nodes, on loopback or on the
  *  machines of a network; or one machine with SQLite. Another server may be beside it. @module */
-import { randomBytes, randomInt } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { shardOf } from '../../src/core/shards.ts';
+import { freeNetwork } from '../network/free-port.ts';
 import { Daemon } from './daemon.ts';
 import { Database } from './database.ts';
 import { pathOf } from './needs.ts';
@@ -58,7 +59,7 @@ export class Site {
 
   constructor({ form = 'nodes', remote = false, leaseMs, shards, network, settings, before }: SiteOptions) {
     const { directory } = this;
-    const loopback = `127.${randomInt(150, 200)}.${randomInt(256)}`;
+    const loopback = freeNetwork();
     const host = network?.host ?? `${loopback}.1`;
     this.leaseMs = leaseMs;
     this.#shards = shards;

@@ -12,6 +12,7 @@ import { NS } from '../../src/core/xml/namespaces.ts';
 import { createServer, type EmbeddedServer } from '../../src/index.ts';
 import { drain, embedded, ports, temporaryFolder, until } from '../embedded/embedded.ts';
 import { connectWebSocket } from '../hostile/raw-client.ts';
+import { freePort } from '../network/free-port.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { RawClient as BoshClient } from '../runtime/bosh/client.ts';
 import { KeptLog } from '../runtime/running.ts';
@@ -90,10 +91,8 @@ const features = `${header}<stream:features/>`;
 
 test('the test of a domain names the step that failed, and the list keeps the failure', async () => {
   const refusal = `<result xmlns='${NS.dialback}' from='authentication.test' to='localhost' type='invalid'/>`;
-  const closed = listen().listen(0, '127.0.0.1');
-  await once(closed, 'listening');
   const targets = {
-    'connection.test': `127.0.0.1:${(closed.address() as AddressInfo).port}`,
+    'connection.test': `127.0.0.1:${await freePort()}`,
     'stream.test': await scripted('HTTP/1.1 400 Bad Request\r\n\r\n'),
     'tls.test': await scripted(features),
     'authentication.test': await scripted(features, refusal),
@@ -101,7 +100,6 @@ test('the test of a domain names the step that failed, and the list keeps the fa
   };
   const strict = await embedded({ ports: s2sPorts, s2s: { enabled: true, dialback: false, targets } });
   const lenient = await embedded({ ports: s2sPorts, s2s: { enabled: true, requireTls: false, targets } });
-  await once(closed.close(), 'close');
   const steps = { dns: strict, connection: strict, stream: strict, tls: strict, authentication: lenient };
   for (const [step, { server }] of Object.entries(steps))
     expect(await server.admin.links.test({ domain: `${step}.test` })).toMatchObject({ isReachable: false, step });

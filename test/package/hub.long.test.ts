@@ -12,6 +12,7 @@ import { minifySync } from 'vite';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { startProxy } from '../bench/hub/proxy.ts';
 import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
+import { freePort } from '../network/free-port.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
 import { Project } from './installed.ts';
 
@@ -68,7 +69,7 @@ describe.skipIf(!isInstalled)('hub in Chromium', () => {
     async (example) => {
       for (const name of readdirSync(project.folder))
         if (name.startsWith('chat.db')) rmSync(join(project.folder, name));
-      const { server, address } = await start(example, 0);
+      const { server, address } = await start(example, await freePort());
       const proxy = await startProxy(Number(address.port));
       const window = await browser.together();
       onTestFinished(() => window.close().finally(() => proxy.close()));
@@ -184,7 +185,7 @@ describe.skipIf(!isInstalled)('hub in Chromium', () => {
   });
 
   test('team-chat.ts: a login, a private room, history, a duplicated tab, the back button, a killed server', async () => {
-    const { server, address } = await start('team-chat.ts', 0);
+    const { server, address } = await start('team-chat.ts', await freePort());
     const errors: string[] = [];
     async function logIn(name: string): Promise<Page> {
       const window = await browser.together();

@@ -9,6 +9,7 @@ import { decodeTrace } from '../../src/core/traces/trace.ts';
 import { startTestServer } from '../../src/testing/server.ts';
 import type { TestServer } from '../../src/testing/server.ts';
 import { connectTcp } from '../hostile/raw-client.ts';
+import { freePort } from '../network/free-port.ts';
 import { certificate } from './running.ts';
 
 const ours: TestServer[] = [];
@@ -62,14 +63,12 @@ describe('test server', () => {
   });
 
   test('it has the ports that the test asks for, and is gone at the end of the block', async () => {
-    const free = await serving();
-    const [port, webSocketPort] = [free.url, free.webSocketUrl].map((url) => Number(new URL(url).port));
-    await free.stop();
+    const [port, webSocketPort] = [await freePort(), await freePort()];
     {
-      await using server = await startTestServer({ ...(port !== undefined && { port }), ...(webSocketPort !== undefined && { webSocketPort }) });
-      expect([server.url, server.webSocketUrl]).toEqual([free.url, free.webSocketUrl]);
+      await using server = await startTestServer({ port, webSocketPort });
+      expect([server.url, server.webSocketUrl].map((url) => Number(new URL(url).port))).toEqual([port, webSocketPort]);
     }
-    await expect(once(connect(port ?? 0, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED');
+    await expect(once(connect(port, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED');
   });
 
   test.each([[undefined, 'service-unavailable'], [true, 'urn:xmpp:ping']])('strangersMayAsk %s: a request between clients that share no presence is answered with, or is, %s (RFC 6121 §8.5.3.1)', async (strangersMayAsk, heard) => {

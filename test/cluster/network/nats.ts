@@ -1,10 +1,10 @@
 /** A NATS server of one's own, from Debian's package. @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { freeNetwork, freePort } from '../../network/free-port.ts';
 
 const program = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin']
   .map((folder) => join(folder, 'nats-server'))
@@ -12,14 +12,13 @@ const program = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin']
 export const isInstalled = program !== undefined;
 
 export class Nats {
-  /** An address of its own, so that nobody takes its port during a restart. */
   readonly host: string;
-  /** The server's port: any free one, until it has started. */
+  /** The server's port, once it has started. Nobody takes it during a restart. */
   port = -1;
   #process: ChildProcess | undefined;
   readonly #abort = (): void => void this.#process?.kill('SIGKILL');
 
-  constructor(host = `127.${randomInt(200, 250)}.${randomInt(256)}.${randomInt(1, 255)}`) {
+  constructor(host = `${freeNetwork()}.1`) {
     this.host = host;
   }
 
@@ -29,6 +28,7 @@ export class Nats {
 
   async start(...options: readonly string[]): Promise<void> {
     if (program === undefined) throw new Error('NATS is not installed: apt-get install nats-server');
+    if (this.port === -1) this.port = await freePort();
     const child = spawn(program, ['--addr', this.host, '--port', String(this.port), ...options], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
@@ -41,7 +41,6 @@ export class Nats {
         .on('data', (text: string) => (log = log.slice(-2000) + text).includes('Server is ready') && resolve());
       child.on('error', reject).on('close', () => reject(new Error(`NATS has not started: ${log}`)));
     });
-    this.port = Number(/client connections on \S+:(\d+)/.exec(log)?.[1]);
   }
 
   /** Makes the server read its configuration file again. */

@@ -11,6 +11,7 @@ import { Reported } from '../../../src/inspector/record/reported.ts';
 import { createReporter } from '../../../src/inspector/reporter.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
 import type { Inspector } from '../../../src/inspector/server.ts';
+import { freePort } from '../../network/free-port.ts';
 import { fetcher, player, toggle } from '../own/shapes.ts';
 import { browsing, isInstalled } from './browsing.ts';
 
@@ -23,7 +24,7 @@ describe.runIf(isInstalled)(`reported actors in a browser${isInstalled ? '' : ' 
   const { open, picture, complaints } = browsing();
   beforeEach(async () => {
     stops = [];
-    inspector = await startInspector({ actors: new Reported() });
+    inspector = await startInspector({ actors: new Reported(), port: await freePort() });
   });
   afterEach(() => {
     for (const stop of stops) stop();

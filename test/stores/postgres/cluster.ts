@@ -2,7 +2,6 @@
  *  address. @module */
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +9,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { tables } from '../../../src/stores/tables.ts';
+import { freeNetwork } from '../../network/free-port.ts';
 
 const programs = globSync('/usr/lib/postgresql/*/bin/initdb').map(dirname).sort().at(-1) ?? '';
 export const isInstalled = programs !== '';
@@ -22,7 +22,7 @@ export const password = 'wh@t/light #breaks';
 
 export class Cluster {
   /** An address of its own, and a port below those that the system hands out: nobody takes it during a restart. */
-  readonly host = `127.${randomInt(200, 250)}.${randomInt(256)}.${randomInt(1, 255)}`;
+  readonly host = `${freeNetwork()}.1`;
   readonly port = 15_432;
   directory = '';
   /** Told of what PostgreSQL logs, in pieces of any size. */
