@@ -27,7 +27,7 @@ export interface CodeBlock {
 
 /** Every page. */
 export const pages: readonly Page[] = [
-  'README.md', 'CHANGELOG.md',
+  'README.md', 'CHANGELOG.md', 'SECURITY.md',
   ...pathsBelow('docs').filter((path) => path.endsWith('.md') && !path.startsWith('docs/reference/api/')).sort(),
 ].map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
 

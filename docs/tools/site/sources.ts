@@ -29,7 +29,7 @@ export function sources(): readonly Source[] {
   const of = (folder: string): readonly string[] => readdirSync(join(root, 'docs', folder)).filter((name) => name.endsWith('.md')).map((name) => `docs/${folder}/${name}`)
     .sort((a, b) => Number(b.endsWith('README.md')) - Number(a.endsWith('README.md')) || compare(placeOf(a), placeOf(b)) || compare(a, b));
   return [
-    ...['docs/README.md', 'docs/start.md', 'README.md', 'CHANGELOG.md'].map((path) => sourceOf(path, 'Start')),
+    ...['docs/README.md', 'docs/start.md', 'README.md', 'CHANGELOG.md', 'SECURITY.md'].map((path) => sourceOf(path, 'Start')),
     ...['docs/glossary.md', 'docs/contributing.md'].map((path) => sourceOf(path, 'Start')),
     ...sections.flatMap(([folder, name]) => of(folder).map((path) => sourceOf(path, name))),
   ];
@@ -37,7 +37,7 @@ export function sources(): readonly Source[] {
 
 /** The address of a Markdown page in the site. */
 export function addressOf(path: string): string {
-  if (path === 'README.md' || path === 'CHANGELOG.md') return `${path.slice(0, -'.md'.length).toLowerCase()}.html`;
+  if (!path.startsWith('docs/')) return `${path.slice(0, -'.md'.length).toLowerCase()}.html`;
   return path.slice('docs/'.length).replace(/README\.md$/, 'index.md').replace(/\.md$/, '.html');
 }
 
