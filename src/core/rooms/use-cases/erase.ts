@@ -30,7 +30,8 @@ interface Kept {
  *  @param tombstone what the archive shows instead of the text
  *  @param author if given, only a message of this user is erased
  *  @returns whether the room had such a message */
-export function* erase(room: Room, id: string, tombstone: readonly Element[], author?: Occupant): Task<boolean> {
+export function* erase(room: Room, named: string, tombstone: readonly Element[], author?: Occupant): Task<boolean> {
+  const id = issuedIdOf(room, named);
   const isPermitted = (by: string | undefined): boolean =>
     author === undefined || by === author.user || by === author.id;
   const found = [...versionsOf(id, historyOf(room)), ...versionsOf(id, yield* archivedAround(room, id))];
@@ -59,8 +60,14 @@ export function* eraseEach(room: Room, ids: readonly string[], tombstone: readon
     const number = yield* numberOf(room, id);
     const [kept] = number === undefined ? [] : yield* read(room, { ids: [number], isLast: false });
     if (kept !== undefined) yield* replaceInArchive(room, kept, tombstone);
-    room.history.forget(id);
+    room.history.forget(issuedIdOf(room, id));
   }
+}
+
+/** An id as this room's archive issues it. In the replay of a trace, a request has only the number of the id. */
+function issuedIdOf({ archiveIds }: Room, id: string): string {
+  const number = archiveIds.numberOf(id);
+  return number === undefined ? id : archiveIds.idOf(number);
 }
 
 /** The stanza id of the message that an author names. Older clients name it by an id of their own (XEP-0359 §2.2). */
