@@ -86,6 +86,8 @@ export interface AffiliationRecord {
   /** Whether a member has got the membership by registering a nick, or from such a member. Only the others can inherit
    *  the room. It may be left out for a member without a nick, and is missing in rooms of earlier releases. */
   readonly isSelfAppointed?: boolean;
+  /** With its nick, a member of another server has asked for the room's messages while it is not in the room. */
+  readonly wantsOffline?: boolean;
 }
 
 /** The subject of a room, one text for each language. */

@@ -1,6 +1,8 @@
 /** Which members a group's messages concern while they are not in it. A group is a persistent, members-only room.
  *  Spec: XEP-0045 §5.2, §7.14. Not here: how they are woken (../wake-rounds.ts). @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { parseJid } from '../../stanzas/jid.ts';
+import type { Jid } from '../../stanzas/jid.ts';
 import { noteChange } from './lifecycle.ts';
 import { sessionsOf } from './room.ts';
 import type { Affiliated, Room, Session } from './room.ts';
@@ -27,6 +29,20 @@ export function absentMembers(room: Room, isConnected: (session: Session) => boo
     const hasLeft = member?.exit === 'left' || member?.exit === 'kicked';
     return member !== undefined && !hasLeft && !present.has(user);
   });
+}
+
+/** Whether a user can ask for a group's messages while she is not in it. A local member is woken without asking, and
+ *  membership doesn't replace a password. */
+export const offersOffline = (room: Room, user: BareJid): boolean =>
+  isGroup(room) && !room.configuration.isPasswordProtected && !user.endsWith(`@${room.surroundings.serverDomain}`);
+
+/** The bare JIDs of the members who have asked for that, and are not in the room. Their servers wake their devices. */
+export function offlineRecipients(room: Room): readonly Jid[] {
+  const users = new Set<BareJid>();
+  for (const user of room.registered.values())
+    if (room.affiliations.get(user)?.wantsOffline === true && offersOffline(room, user)) users.add(user);
+  if (users.size > 0) for (const { user } of room.occupants.values()) users.delete(user);
+  return [...users].flatMap((user) => parseJid(user) ?? []);
 }
 
 /** An affiliation as it is recorded when somebody grants it. Anybody can make a user a member without asking, and make

@@ -14,10 +14,12 @@ import type { Affiliated, Occupant, Room, Sent } from './room.ts';
 /** Writes down what a user is to the room. A nick stays registered for who is more than nothing to it (XEP-0045 §9.1). */
 export function record(room: Room, user: BareJid, affiliated: Affiliated): void {
   const { affiliation, nick, reason, isSelfAppointed, exit = room.affiliations.get(user)?.exit } = affiliated;
+  const { wantsOffline = room.affiliations.get(user)?.wantsOffline } = affiliated;
   const former = room.affiliations.get(user)?.nick;
   if (former !== undefined) room.registered.delete(comparableNickname(former) ?? former);
   const isSomething = affiliation === 'member' || affiliation === 'admin' || affiliation === 'owner';
-  const kept = isSomething && nick !== undefined ? { affiliation, nick } : { affiliation };
+  const offline = wantsOffline === true && { wantsOffline };
+  const kept = isSomething && nick !== undefined ? { affiliation, nick, ...offline } : { affiliation };
   const details = { ...(reason !== undefined && { reason }), ...(isSomething && exit && { exit }) };
   const hasOrigin = affiliation === 'member' && isSelfAppointed !== undefined && (isSelfAppointed || 'nick' in kept);
   if (affiliation === 'none') room.affiliations.delete(user);

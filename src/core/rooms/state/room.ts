@@ -80,7 +80,7 @@ export interface Asked {
 }
 
 /** What lasts between a user and the room. */
-export interface Affiliated extends Pick<AffiliationRecord, 'exit' | 'isSelfAppointed'> {
+export interface Affiliated extends Pick<AffiliationRecord, 'exit' | 'isSelfAppointed' | 'wantsOffline'> {
   readonly affiliation: Affiliation;
   /** The registered nick (XEP-0045 §7.10). */
   readonly nick?: string;

@@ -2,6 +2,7 @@
  *  (service-disco.ts). @module */
 import { Element } from 'ltx';
 import { NS } from '../../xml/namespaces.ts';
+import { offersOffline } from '../state/absence.ts';
 import { may } from '../state/access.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { isArchiving } from './archive.ts';
@@ -24,6 +25,9 @@ const retractionFeatures: readonly string[] = [NS.retraction, NS.moderation, NS.
 /** What a room can do that is archived. */
 const archiveFeatures: readonly string[] = [NS.archive, `${NS.archive}#extended`, `${NS.retraction}#tombstone`];
 
+/** A member can register for messages while it is not in the room (registration.ts). */
+const offlineFeature = 'http://tigase.org/protocol/muc#offline';
+
 /** Who asks a room for this node asks for the nick that is reserved for it (XEP-0045 §7.12). */
 export const reservedNickNode = 'x-roomuser-item';
 
@@ -40,7 +44,8 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
   const seesProfile = may(room, received.from.bare, 'profile');
   const identity = { category: 'conference', type: 'text', name: seesProfile && name ? name : room.jid.local ?? '' };
   const archive = isArchiving(room) ? archiveFeatures : [];
-  const query = infoElement([identity], [...features, ...kinds, ...retractionFeatures, ...archive]);
+  const offline = offersOffline(room, received.from.bare) ? [offlineFeature] : [];
+  const query = infoElement([identity], [...features, ...kinds, ...retractionFeatures, ...archive, ...offline]);
   if (seesProfile) query.cnode(formElement('result', NS.mucRoomInfo, roomInfo(room, received)));
   return answer(received, query);
 }

@@ -3,6 +3,7 @@
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
+import { isWorthwhile } from '../../features/push/push-summary.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import { childElements } from '../../stanzas/stanza.ts';
 import { refuse, rules } from '../state/answer.ts';
@@ -10,7 +11,7 @@ import { isArchiving, isForArchive, isReplayed } from './archive.ts';
 import { saidOf } from '../state/history.ts';
 import { messageIdOf, occupantIdElement, stanzaIdElement } from '../state/identifiers.ts';
 import { hasWords } from '../../messages/content.ts';
-import { noteExit } from '../state/absence.ts';
+import { noteExit, offlineRecipients } from '../state/absence.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { everybody, occupantAt, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
@@ -44,7 +45,8 @@ export function claimsModeration(message: Element): boolean {
 
 /** Sends a message to all occupants: through the archive, or with an id of the room's own. */
 export function broadcast(room: Room, message: Element, author: BareJid, at: number): Sent {
-  const sent = { stanza: message, to: everybody(room), author };
+  const absent = room.registered.size > 0 && isWorthwhile(message) ? offlineRecipients(room) : [];
+  const sent = { stanza: message, to: absent.length === 0 ? everybody(room) : [...everybody(room), ...absent], author };
   if (isArchiving(room) && isForArchive(message)) return { ...sent, archive: author };
   const id = identify(room, message, at);
   if (room.subject !== undefined && isSubjectChange(message)) room.subject = { ...room.subject, stanzaId: id };

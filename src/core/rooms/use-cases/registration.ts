@@ -5,10 +5,12 @@ import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
+import { offersOffline } from '../state/absence.ts';
 import { may } from '../state/access.ts';
 import { isAdministrator } from '../state/affiliations.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
-import { formElement, formIn, readForm } from '../../stanzas/forms.ts';
+import { booleanOf, formElement, formIn, readForm } from '../../stanzas/forms.ts';
+import type { FormField } from '../../stanzas/forms.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { changeAffiliation, isAppointed } from '../state/members.ts';
 import { isTaken, nickOf } from '../state/nick.ts';
@@ -16,6 +18,8 @@ import { affiliationOf } from '../state/room.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
 
 const formType = `${NS.muc}#register`;
+/** No XEP has this field. Siskin sends it, and Tigase and Prosody's `mod_muc_offline_delivery` take it. */
+const offlineField = '{http://tigase.org/protocol/muc}offline';
 
 /** A request of `jabber:iq:register`. */
 export function receiveRegistration(room: Room, received: Received, query: Element): readonly Sent[] {
@@ -34,14 +38,20 @@ export function receiveRegistration(room: Room, received: Received, query: Eleme
 
 function requirementsOf(room: Room, { from }: Received): Element {
   const query = new Element('query', { xmlns: NS.register });
-  const nick = room.affiliations.get(from.bare)?.nick;
+  const { nick, wantsOffline } = room.affiliations.get(from.bare) ?? {};
+  const values = nick === undefined ? [] : [nick];
+  const fields: FormField[] = [
+    { var: 'muc#register_roomnick', type: 'text-single', label: 'Desired nick', values, isRequired: true },
+  ];
+  if (offersOffline(room, from.bare)) {
+    const label = 'Send me messages while I am not in the room';
+    fields.push({ var: offlineField, type: 'boolean', label, values: [wantsOffline === true ? '1' : '0'] });
+  }
   if (nick !== undefined) {
     query.c('registered');
     query.c('username').t(nick);
-    return query;
-  }
-  query.c('instructions').t('Choose the nick that you want to have to yourself.');
-  query.cnode(formElement('form', formType, [{ var: 'muc#register_roomnick', type: 'text-single', label: 'Desired nick', values: [], isRequired: true }]));
+  } else query.c('instructions').t('Choose the nick that you want to have to yourself.');
+  if (nick === undefined || fields.length > 1) query.cnode(formElement('form', formType, fields));
   return query;
 }
 
@@ -60,7 +70,8 @@ function register(room: Room, received: Received, form: Element): readonly Sent[
   // A right that comes from the user's domain would become the user's own, and stay when the domain loses it.
   const isPrivileged = room.configuration.isMembersOnly || isAdministrator(affiliation);
   if (before === undefined && isPrivileged) return refuse(received, 'not-allowed');
-  const own = { nick: nick.nick, isSelfAppointed: !isAppointed(room, from.bare) };
+  const wantsOffline = offersOffline(room, from.bare) && booleanOf(submitted.get(offlineField)?.[0]) === true;
+  const own = { nick: nick.nick, isSelfAppointed: !isAppointed(room, from.bare), wantsOffline };
   const to = { affiliation: affiliation === 'none' ? 'member' : affiliation, ...own } as const;
   const sent = changeAffiliation(room, from.bare, to, {});
   noteChange(room);
