@@ -9,7 +9,7 @@ import type { Cite } from './step.ts';
 export type MissedEvent =
   /** There is a message, and no client of the account is connected to get it. */
   | { readonly type: 'message.missed' }
-  /** A connected client is sent a message, but a device with push lacks it. */
+  /** A device with push lacks a message, which another client may have been sent. */
   | { readonly type: 'message.sent' }
   /** The last copy of a message is lost, and no client has received one. */
   | { readonly type: 'copy.lost' }

@@ -3,9 +3,11 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { JULIET, ROOM } from '../../properties/models/cast.ts';
 import { SingleNode } from '../../properties/models/homes/single-node.ts';
-import { Scene, TEXT } from '../../properties/models/push/scene.ts';
+import { Scene, TEXT, enabling } from '../../properties/models/push/scene.ts';
 import { ModelRun } from '../../properties/models/run.ts';
 import { plainProfile } from '../../properties/simulator/generator/settings.ts';
+import { NS } from '../../src/core/xml/namespaces.ts';
+import { form } from '../core/rooms/venue.ts';
 
 const steps = [1, 2, 3, 5, 8];
 const typeOf = (to: string): string => (to === ROOM ? 'groupchat' : 'chat');
@@ -85,4 +87,66 @@ test('the event and the count hold when her home dies, and when it moves', async
   }
   expect(scene.take().map(({ summary }) => summary['message-count'])).toEqual(['1', '2', '3']);
   expect(await toldOf(scene)).toBe(1);
+});
+
+test('a phone is woken for a stored message, whichever step the crash comes before', async () => {
+  const stored = [];
+  for (const step of [1, 2, 3, 4, 5, 6, 7]) {
+    const run = new ModelRun(1, { variations: {} });
+    onTestFinished(() => run.end());
+    const scene = await new Scene(run).start({ storeLatencyMs: 2, config: { 'archive.accounts': true } });
+    await scene.register(scene.phone);
+    await scene.leave(scene.phone.session);
+    await scene.restart();
+    scene.site.before(step, false, () => scene.site.restart('SIGKILL', () => {}));
+    scene.write(JULIET, 'chat', TEXT);
+    await run.rest();
+    scene.world.connectPushServices();
+    await run.rest(60_000);
+    stored.push(await scene.storedCount(JULIET));
+    const counts = scene.take().map(({ summary }) => summary['message-count']);
+    expect([...new Set(counts)], `step ${step}`).toEqual(stored.at(-1) === 0 ? [] : ['1']);
+  }
+  expect(stored).toContain(1);
+});
+
+test('a member of another server who has asked the room is woken once, also after a restart, until she asks no more', async () => {
+  const run = new ModelRun(1, { variations: {} });
+  onTestFinished(() => run.end());
+  const scene = await new Scene(run).start({ servers: 2, hasGroup: true });
+  const nurse = scene.device(4);
+  const woken: string[] = [];
+  scene.world.pushServiceOf(nurse.account)!.onRequest = ({ summary }) => void woken.push(summary['message-count']!);
+  /** She visits the room, registers, and logs out. */
+  async function register(wants: boolean): Promise<void> {
+    const session = await scene.online(nurse);
+    const bookmark = `<item id="${ROOM}"><conference xmlns="${NS.bookmarks}" autojoin="true"/></item>`;
+    await scene.set(
+      session,
+      `<pubsub xmlns="${NS.pubsub}"><publish node="${NS.bookmarks}">${bookmark}</publish></pubsub>`,
+    );
+    await scene.set(session, enabling('phone', `push.${nurse.domain}`));
+    await scene.enter(session);
+    const fields = [
+      ['muc#register_roomnick', 'nurse'],
+      ['{http://tigase.org/protocol/muc}offline', wants],
+    ];
+    const query = `<query xmlns="${NS.register}">${form(`${NS.muc}#register`, fields)}</query>`;
+    const answer = scene.request(session, ['set', query, ROOM]);
+    await scene.settle();
+    expect(answer()).toBe('result');
+    await scene.leave(session);
+  }
+  async function say(): Promise<string[]> {
+    await scene.enter(await scene.online(scene.romeo));
+    for (const each of [TEXT, TEXT]) scene.write(ROOM, 'groupchat', each);
+    await run.rest(20_000);
+    return woken.splice(0);
+  }
+  expect(await say()).toEqual([]);
+  await register(true);
+  await scene.restart();
+  expect(await say()).toHaveLength(1);
+  await register(false);
+  expect(await say()).toEqual([]);
 });

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Notice, Unread } from '../state/parcel.ts';
+import type { Unread } from '../state/parcel.ts';
 import type { Entry, Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 import type { MissedMessage } from './shard-request.ts';
@@ -19,7 +19,7 @@ export interface Missed {
     recover(account: BareJid, messages: readonly Element[]): Task<readonly (string | undefined)[]>;
     left(entry: Entry): void;
     receivedStored(account: BareJid): void;
-    woken(account: BareJid, device: string, notices: readonly Notice[]): void;
+    unacknowledged(account: BareJid, device: string, messages: readonly Unread[], wake: () => void): void;
     acknowledged(account: BareJid, device: string, unread: Unread): void;
   };
   /** The messages of its groups (missed/group-messages.ts). */
@@ -37,6 +37,8 @@ export interface Missed {
   };
   /** What is kept of a message that counts as unread. */
   unreadOf(message: Element, account: BareJid): Unread | undefined;
+  /** Whether the next core may have somebody to tell of a message that this one has stored. */
+  isToldAfterCrash(account: BareJid): boolean;
   /** A session has begun. */
   bound(session: Resource): void;
   /** A session, or its connection, is about to give up the copies that it has. */

@@ -12,7 +12,6 @@ import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { isReported } from '../kernel/missed.ts';
 import type { Entry, SharedMessage } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -165,8 +164,8 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
     entry && ({ type: 'archiving', position: entry.position, length: 0, senders: entry.senders, entry } as const);
   if (place !== undefined) place.entry.account.inbox.hold(place);
   if (isStoring) noteKept(kernel, to.bare);
-  // The next core tells the application of a stored message, should this one end before it has.
-  const isNoted = isStoring && isReported(kernel) && !isArchiveOnly(kernel, to);
+  // The next core tells the application and the devices of a stored message, should this one end before it has.
+  const isNoted = isStoring && kernel.missed.isToldAfterCrash(to.bare) && !isArchiveOnly(kernel, to);
   if (isNoted || (theirs !== undefined && !isStoring)) watchOver(kernel, to.bare);
   if (isStoring && entry !== undefined) advanceEntry(kernel, entry, { type: 'store.asked' });
   const { kept } = kernel.inboxes;

@@ -1,14 +1,15 @@
-/** Tells an account's conversations what becomes of the messages in its inbox, and which devices were woken for them.
- *  Spec: XEP-0198 §4, XEP-0160 §2, THEOREMS T16. Not here: the messages of groups (group-messages.ts), the rule that
- *  each message of a chat wakes each device that lacks it (features/push/notifier.ts). @module */
+/** Tells an account's conversations what becomes of the messages in its inbox, and has devices woken when they ask.
+ *  Spec: XEP-0198 §4, XEP-0160 §2, THEOREMS T16. Not here: the messages of groups (group-messages.ts), which devices
+ *  lack a message (features/push/notifier.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import type { Notice, Unread } from '../state/parcel.ts';
+import type { Unread } from '../state/parcel.ts';
 import type { Entry, Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 import type { Conversations } from './conversations.ts';
+import { devicesOf } from './devices.ts';
 import type { Documents } from './documents.ts';
 import { numberOf, unreadOf } from './unread.ts';
 
@@ -37,22 +38,34 @@ export class Chats {
     settle(entry, unread?.conversation);
   }
 
-  /** A former core may not have delivered these messages.
-   *  @returns the conversation of each that counts */
+  /** A former core may not have delivered these messages, nor have woken anybody for them.
+   *  @returns the conversation of each that counts
+   *  @throws StoreFailure */
   *recover(account: BareJid, messages: readonly Element[]): Task<readonly (string | undefined)[]> {
-    const lost = messages.map((message) => unreadOf(this.#kernel.config, message, account));
-    if (lost.some((unread) => unread !== undefined)) {
-      yield* this.#documents.using(account, (all) => {
-        for (const unread of lost) if (all && unread) this.#add(all, unread, 'copy.lost');
-      });
-    }
+    const { config, push } = this.#kernel;
+    const lost = messages.map((message) => unreadOf(config, message, account));
+    if (lost.every((unread) => unread === undefined)) return lost.map(() => undefined);
+    const devices = config.keepsMissed === true ? yield* devicesOf(this.#kernel, account) : [];
+    const due = new Set<string>();
+    yield* this.#documents.using(account, (all) => {
+      for (const unread of lost) {
+        if (all === undefined || unread === undefined) continue;
+        const isNew = this.#add(all, unread, 'copy.lost');
+        for (const device of devices)
+          if ((isNew || !all.of(unread).woken.has(device)) && this.#lacks(all, device, unread)) due.add(device);
+      }
+      for (const client of due) push?.recovered(account, { type: 'push', client, isSilent: false });
+    });
     return lost.map((unread) => unread?.conversation);
   }
 
-  #add(all: Conversations, unread: Unread, type: 'message.missed' | 'copy.lost'): void {
+  /** @returns whether the conversation had not counted the message */
+  #add(all: Conversations, unread: Unread, type: 'message.missed' | 'copy.lost'): boolean {
     const conversation = all.of(unread);
-    if (conversation.add(unread, this.#kernel.at)) all.isChanged = true;
+    const isNew = conversation.add(unread, this.#kernel.at);
+    all.isChanged ||= isNew;
     all.advance(conversation, { type }, unread);
+    return isNew;
   }
 
   /** A message has left its inbox. */
@@ -90,17 +103,21 @@ export class Chats {
     });
   }
 
-  /** A device is about to be woken for messages that it has not acknowledged. */
-  woken(account: BareJid, device: string, notices: readonly Notice[]): void {
-    if (notices.every(({ unread }) => unread === undefined)) return;
+  /** A device has not acknowledged these messages.
+   *  @param wake called if a conversation wants the device woken, and before the store learns that it is */
+  unacknowledged(account: BareJid, device: string, messages: readonly Unread[], wake: () => void): void {
     this.#documents.use(account, (all) => {
-      for (const { unread } of notices) {
-        if (all === undefined || unread === undefined) continue;
-        const conversation = all.of(unread);
-        if (conversation.add(unread, this.#kernel.at)) all.advance(conversation, { type: 'message.sent' });
-        all.noteWoken(conversation, device);
-      }
+      if (all === undefined || messages.filter((unread) => this.#lacks(all, device, unread)).length > 0) wake();
     });
+  }
+
+  /** @returns whether the device is to be woken */
+  #lacks(all: Conversations, device: string, unread: Unread): boolean {
+    const conversation = all.of(unread);
+    conversation.add(unread, this.#kernel.at);
+    const isDue = all.advance(conversation, { type: 'message.sent' });
+    if (isDue) all.noteWoken(conversation, device);
+    return isDue;
   }
 
   /** A device with push has acknowledged a message, which may be the last that it was woken for. */

@@ -16,12 +16,13 @@ import { Recent } from '../recent.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Unread } from '../state/parcel.ts';
 import type { Account, Resource } from '../state/resources.ts';
-import { ask, StoreFailure } from '../store/task.ts';
+import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { unpack } from '../xml/packed.ts';
 import type { Conversation } from './conversation.ts';
 import type { Conversations } from './conversations.ts';
+import { devicesOf } from './devices.ts';
 import type { Documents } from './documents.ts';
 import { copyName, findCopy, isDiscarding, unreceivedBy } from './group-copies.ts';
 import type { GroupReceipts } from './group-receipts.ts';
@@ -104,7 +105,7 @@ export class Groups {
     const isWatched = this.#documents.mayMatter(account) || kernel.events.wants('session.ended');
     if (readers.length > 0 && isWatched) this.#receipts.expect(account, readers, unread, id);
     if (!this.#documents.mayMatter(account)) return;
-    const said = { ...given, devices: yield* this.#devicesOf(account) };
+    const said = { ...given, devices: yield* devicesOf(kernel, account) };
     const lacks = this.#isMissed(said) || said.devices.some((device) => !this.#hasHad(said, device));
     if (!lacks || (said.devices.length === 0 && !isReported(kernel))) return yield* kernel.untilStored() ?? [];
     const isCounted = yield* this.#documents.using(account, (all) => all === undefined || this.#countOnly(all, said));
@@ -117,15 +118,6 @@ export class Groups {
       release(kernel, owner);
     }
     yield* kernel.untilStored() ?? [];
-  }
-
-  /** @throws StoreFailure */
-  *#devicesOf(account: BareJid): Task<readonly string[]> {
-    const { push } = this.#kernel;
-    if (push?.mayHave(account) !== true) return [];
-    const devices = yield* this.#kernel.until<readonly string[] | undefined>((done) => push.devicesOf(account, done));
-    if (devices === undefined) throw new StoreFailure();
-    return devices;
   }
 
   /** Counts a message for which all notifications stand already. That asks the store nothing, and writes nothing.

@@ -22,6 +22,7 @@ export function missedOf(kernel: Kernel): Missed {
     groups,
     positions,
     unreadOf: (message, account) => unreadOf(kernel.config, message, account),
+    isToldAfterCrash: (account) => kernel.config.keepsMissed === true && documents.mayMatter(account),
     bound(session) {
       ends.flush(session.account.jid);
       chats.bound(session);

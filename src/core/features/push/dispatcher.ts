@@ -81,10 +81,10 @@ export class Dispatcher {
     else this.#flush(owed);
   }
 
-  /** The same, with a note until the services have answered: for a notice that later messages don't repeat. */
-  notifyDurably(device: Device, notice: Notice): void {
-    this.#note(this.#owedTo(device), [notice]);
-    this.notify(device, [notice]);
+  /** The same, with a note until the services have answered: a conversation counts the device as woken from now on. */
+  notifyDurably(device: Device, notices: readonly Notice[]): void {
+    this.#note(this.#owedTo(device), notices);
+    this.notify(device, notices);
   }
 
   /** Drops what a device is owed, since it has come by itself; its next notification begins a new burst. */

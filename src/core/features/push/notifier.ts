@@ -68,7 +68,7 @@ export class Notifier implements Push {
 
   wake(account: BareJid, devices: readonly string[], message: Element): void {
     const notice = noticeOf(message, account, this.#kernel.config.pushText?.includes(account) === true);
-    for (const client of devices) this.#dispatcher.notifyDurably({ account, client }, notice);
+    for (const client of devices) this.#dispatcher.notifyDurably({ account, client }, [notice]);
   }
 
   /** Changes an account's registrations, and with them which of its sessions have push. */
@@ -275,10 +275,14 @@ export class Notifier implements Push {
     if (!isLeaving) this.#notify(account, deviceOf(resource), notices);
   }
 
-  /** The messages count as unread before their notification gives the number. */
+  /** Messages wake a device when their conversations say so. Calls, invitations and requests belong to none. */
   #notify(account: BareJid, client: string, notices: readonly Notice[]): void {
-    this.#kernel.missed.chats.woken(account, client, notices);
-    this.#dispatcher.notify({ account, client }, notices);
+    const { missed, config } = this.#kernel;
+    const messages = notices.flatMap(({ unread }) => unread ?? []);
+    const notify = (): void => this.#dispatcher.notify({ account, client }, notices);
+    const durably = (): void => this.#dispatcher.notifyDurably({ account, client }, notices);
+    if (messages.length === 0) notify();
+    else missed.chats.unacknowledged(account, client, messages, config.keepsMissed === true ? durably : notify);
   }
 
   /** A device that is woken during a stop would find no server, so that is left to the next core. */
