@@ -2,6 +2,7 @@
  *  nothing that a server says of itself. Not here: failures (failures.ts), blocks (blocks.ts). @module */
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Login } from './client/device.ts';
+import type { Message } from './client/session.ts';
 import type { EventLoop } from './environment/event-loop.ts';
 
 /** A change of an account that ends its sessions; a dismissal, and the expiry of a login, end one of them. */
@@ -28,6 +29,14 @@ export interface AskedOperation {
 /** Every kind of incident ends a session. */
 export const ENDINGS = ['password', 'removal', 'dismissal', 'expiry'] as const;
 
+/** A request to change the bookmark of the group. `doneAt` is Infinity unless the client has read a result. */
+export interface BookmarkChange {
+  readonly user: string;
+  readonly how: 'follow' | 'mute' | 'remove';
+  readonly askedAt: number;
+  readonly doneAt: number;
+}
+
 /** The keys of the configuration whose limits can refuse a login, end a session that is detached, or do any harm. */
 const limitsOn = {
   login: /resourceLimit|maxConnections|[uU]nauthenticated|slowLogin/,
@@ -53,6 +62,9 @@ export class Conditions {
   hasChatter = false;
   /** The accounts of which a client has left the first room on purpose. */
   readonly leavers = new Set<string>();
+  /** The read markers that were sent to the group, each with the message that it names. */
+  readonly groupMarkers: { readonly marker: Message; readonly read: Message }[] = [];
+  readonly groupBookmarks: BookmarkChange[] = [];
   /** The rooms whose members or options somebody has tried to change. */
   readonly administered = new Set<string>();
   /** The accounts of which a client has asked for push notifications, to any service. */

@@ -136,11 +136,21 @@ const ofFate = (name: Fate['fate'], change: Partial<Fate>) =>
 const silentOn = (report: 'onRefusal' | 'onFollowUp'): CheckOptions => ({
   wrapCore: (core) => ({ ...core, observe: (observer) => core.observe({ ...observer, [report]: () => {} }) }),
 });
+const withoutMarkers: CheckOptions = {
+  wrapCore: (core) => ({
+    ...core,
+    step(input, at) {
+      if (input.type === 'stream.element') input.element.remove('displayed');
+      return core.step(input, at);
+    },
+  }),
+};
 const intact = 'a message arrives as it was sent';
 const explained = 'every message has one explanation';
 
 const keepingPush = withoutOrder('password.changed');
 const woken = 'a device is woken for what it has not acknowledged';
+const absentMembers = 'a group wakes its absent members, and seldom';
 const notWoken = 'nothing else wakes a device';
 
 export const wrongServers: readonly (readonly [about: string, wrong: CheckOptions, refutedBy: string])[] = [
@@ -301,6 +311,13 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ],
   ['wakes nobody for a room', without(/<notification.*@rooms\./), woken],
   ['waits for a frozen app without end', deafTo(/^push /), woken],
+  [
+    'tells no device of what a crash has left',
+    without(/<notification(?!.*last-message-sender).*New message/),
+    'a restart loses no notification of a chat',
+  ],
+  ['reads no bookmark', wrongStore('item.read', () => null), absentMembers],
+  ['takes no read marker', withoutMarkers, absentMembers],
   ['wakes twice', twice(/<notification/), notWoken],
   ['wakes before a client can acknowledge', withDelay(/^push /, (ms) => (ms === 15_000 ? 1 : ms)), notWoken],
   ['keeps push services when the operator changes a password', keepingPush, notWoken],

@@ -91,6 +91,10 @@ const parameters = {
   /** Presence to a room that is no request to enter. */
   status: { by: device, room },
   say: { by: device, room },
+  /** A read marker for the last message of the group or of a chat, or for the one before it. */
+  mark: { by: device, isGroup: fc.boolean(), isLast: oneOf(true, true, false) },
+  /** The bookmark of the group gets `autojoin`, loses it, or is removed. */
+  bookmark: { by: device, how: oneOf('follow', 'mute', 'remove') },
   /** More than is kept for a device that has slept for long. */
   chatter: { by: sender, room },
   push: { by: device, is: oneOf(true, true, true, false) },

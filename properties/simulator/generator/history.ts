@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { actOf } from './acts.ts';
 import type { Act, Kind, Pause } from './acts.ts';
 import { withClaims, withJwts, withSuccessor } from './authority.ts';
+import { withConversations } from './conversations.ts';
 import { LOCAL_ROOM, NURSE, PHONE, ROMEO, join, openings } from './openings.ts';
 import type { Opening } from './openings.ts';
 import { races } from './races.ts';
@@ -138,6 +139,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
       });
     })
     .map(withGroup)
+    .map(withConversations)
     .map(withClaims)
     .map(withSuccessor)
     .map(withJwts)

@@ -5,10 +5,11 @@ import { deviceOf, homeOf, serverOf } from './cast.ts';
 import type { Performers } from './cast.ts';
 import { claims } from './claims.ts';
 import { byClients } from './clients.ts';
+import { inConversations } from './conversations.ts';
 import { injected } from './injected.ts';
 import { byOperator } from './operator.ts';
 
-const performers: Performers<Kind> = { ...byClients, ...injected, ...byOperator, ...claims };
+const performers: Performers<Kind> = { ...byClients, ...injected, ...byOperator, ...claims, ...inConversations };
 
 /** @param number the place of the act in its history */
 export function perform(world: World, act: Act, number: number): void {

@@ -10,6 +10,7 @@ import { RESTARTS, siteOf } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import { GROUP } from '../world.ts';
 import type { World } from '../world.ts';
+import { hasMuted, markedAt, mayHaveCaughtUp, mayHaveMuted } from './group-interest.ts';
 import { describe } from './messages.ts';
 import { isUnrestricted, isWorthwhile, loginsOf } from './push-causes.ts';
 
@@ -43,12 +44,13 @@ export const absentMembers: Theorem = {
   statement:
     'Text in a persistent, members-only room wakes each device with push of each other local member, if the device '
     + 'is not in the room; also across a stop or a crash. While no client of the member is in the room, it wakes the '
-    + 'device at most once in `pushReminderMs`, and once more after each restart.',
+    + 'device at most once in `pushReminderMs`, and once more after each restart, read marker or change of the '
+    + 'bookmark. A group that she has muted or given up wakes no absent device.',
   unless:
-    'the member has left on purpose; the room is administered; it races with a change of the device or the account; '
-    + 'limits are lowered or flooded',
+    'the member has left on purpose or has muted the group; the room is administered; it races with a change of the '
+    + 'device or the account; limits are lowered or flooded',
   excuses: ['store-refused', 'in-memory'],
-  spec: ['XEP-0357 §7', 'XEP-0045 §5.2'],
+  spec: ['XEP-0357 §7', 'XEP-0045 §5.2', 'XEP-0333 §4', 'XEP-0402 §3'],
   judge: (world, ledger) => {
     if (world.settings.hasGroup !== true) return {};
     const { conditions, failures, loop } = world;
@@ -80,7 +82,7 @@ export const absentMembers: Theorem = {
       const firstAt = said.find((each) => each.sentAt >= since - WAIT_MS)?.sentAt ?? sentAt;
       const isSkipped = ledger.skipIf({
         'not-accepted': !world.readings.has(id),
-        'session-ended': conditions.leavers.has(account),
+        'session-ended': conditions.leavers.has(account) || mayHaveMuted(world, account, sentAt),
         removal: conditions.happened(['removal'], account, 0) ?? conditions.happened(['password'], account, since),
         race:
           conditions.administered.has(GROUP)
@@ -104,7 +106,8 @@ export const absentMembers: Theorem = {
         said.push(message);
         for (const device of devices) {
           const isOwed = device.registration.state === 'on' && device.account !== message.from.account;
-          const since = Math.max(enteredAt.get(device) ?? 0, loop.now - REMINDER_MS);
+          const readAt = markedAt(world, device.account, said, WAIT_MS);
+          const since = Math.max(enteredAt.get(device) ?? 0, readAt, loop.now - REMINDER_MS);
           if (isOwed && isAbsentAt(device, loop.now)) dues.add({ device, message, since });
         }
       },
@@ -115,9 +118,11 @@ export const absentMembers: Theorem = {
         notifications.push(notification);
         const message = said.find(({ id }) => text.startsWith(`${id} `));
         if (device === undefined || message === undefined || !isAbsentAt(device, message.sentAt)) return;
+        if (hasMuted(world, device.account, message.sentAt)) return ledger.check(`${node} is woken by a muted group`);
         const lastAt = causedAt.get(device);
         causedAt.set(device, message.sentAt);
         if (lastAt === undefined || !isAllAbsentAt(device, lastAt)) return;
+        if (mayHaveCaughtUp(world, device.account, lastAt)) return;
         if (ledger.skipIf({ failure: failures.find(RESTARTS, [GROUP], lastAt) })) return;
         const isEarly = at - lastAt + (world.siteOf(GROUP)?.clockSkewMs ?? 0) < REMINDER_MS;
         ledger.check(isEarly && `${node} is woken again by ${GROUP}, though it has not been back`);

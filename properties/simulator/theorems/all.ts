@@ -10,6 +10,7 @@ import { integrity } from './integrity.ts';
 import { operationsAnswered } from './operations.ts';
 import { beliefs, blocking, strangers, toldOnce } from './presence.ts';
 import { discreet, notWoken } from './push-restraint.ts';
+import { wokenAcrossRestarts } from './push-restarts.ts';
 import { woken } from './push.ts';
 import { choice, copies } from './choice.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
@@ -45,6 +46,7 @@ export const theorems: readonly Theorem[] = [
   retention,
   integrity,
   woken,
+  wokenAcrossRestarts,
   absentMembers,
   application,
   notWoken,

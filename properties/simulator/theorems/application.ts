@@ -2,7 +2,6 @@
  *  devices (push.ts, absent-members.ts). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Message, Session } from '../client/session.ts';
-import { contents } from '../client/stanzas.ts';
 import type { WebhookEvent } from '../environment/application.ts';
 import { citing, lostIn } from '../excuses.ts';
 import { RESTARTS, siteOf } from '../failures.ts';
@@ -10,8 +9,9 @@ import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import { GROUP } from '../world.ts';
 import type { World } from '../world.ts';
+import { mayHaveMuted } from './group-interest.ts';
 import { describe } from './messages.ts';
-import { isWorthwhile } from './push-causes.ts';
+import { isText } from './push-causes.ts';
 
 /** A message that no client of a user had read at a rest at which she had no session. */
 interface Missed {
@@ -24,9 +24,6 @@ interface Missed {
   /** Her sessions until then, which had all ended. */
   readonly former: readonly Session[];
 }
-
-const isText = (message: Message): boolean =>
-  isWorthwhile(message) && contents[message.content].isArchived && !['call', 'invitation'].includes(message.content);
 
 const eventsFor = (world: World, user: string): readonly WebhookEvent[] =>
   world.applications.get(siteOf(user))?.events ?? [];
@@ -65,7 +62,8 @@ function judgeTold(world: World, ledger: Obligations, missed: Missed): void {
   const isSkipped = ledger.skipIf({
     removal: conditions.happened(['removal'], user, 0),
     limit: conditions.mayReachLimit('anything', user),
-    'session-ended': conversation === GROUP && conditions.leavers.has(user),
+    'session-ended':
+      conversation === GROUP && (conditions.leavers.has(user) || mayHaveMuted(world, user, message.sentAt)),
     race: conversation === GROUP && conditions.administered.has(GROUP),
     block: conversation === GROUP && world.blocks.mayPart(user, message.from.account, message.sentAt),
   });
@@ -107,7 +105,8 @@ export const application: Theorem = {
     + 'something that she has not caught up with stands for it; also across a stop or a crash, and with an endpoint '
     + 'that is slow, busy or down. While she stays away, each conversation has one. An endpoint that has not asked '
     + 'gets none, and finds her in the `absent` of `message.sent` or `session.ended`.',
-  unless: 'the account is removed; she has left the group, or it is administered; limits are lowered or flooded',
+  unless:
+    'the account is removed; she has left or muted the group, or it is administered; limits are lowered or flooded',
   excuses: ['store-refused', 'in-memory', 'expired', 'repeated'],
   spec: ['XEP-0198 §4', 'XEP-0160 §2'],
   judge: (world, ledger) => {

@@ -23,10 +23,15 @@ const payloads = new Map(
   }),
 );
 
-function alterationOf({ id, from, to, type, content, target }: Message, reading: Reading): Fault {
+/** A read marker counts as a receipt, and has another element. */
+const payloadOf = ({ content, xml }: Message): readonly Element[] | undefined =>
+  content === 'receipt' ? parse(xml).getChildElements().slice(0, 1) : payloads.get(content);
+
+function alterationOf(message: Message, reading: Reading): Fault {
+  const { id, from, to, type, target } = message;
   const { message: read, session, how } = reading;
   const prefix = `${id} ${id.endsWith(quotedMarkup.id) ? quotedMarkup.body : ''}`;
-  const lacking = payloads.get(content)?.find((sent) => {
+  const lacking = payloadOf(message)?.find((sent) => {
     const same = read.getChildren(sent.name, sent.attrs.xmlns);
     return same.length !== 1 || same[0]?.getText().replace(prefix, '') !== sent.getText();
   });

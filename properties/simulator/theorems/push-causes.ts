@@ -15,6 +15,10 @@ export const isWorthwhile = ({ type, content, target, from, to }: Message): bool
   contents[content].wakes
   && (target === 'room' || ((type === 'chat' || type === 'normal') && from.account !== bareOf(to)));
 
+/** Whether such a message is archived, and counts as unread. */
+export const isText = (message: Message): boolean =>
+  isWorthwhile(message) && contents[message.content].isArchived && !['call', 'invitation'].includes(message.content);
+
 export const loginsOf = ({ logins }: World, { account, name }: Device): Login[] =>
   logins.filter((login) => login.account === account && login.device === name);
 
