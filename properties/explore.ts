@@ -28,6 +28,7 @@ import { acceptTrace, sumOf, wordsOf } from './checker/ways/traces.ts';
 import { checks } from './checks.ts';
 import { exploreCluster } from './cluster/commands.ts';
 import { readCommandLine } from './command-line.ts';
+import { fingerprint } from './fingerprint.ts';
 
 const { values } = readCommandLine({
   name: 'explore',
@@ -153,7 +154,8 @@ async function exploreAll(): Promise<void> {
   if (isWanted('two cores')) checkTwoCores();
   if (isWanted('cluster')) await exploreCluster(isFull, console.log, fail);
   if (isWanted(composedCheck.name)) checkControls();
-  if (values.json !== undefined) writeFileSync(values.json, JSON.stringify(summary, null, 1));
+  const rows = summary.map((row) => ({ ...row, fingerprint }));
+  if (values.json !== undefined) writeFileSync(values.json, JSON.stringify(rows, null, 1));
   console.log(failures === 0 ? '\nChecked up to these bounds: every statement holds, and every negative control is refuted.' : `\n${failures} failed`);
 }
 

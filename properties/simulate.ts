@@ -1,13 +1,14 @@
 /** `npm run simulate`: a campaign of all that `npm run properties` plays, on all cores, for as long as one likes. It
  *  goes on after a failure, groups the failures by cause, and reduces one of each. @module */
 import { randomInt } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { decodeTrace } from '../src/core/traces/trace.ts';
 import { Campaign } from './campaign/campaign.ts';
 import { drawnHistory } from './campaign/jobs.ts';
 import type { Job, ReportJob } from './campaign/jobs.ts';
 import { SERVER_HISTORIES, campaignJobsOf, slicesOf } from './campaign/plan.ts';
 import { Pool } from './campaign/pool.ts';
+import { recordOf } from './campaign/record.ts';
 import { obligationsOf } from './campaign/tables.ts';
 import { clusterObligationsOf } from './cluster/commands.ts';
 import { readCommandLine, refuse } from './command-line.ts';
@@ -41,12 +42,15 @@ const { values } = readCommandLine({
     unreduced: { type: 'boolean', about: 'reports failures as they were found' },
     'update-rare': { type: 'boolean', about: 'records the transitions that under 1 % of the histories take' },
     full: { type: 'boolean', about: 'prints the whole story of a failure' },
+    json: { type: 'string', value: 'FILE', about: 'keeps the counts and the failures of a campaign' },
   },
 });
 
 const { ticks, history: file, cluster: isCluster, seed: first = randomInt(2 ** 31) } = values;
 if (isCluster && (values['update-rare'] || (ticks ?? values.servers ?? file) !== undefined))
   refuse('--cluster takes none of --ticks, --servers, --history and --update-rare.');
+if (values.json !== undefined && (values.once || file !== undefined))
+  refuse('--json takes neither --once nor --history.');
 const shape = {
   length: ticks === undefined ? undefined : Math.ceil(ticks / TICKS_PER_ACT),
   servers: values.servers === undefined ? undefined : (Number(values.servers) as 1 | 2),
@@ -105,14 +109,18 @@ function printMix({ findings, played }: Campaign): void {
 async function playMany(runs: number | undefined): Promise<[number, number]> {
   const pool = new Pool({ countsFunctions: false }, values.jobs);
   const campaign = new Campaign(pool);
+  const done: Job[] = [];
   await campaign.play(
     jobsInTime(runs),
     ({ name, cause }) => console.log(`  history ${name}: ${cause}`),
     (job) => {
+      if (values.json !== undefined) done.push(job);
       const milestone = campaign.milestoneAfter(job, isCluster ? 'cluster' : 'server');
       if (milestone !== undefined) console.log(milestone);
     },
   );
+  if (values.json !== undefined)
+    writeFileSync(values.json, `${JSON.stringify(recordOf(campaign, first, done), null, 1)}\n`);
   await campaign.report(reporting, console.log);
   await pool.close();
   const { counts, histories, failed, summary } = campaign;

@@ -23,6 +23,7 @@ import { composedScopes } from './checker/scopes.ts';
 import { negativeControls } from './checker/variants.ts';
 import type { NegativeControl } from './checker/variants.ts';
 import { readCommandLine } from './command-line.ts';
+import { fingerprint } from './fingerprint.ts';
 
 /** What SPIN has found in a model. */
 export interface SpinReport {
@@ -205,7 +206,9 @@ function main(): boolean {
     print(comparison, `${control.refutes} in `);
     return { ...comparison, refutes: control.refutes };
   });
-  if (values.json !== undefined) writeFileSync(values.json, JSON.stringify({ spin: spawnSync('spin', ['-V'], { encoding: 'utf8' }).stdout.trim(), scopes: [...scopes, ...ends], controls }, null, 1));
+  const spin = spawnSync('spin', ['-V'], { encoding: 'utf8' }).stdout.trim();
+  const report = { fingerprint, spin, scopes: [...scopes, ...ends], controls };
+  if (values.json !== undefined) writeFileSync(values.json, JSON.stringify(report, null, 1));
   const failed = [...scopes, ...ends, ...controls].filter(({ outcome }) => outcome === 'different').length;
   console.log(failed === 0 ? '\nBoth explorers agree on everything that was compared.' : `\n${failed} failed`);
   return failed === 0;

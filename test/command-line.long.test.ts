@@ -24,7 +24,7 @@ const commands: [Script, string[]][] = [
   ],
   ['spin', ['--limit many']],
   ['prove', ['--wrong nothing']],
-  ['report', []],
+  ['report', ['T2', '--only nothing']],
   ['faults', ['--settings {']],
   ['bench', ['--only nothing', '--only soak --minutes']],
   ['demo', ['4']],

@@ -14,7 +14,7 @@ const modules = [...files, ...pageModules];
 
 /** What is run from the command line, and may look at it. */
 const commands = ['properties/explore.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts',
-  'properties/mutants/code', 'properties/command-line.ts', 'properties/verify'];
+  'properties/mutants/code', 'properties/command-line.ts', 'properties/fingerprint.ts', 'properties/verify'];
 
 describe('imports', () => {
   test.each(mayImport.map(([folder, ...others]) => ({ folder, others })))('$folder imports nothing but itself and $others', ({ folder, others }) => {

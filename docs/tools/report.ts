@@ -1,32 +1,65 @@
-/** `npm run report`: runs every check with its summary kept in docs/reference/reports, and writes the page of
- *  the theorems anew. Takes about half an hour. @module */
+/** `npm run report`: runs the long checks, keeps their reports in docs/reference/reports, and writes the page of the
+ *  theorems anew. With `--show` it prints the details of the theorems instead. @module */
 import { spawnSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import { readCommandLine } from '../../properties/command-line.ts';
-
-readCommandLine({
-  name: 'report',
-  about: 'Runs every check, and writes docs/reference/reports and the page of the theorems. Takes half an hour.',
-  options: {},
-});
+import { readCommandLine, refuse } from '../../properties/command-line.ts';
+import type { ReportName } from '../../src/inspector/data/theorems.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-const report = (name: string): string => join('docs', 'reference', 'reports', `${name}.json`);
+const mutantList = join('src', 'inspector', 'page', 'mutants.json');
 
-/** In this order; the page last. */
-const commands: readonly (readonly string[])[] = [
-  ['properties/run.ts', '--seed', '6121', '--json', report('properties')],
-  ['properties/explore.ts', '--scope', 'full', '--json', report('explore')],
-  ['properties/spin.ts', '--json', report('spin')],
-  ['properties/mutants.ts', '--every-killer', '--json', report('mutants'), '--list', join('src', 'inspector', 'page', 'mutants.json')],
-  ['docs/tools/theorems.ts'],
-];
+/** What makes each report, if it is given `--json`. */
+const commands: Readonly<Record<ReportName, readonly string[]>> = {
+  campaign: ['properties/simulate.ts', '--runs', '600'],
+  explore: ['properties/explore.ts', '--scope', 'full'],
+  spin: ['properties/spin.ts'],
+  mutants: ['properties/mutants.ts', '--every-killer', '--list', mutantList],
+  'generated-mutants': ['properties/mutants.ts', '--code', '--generated', '--seed', String(randomInt(2 ** 30))],
+  'code-mutants': ['properties/mutants.ts', '--code', '--judge', 'properties'],
+};
 
-for (const command of commands) {
+const { values, positionals: topics } = readCommandLine({
+  name: 'report',
+  about:
+    'Runs the long checks, and writes docs/reference/reports and the page of the theorems. That takes half an hour or '
+    + 'more. With --show it prints the details of the theorems, and runs nothing.',
+  options: {
+    show: { type: 'boolean', about: 'prints each TOPIC, such as T2, T2.a, models or reports; without one, everything' },
+    only: {
+      type: 'list',
+      value: 'REPORT',
+      choices: Object.keys(commands) as ReportName[],
+      default: ['campaign', 'explore', 'spin', 'mutants'],
+      about: 'the reports to make',
+    },
+  },
+  positionals: { value: 'TOPIC' },
+});
+
+async function show(): Promise<void> {
+  // Only this needs the checks themselves, which take seconds to load.
+  const [{ theoremsData }, { detailsOf }] = await Promise.all([
+    import('./theorems-data.ts'),
+    import('./theorems/show.ts'),
+  ]);
+  const sheet = theoremsData();
+  const texts = topics.map(
+    (topic) => detailsOf(sheet, topic) || refuse(`There is no theorem or section "${topic}"; --show alone prints all.`),
+  );
+  console.log(topics.length === 0 ? detailsOf(sheet) : texts.join('\n\n'));
+}
+
+/** A failure does not stop the others: a report also states what has failed. */
+function run(command: readonly string[]): void {
   console.log(`\n> node ${command.join(' ')}`);
-  const { status } = spawnSync(process.execPath, ['--max-old-space-size=4096', ...command], { cwd: root, stdio: 'inherit' });
-  if (status !== 0) {
-    process.exitCode = 1;
-    break;
-  }
+  const args = ['--max-old-space-size=4096', ...command];
+  if (spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status !== 0) process.exitCode = 1;
+}
+
+if (values.show) await show();
+else if (topics.length > 0) refuse(`The topic "${topics[0]}" needs --show.`);
+else {
+  for (const name of values.only) run([...commands[name], '--json', join('docs', 'reference', 'reports', `${name}.json`)]);
+  run(['docs/tools/theorems.ts']);
 }

@@ -14,6 +14,7 @@ import { composedCheck } from '../../properties/checker/scopes.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
 import { checks } from '../../properties/checks.ts';
 import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
+import { provedTheorems } from '../../properties/prove/theorems.ts';
 import type { Summary } from '../../properties/mutants/run.ts';
 import { statements } from '../../properties/simulator/check.ts';
 import { allTheorems as theorems } from '../../properties/theorems.ts';
@@ -22,6 +23,9 @@ import type {
 } from '../../src/inspector/data/theorems.ts';
 import { nobodyWaits } from '../../test/runtime/turns/nobody-waits.ts';
 import survivors from '../../properties/mutants/survivors.json' with { type: 'json' };
+import { numbered } from './theorems/numbered.ts';
+import { readReport, reportSheets } from './theorems/reports.ts';
+import type { Explored, Reports, Scheduled } from './theorems/reports.ts';
 
 /** The ways of checking, in the order of the pages. */
 export const ways = {
@@ -34,25 +38,19 @@ export const ways = {
   loop: 'Random floods',
 } as const;
 
-/** What was counted, by the names of the files. */
-interface Explored { readonly check: string; readonly scope: string; readonly states: number; readonly transitions: number; readonly depth: number; readonly seen: Readonly<Record<string, number>> }
-interface Scheduled { readonly check: 'core schedules' | 'schedules of two cores'; readonly scope: string; readonly premises: Readonly<Record<string, number>> }
-interface Played { readonly name: string; readonly runs: number; readonly seed: number; readonly premises: number }
-interface Compared { readonly name: string; readonly outcome: string }
-
 const read = <T>(...path: readonly string[]): T => JSON.parse(readFileSync(join(import.meta.dirname, '..', ...path), 'utf8')) as T;
-const report = <T>(name: string): T => read('reference', 'reports', `${name}.json`);
 
 /** The list of mutants that the inspector's page has, as it was written last. */
 export const mutantList = (): MutantsSheet => read('..', 'src', 'inspector', 'page', 'mutants.json');
 
 /** Everything. */
 export function theoremsData(): TheoremsSheet {
-  const explored = report<readonly (Explored | Scheduled)[]>('explore');
-  const summary = report<Summary>('mutants');
-  const compared = report<{ readonly scopes: readonly Compared[] }>('spin').scopes;
+  const explored = readReport('explore');
+  const summary = readReport('mutants');
+  const compared = readReport('spin').scopes;
   return {
     numbered: numberedTheorems(),
+    reports: reportSheets(),
     groups: [
       ...checks.map((check) => checkGroup(check, explored, summary, compared)),
       ...[coreGroup(explored), coresGroup(explored), randomGroup(), simulatedGroup(), clusterGroup(), loopGroup()],
@@ -64,28 +62,35 @@ export function theoremsData(): TheoremsSheet {
   };
 }
 
-/** The table of docs/explanation/what-is-proved.md, as plain text. */
+const plain = (markdown: string): string => markdown.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll('`', '');
+
 function numberedTheorems(): readonly NumberedSheet[] {
-  const page = readFileSync(join(import.meta.dirname, '..', 'explanation', 'what-is-proved.md'), 'utf8');
-  const plain = page.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll('`', '');
-  return [...plain.matchAll(/^\| T\d+ \|.*$/gm)].map(([row]) => {
-    const [, number = '', statement = '', proved = '', bounds = ''] = row.split('|').map((cell) => cell.trim());
-    return { number, statement, proved, bounds };
-  });
+  const names = provedTheorems.map(({ name }) => name);
+  return numbered.map(({ number, statement, bounds, assumes = '', proved }) => ({
+    number,
+    statement: plain(statement),
+    proved: proved ?? names.filter((name) => name.startsWith(`${number}.`)).join(', '),
+    bounds: plain(bounds),
+    assumes: plain(assumes),
+  }));
 }
 
-function checkGroup(check: Check, explored: readonly (Explored | Scheduled)[], { theorems: killed }: Summary, compared: readonly Compared[]): GroupSheet {
+function checkGroup(
+  check: Check, explored: Reports['explore'], { theorems: killed }: Summary, compared: Reports['spin']['scopes'],
+): GroupSheet {
+  const isInSpin = check === composedCheck || check === endsCheck;
   const { name, about, statements, scopes } = check;
   const refutes = (statement: string): readonly string[] => (check === composedCheck ? negativeControls.filter((each) => each.refutes === statement).map((each) => each.name) : []);
   return {
     name, about, way: ways.machines, command: 'npm run explore',
+    reports: isInSpin ? ['explore', 'spin', 'mutants'] : ['explore', 'mutants'],
     theorems: Object.entries(statements).map(([statement, words]) => ({
       name: statement, statement: words, spec: citedIn(words), killed: killed[name]?.[statement] ?? 0, ...(refutes(statement).length > 0 && { refutes: refutes(statement) }),
     })),
     scopes: scopes.map(({ name: scope, bounds, pinned }): ScopeSheet => {
       const counted = explored.find((each): each is Explored => each.check === name && each.scope === scope);
       const [states = counted?.states ?? 0, transitions = counted?.transitions ?? 0, depth = counted?.depth ?? 0] = pinned ?? [];
-      const isEqualInSpin = (check === composedCheck || check === endsCheck) && compared.some((each) => each.name === scope && each.outcome === 'same');
+      const isEqualInSpin = isInSpin && compared.some((each) => each.name === scope && each.outcome === 'same');
       return { name: scope, bounds, counts: { states, transitions, depth }, ...(isEqualInSpin && { isEqualInSpin }) };
     }),
     ...seenIn(explored.flatMap((each) => (each.check === name && 'seen' in each ? [each.seen] : []))),
@@ -114,6 +119,7 @@ const programmeOf = (programme: Programme): ScopeSheet =>
 function coreGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
   return {
     name: 'one core', about: 'A few clients and a slow store, in every order of their turns.', way: ways.core, command: 'npm run explore',
+    reports: ['explore'],
     theorems: localTheorems.map(({ name, statement, formula, spec }) => ({ name, statement, formula, spec })),
     scopes: localProgrammes.map(programmeOf), ...premisesOf(explored, 'core schedules'),
   };
@@ -122,6 +128,7 @@ function coreGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
 function coresGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
   return {
     name: 'two cores', about: 'Two servers, their clients and the lines between them; the stores, the lines and the rooms as slow as a schedule wants.', way: ways.cores, command: 'npm run explore',
+    reports: ['explore'],
     theorems: federatedTheorems.map(({ name, statement, formula, spec }) => {
       const refutes = wrongSites.filter((site) => site.refutes.includes(name)).map((site) => `a server that ${site.name}`);
       return { name, statement, formula, spec, ...(refutes.length > 0 && { refutes }) };
@@ -131,13 +138,12 @@ function coresGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
 }
 
 function randomGroup(): GroupSheet {
-  const played = report<readonly Played[]>('properties');
+  const { core, seed } = readReport('campaign');
   return {
     name: 'random histories', about: 'Histories at random, played on the real core, and made smaller when one fails.', way: ways.random, command: 'npm run properties',
-    theorems: theorems.map(({ name, statement, formula, spec, bounds }) => {
-      const run = played.find((each) => each.name === name);
-      return { name, statement, formula, spec, bounds, ...(run && { histories: run.runs, seed: run.seed }), premises: run?.premises ?? 0 };
-    }),
+    reports: ['campaign'],
+    theorems: theorems.map(({ name, statement, formula, spec, bounds }) =>
+      ({ name, statement, formula, spec, bounds, ...(core[name] && { ...core[name], seed }) })),
     scopes: [],
   };
 }
@@ -149,11 +155,16 @@ function exemptionsOf({ unless, excuses }: Pick<(typeof statements)[number], 'un
 }
 
 function simulatedGroup(): GroupSheet {
+  const { obligations } = readReport('campaign');
   return {
-    name: 'observers', way: ways.simulated, command: 'npm run properties',
+    name: 'observers', way: ways.simulated, command: 'npm run properties', reports: ['campaign'],
     about: 'The whole server with its runtime, in a simulated world, judged by what its clients read.',
     theorems: statements.map(({ number, name, ...rest }) => {
-      return { name: `${number} ${name}`, statement: rest.statement, exempt: exemptionsOf(rest), spec: rest.spec };
+      const [met, excused = 0, skipped = 0] = obligations[name] ?? [];
+      return {
+        name: `${number} ${name}`, statement: rest.statement, exempt: exemptionsOf(rest), spec: rest.spec,
+        ...(met !== undefined && { obligations: { met, excused, skipped } }),
+      };
     }),
     scopes: [],
   };
@@ -161,7 +172,7 @@ function simulatedGroup(): GroupSheet {
 
 function clusterGroup(): GroupSheet {
   return {
-    name: 'cluster', way: ways.cluster, command: 'npm run simulate -- --cluster',
+    name: 'cluster', way: ways.cluster, command: 'npm run simulate -- --cluster', reports: [],
     about: 'Several nodes that fail, stall and lose their links, judged by what their clients read.',
     theorems: clusterTheorems.map(({ name, title, statement, exempt }) =>
       ({ name: `T11 ${name} ${title}`, statement, spec: [], ...(exempt !== undefined && { exempt }) })),
@@ -172,7 +183,7 @@ function clusterGroup(): GroupSheet {
 function loopGroup(): GroupSheet {
   const { name, statement, bounds, spec: [number, ...spec] } = nobodyWaits;
   return {
-    name: 'event loop', way: ways.loop, command: 'npx vitest run test/runtime/turns',
+    name: 'event loop', way: ways.loop, command: 'npx vitest run test/runtime/turns', reports: [],
     about: 'The part of the runtime that shares the time among connections.',
     theorems: [{ name: `${number} ${name}`, statement, bounds, spec }],
     scopes: [],

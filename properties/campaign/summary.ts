@@ -9,7 +9,7 @@ import { allTheorems } from '../theorems.ts';
 import type { Campaign } from './campaign.ts';
 import { columns, outcomesOf } from './tables.ts';
 
-/** The subject of each theorem of docs/explanation/what-is-proved.md. */
+/** The subject of each theorem of docs/reference/theorems.md. */
 const titles: Readonly<Record<string, string>> = {
   T1: 'messages do not depend on presence',
   T2: 'goodbyes come before the route closes',

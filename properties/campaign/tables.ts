@@ -40,7 +40,7 @@ export function obligationsOf(counts: Counts, theorems: readonly Pick<Statement,
   return [
     '            owed  =  met + excused + skipped',
     ...rows,
-    '\n  docs/explanation/failure-model.md explains the excuses, and docs/reference/theorems.md the skips.',
+    '\n  docs/explanation/failure-model.md explains the excuses, and `npm run report -- --show skips` the skips.',
   ].join('\n');
 }
 

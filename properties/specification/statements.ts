@@ -3,7 +3,7 @@ import type { ExcuseName } from '../simulator/excuses.ts';
 
 /** What is always true, in words. */
 export interface Statement {
-  /** As in docs/explanation/what-is-proved.md. */
+  /** As in docs/reference/theorems.md. */
   readonly number: string;
   readonly name: string;
   readonly statement: string;

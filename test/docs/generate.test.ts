@@ -29,6 +29,6 @@ test('docs: the picture of the architecture shows what the files import; if not,
   expect(importedBy('src/core')).toEqual(['machines']);
 });
 
-test('docs: the page of the theorems says what they say; if not, run npm run report, or node docs/tools/theorems.ts for the words', () => {
+test('docs: the page of the theorems says what they say; if not, run node docs/tools/theorems.ts', () => {
   expect(isStale()).toBe(false);
 });

@@ -33,6 +33,8 @@ export interface Row extends Partial<Record<Judge, Outcome>> {
 }
 
 export interface Report {
+  /** Of the machines with which the run began. */
+  readonly fingerprint?: string;
   readonly seed: number;
   /** As `npm run properties` takes it; the default run unless given. */
   readonly runs?: number | undefined;

@@ -4,6 +4,7 @@
 /** What is checked, by what, and what it refutes. */
 export interface TheoremsSheet {
   readonly numbered: readonly NumberedSheet[];
+  readonly reports: readonly ReportSheet[];
   readonly groups: readonly GroupSheet[];
   readonly controls: readonly ControlSheet[];
   /** By machine: how many of its mutants met which fate. */
@@ -14,6 +15,20 @@ export interface TheoremsSheet {
   readonly machines: Readonly<Record<string, readonly string[]>>;
 }
 
+/** The files of docs/reference/reports, without their ending. */
+export type ReportName = 'campaign' | 'explore' | 'spin' | 'mutants' | 'generated-mutants' | 'code-mutants';
+
+/** The result of a long run. */
+export interface ReportSheet {
+  readonly name: ReportName;
+  readonly title: string;
+  /** What repeats the run. */
+  readonly command: string;
+  readonly result: string;
+  /** The machines had another fingerprint when it was made. */
+  readonly isOlder: boolean;
+}
+
 /** A theorem with a number, such as T2. The statements whose names begin with that number are its parts. */
 export interface NumberedSheet {
   readonly number: string;
@@ -22,6 +37,8 @@ export interface NumberedSheet {
   readonly proved: string;
   /** How far it is checked. */
   readonly bounds: string;
+  /** What it assumes beside A1 to A6; empty if nothing. */
+  readonly assumes: string;
 }
 
 /** Theorems that are checked together. */
@@ -31,6 +48,8 @@ export interface GroupSheet {
   readonly way: string;
   readonly command: string;
   readonly about: string;
+  /** The reports that its figures come from. */
+  readonly reports: readonly ReportName[];
   readonly theorems: readonly TheoremSheet[];
   readonly scopes: readonly ScopeSheet[];
   /** How often each thing has happened that a statement is about. */
@@ -53,6 +72,8 @@ export interface TheoremSheet {
   readonly seed?: number;
   /** How often its premise has occurred. */
   readonly premises?: number;
+  /** How many of its obligations the campaign has met, excused and skipped. */
+  readonly obligations?: Readonly<Record<string, number>>;
   /** The servers that it refutes, in words. */
   readonly refutes?: readonly string[];
 }

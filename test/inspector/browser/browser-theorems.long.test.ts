@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'v
 import { wrongWires } from '../../../properties/checker/ways/wrong-wires.ts';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
+import type { TheoremsSheet } from '../../../src/inspector/data/theorems.ts';
 import { theoremNames } from '../../../src/inspector/page/shared/names.js';
 import { Recorder } from '../../../src/inspector/record/recorder.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
@@ -56,6 +57,24 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     expect(new URL(page.url()).hash).toBe('#/theorems/composed%20system%3A%20T2.a');
     expect(browser.complaints).toEqual([]);
     expect([...browser.origins]).toEqual([new URL(server.inspector ?? '').origin]);
+  });
+
+  test('figures say so if their report is older than the machines, and only then', async () => {
+    const page = await opened('');
+    const sheet = (await page.evaluate("fetch('/theorems.json').then((answer) => answer.json())")) as TheoremsSheet;
+    const reports = sheet.reports.map((report) => ({ ...report, isOlder: report.name === 'mutants' }));
+    await page.route('**/theorems.json', (route) => route.fulfill({ json: { ...sheet, reports } }));
+    await page.reload();
+    const shown = [
+      ['overview/T2', '[data-number="T2"][open]', 1], ['checks', '.tally', 1], ['mutants/iq', '.mutant', 1],
+      ['route alone', '[data-group="route alone"]', 1], ['observers', '[data-group="observers"]', 0],
+    ] as const;
+    for (const [part, mark, count] of shown) {
+      await page.goto(new URL(`#/theorems/${part}`, page.url()).href);
+      await page.locator(mark).first().waitFor();
+      const note = expect.stringContaining('Older than the machines: the figures from mutants.json.');
+      expect(await page.locator('.older').allInnerTexts(), part).toEqual(Array(count).fill(note));
+    }
   });
 
   test('the theorems that are held against this server have a light each, which is green once they were put to the test', async () => {

@@ -2,6 +2,7 @@
  *  to what goes wrong. The mutants of the machine answer. Not here: all mutants of a machine (mutants.js). @module */
 import { h } from '../../shared/dom.js';
 import { titled } from '../../shared/names.js';
+import { olderNote } from '../../shared/older-reports.js';
 import { fateOf, opening, othersOf } from '../theorems/mutants.js';
 import { addressOf, mutants, plural, proofs } from '../../shared/proofs.js';
 import { eventName } from '../../shared/sheets.js';
@@ -49,6 +50,7 @@ function answerOf(own, { source }, theorems) {
   const row = (/** @type {Mutant} */ mutant) => mutantItem(mutant, source, theorems);
   return [
     h('h3', {}, 'What if this transition were wrong?'),
+    olderNote(theorems, ['mutants']) ?? false,
     h('ul', {}, ...missing.map(row)),
     elsewhere.length > 0
       && h(

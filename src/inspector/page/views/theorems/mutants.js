@@ -1,6 +1,7 @@
 /** Machines and servers that are wrong on purpose, what becomes of each, and the way to its counterexample. @module */
 import { empty, h, hueOf } from '../../shared/dom.js';
 import { titled, titledInGroup } from '../../shared/names.js';
+import { olderNote } from '../../shared/older-reports.js';
 import { addressOf, counted, found, mutants, plural, traceAddress } from '../../shared/proofs.js';
 
 /** @import { TallySheet, TheoremsSheet } from '../../../data/theorems.ts' */
@@ -31,7 +32,7 @@ export function controlsPage({ controls }) {
  *  @param {TheoremsSheet} sheet
  *  @param {string} machine the name of one, or ''
  *  @param {string} text what is searched for at first */
-export function mutantsPage({ tallies, survivors }, machine, text) {
+export function mutantsPage({ tallies, survivors, reports }, machine, text) {
   const tally = tallies[machine] ?? sumOf(Object.values(tallies));
   const list = h('ul.mutants', {});
   const note = h('p.hint', { role: 'status' }, 'Loading the list …');
@@ -67,6 +68,7 @@ export function mutantsPage({ tallies, survivors }, machine, text) {
   return h('article', { class: hueOf(machine) },
     h('h1', {}, machine === '' ? 'Wrong machines' : `Wrong versions of ${machine}`),
     h('p.lead', {}, 'Each line is the machine with one mistake: a transition, guard, action, timer or initial state that is missing, weaker, doubled, swapped or leads elsewhere. The theorem beside it finds the mistake.'),
+    olderNote({ reports }, ['mutants']),
     h('ul.tally', {}, ...Object.entries(fates).map(([name, [field, meaning]]) => h('li', { title: meaning }, h('b', {}, counted(tally[field])), name, h('small', {}, meaning)))),
     machine === '' && tallyTable(tallies),
     h('div.tools', {}, search, fate), note, list, h('p', {}, more));

@@ -2,6 +2,7 @@
  *  statements. Not here: a statement (theorem.js). @module */
 import { h } from '../../shared/dom.js';
 import { numberOf, theoremNames } from '../../shared/names.js';
+import { olderNote } from '../../shared/older-reports.js';
 import { addressOf, plural } from '../../shared/proofs.js';
 import { theoremRow } from './theorem.js';
 
@@ -56,7 +57,7 @@ export function overviewPage(sheet, open) {
  *  @param {TheoremsSheet} sheet
  *  @param {NumberedSheet} theorem
  *  @param {boolean} isOpen */
-function lineOf(sheet, { number, statement, proved, bounds }, isOpen) {
+function lineOf(sheet, { number, statement, proved, bounds, assumes }, isOpen) {
   const parts = sheet.groups.flatMap((group) =>
     group.theorems.filter(({ name }) => numberOf(name) === number).map((theorem) => ({ group, theorem })),
   );
@@ -72,8 +73,12 @@ function lineOf(sheet, { number, statement, proved, bounds }, isOpen) {
       h('h3', {}, way),
       ...of.map(({ group, theorem }) => theoremRow(sheet, group, theorem, { isAway: true, isTitled: false })),
     ]);
-    const extent = `${proved === '' ? '' : `Proved: ${proved}. `}Checked up to: ${bounds}.`;
-    line.append(h('div', {}, h('p', {}, statement), h('p.hint', {}, extent), ...ways));
+    const extent = `${proved === '' ? '' : `Proved: ${proved}. `}Checked up to: ${bounds}. ${assumes}`;
+    const older = olderNote(
+      sheet,
+      parts.flatMap(({ group }) => group.reports),
+    );
+    line.append(h('div', {}, h('p', {}, statement), h('p.hint', {}, extent), older, ...ways));
   };
   unfold();
   return line;

@@ -1,6 +1,7 @@
 /** A theorem as a row that unfolds, and the page of those that are checked together. @module */
 import { cites, h, hueOf } from '../../shared/dom.js';
 import { titled } from '../../shared/names.js';
+import { olderNote } from '../../shared/older-reports.js';
 import { addressOf, counted, plural, traceAddress } from '../../shared/proofs.js';
 
 /** @import { GroupSheet, ScopeSheet, TheoremSheet, TheoremsSheet } from '../../../data/theorems.ts' */
@@ -16,6 +17,7 @@ export function groupPage(sheet, group, open) {
     h('h1', {}, name),
     h('p.lead', {}, about),
     h('p.hint', {}, 'Checked by ', h('code', {}, command), ' within the bounds below.'),
+    olderNote(sheet, group.reports),
     h('div.theorems-list', {}, ...theorems.map((theorem) => theoremRow(sheet, group, theorem, { isOpen: theorem.name === open }))),
     scopes.length > 0 && h('h2', {}, 'Bounds'),
     scopes.length > 0 && h('div.wide', { tabindex: 0 }, scopeTable(scopes)),

@@ -6,6 +6,7 @@ import { h, hueOf } from '../../shared/dom.js';
 import { controlsPage, mutantsPage, sumOf } from './mutants.js';
 import { lightsPage } from './lights.js';
 import { overviewPage } from './overview.js';
+import { olderNote } from '../../shared/older-reports.js';
 import { addressOf, counted, found, plural, proofs } from '../../shared/proofs.js';
 import { groupPage, theoremRow } from './theorem.js';
 
@@ -126,11 +127,12 @@ function pageOf(sheet, part) {
 }
 
 /** @param {TheoremsSheet} sheet */
-function checksPage({ groups, controls, tallies }) {
+function checksPage({ groups, controls, tallies, reports }) {
   const { mutants, killed } = sumOf(Object.values(tallies));
   const sum = (/** @type {string} */ what) => groups.flatMap(({ scopes }) => scopes).reduce((all, { counts }) => all + (counts[what] ?? 0), 0);
   const figure = (/** @type {string} */ value, /** @type {string} */ words) => h('li', {}, h('b', {}, value), words);
   return h('article', {}, h('h1', {}, 'Checks'), h('p.lead', {}, 'Statements about this server, each checked within the bounds that stand beside it. Wrong machines and wrong servers show that the checks find mistakes.'),
+    olderNote({ reports }, ['explore', 'mutants']),
     h('ul.tally', {},
       figure(counted(groups.reduce((all, { theorems }) => all + theorems.length, 0)), 'statements'),
       figure(counted(sum('states')), 'states visited in all scopes'),
@@ -152,5 +154,6 @@ function foundPage(sheet, text) {
   const matching = found(all, text, ({ group, theorem: { name, statement, spec, formula } }) => [name, statement, group.name, formula, ...spec]);
   return h('article', {}, h('h1', {}, 'Search'),
     h('p.hint', { role: 'status' }, matching.length === 0 ? 'No matching theorems.' : `${plural(matching.length, 'theorem')}${matching.length > mostFound ? `; the first ${mostFound} are shown` : ''}`),
+    olderNote(sheet, matching.flatMap(({ group }) => group.reports)),
     h('div.theorems-list', {}, ...matching.slice(0, mostFound).map(({ group, theorem }) => theoremRow(sheet, group, theorem, { isAway: true }))));
 }
