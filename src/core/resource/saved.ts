@@ -19,7 +19,7 @@ export interface SavedMachines {
   readonly presence: MovedState;
   readonly route: MovedState;
   readonly visits?: Entries<SavedVisit, BareJid>;
-  /** The visits again, in the form that releases before 0.4.1 write and read: a cluster is upgraded node by node. */
+  /** The visits again, in the form that releases before 0.5.0 write and read: a cluster is upgraded node by node. */
   readonly farewells: Entries<SavedVisit & { readonly isSaid?: boolean }, BareJid>;
   readonly unrequestedVisits?: Entries<string, BareJid> | undefined;
 }
