@@ -68,7 +68,11 @@ function named(name: string, exports: readonly DeclarationReflection[]): Declara
 
 function openingOf(exports: readonly DeclarationReflection[]): CommentDisplayPart[] {
   const sections = uses.map((use) => `<section>\n\n## ${use.title}\n\n${use.text}\n\n</section>`);
-  const markdown = `<div class="uses">\n${sections.join('\n')}\n</div>\n\nAll ${exports.length} exports, by task:`;
+  const markdown = [
+    `<div class="uses">\n${sections.join('\n')}\n</div>`,
+    'The examples omit their imports from the package, and a comment after an expression shows its value.',
+    `All ${exports.length} exports, by task:`,
+  ].join('\n\n');
   return markdown.split(/\{@link (\w+)\}/).map((part, index) => (index % 2 ? link(named(part, exports)) : text(part)));
 }
 
