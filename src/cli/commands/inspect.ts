@@ -114,7 +114,7 @@ function follow(module: ModuleFile, print: InspectContext['print']): void {
 
 /** What a program adds to be seen. */
 const howToReport = (port: string): string => `
-In your program (npm install --save-dev waystate):
+In your program, with this package installed (docs/start.md):
   import { createReporter } from 'waystate/reporter';
   const { inspect } = createReporter({ url: 'ws://localhost:${port}' });
   createActor(machine, { inspect }).start();

@@ -65,6 +65,14 @@ describe('serve: on Windows', () => {
   });
 });
 
+test.each([
+  ['/app/node_modules/.bin/waystate', 'npx waystate'],
+  ['/app/node_modules/waystate/dist/bundle/main.js', 'npx waystate'],
+  ['/usr/lib/node_modules/waystate/dist/src/cli/main.js', 'waystate'],
+])('serve: in /app, the banner calls %s %s', (script, program) => {
+  expect(invocationOf(script, '/app', { options: {}, flags: new Map() }).program).toBe(program);
+});
+
 describe('serve: signals', () => {
   test.each(['SIGTERM', 'SIGINT'])('%s drains and ends with 0', async (signal) => {
     const { did, signals, stopped, ended } = acted();

@@ -40,5 +40,5 @@ function ofServer() {
       h('dt', {}, 'Why didn’t a message arrive?'), h('dd', {}, h('a', { href: '#/why' }, 'See what has failed')),
       h('dt', {}, 'Why does a contact look offline?'), h('dd', {}, h('a', { href: '#/why' }, 'Ask about two people')),
       h('dt', {}, 'Try it live'), h('dd', {}, 'Log in with a client, and open its session in the list. ',
-        'If you have no client, run ', h('code', {}, 'npm start -- --demo'), '.'));
+        'If you have no client, run ', h('code', {}, 'waystate serve --demo'), '.'));
 }
