@@ -2,7 +2,9 @@
  *  stanza is written in one (cast.ts), tests of machines (test-text.ts). @module */
 import { Element, parse } from 'ltx';
 import { parseJid } from '../../core/stanzas/jid.ts';
+import { CLOSING_TAG, elementOf } from '../../core/traces/stanza-words.ts';
 import { REDACTED } from '../../core/watching/redaction.ts';
+import { elementNameOf } from '../../core/xml/start-tag.ts';
 import { Cast } from '../views/cast.ts';
 import type { Act, Client, Line, Turn } from './acts.ts';
 
@@ -24,7 +26,7 @@ export function scenarioOf(turns: readonly Pick<Turn, 'act' | 'number'>[], clien
     }),
   );
   const given = new Set(
-    clients.flatMap(({ lines: all }) => all.flatMap(({ way, xml }) => (way === 'said' ? idsIn(xml) : []))),
+    clients.flatMap(({ lines: all }) => all.flatMap(({ way, xml }) => (way === 'said' ? idsIn(elementOf(xml)) : []))),
   );
   const lines = turns.flatMap(({ act, number }) => [
     ...openingOf(act, names),
@@ -86,35 +88,37 @@ function dialogueOf(
   };
   // The runner of scenarios acknowledges by itself.
   for (const { way, xml } of lines.filter((line) => !isCounting(line))) {
-    if (xml === '</stream:stream>') written.push(...(way === 'heard' ? [`${name} is closed`] : []));
-    else if (xml.startsWith('<stream:')) written.push(`# ${name} hears ${xml}`);
-    else if (way === 'said') write('sends', xml.startsWith('<resume ') ? resuming(name, xml) : cast.sent(parse(xml)));
+    if (xml === CLOSING_TAG) written.push(...(way === 'heard' ? [`${name} is closed`] : []));
+    else if (isOfStream(xml)) written.push(`# ${name} hears ${xml}`);
+    else if (way === 'said') write('sends', sentOf(name, parse(xml), cast));
     else write(orderOf(lines), expected(xml));
   }
   return written;
 }
 
 /** Whether an element is a request for an acknowledgement, or an acknowledgement. */
-const isCounting = ({ way, xml }: Line): boolean => xml.startsWith(way === 'heard' ? '<r ' : '<a ');
+const isCounting = ({ way, xml }: Line): boolean => elementNameOf(xml) === (way === 'heard' ? 'r' : 'a');
+
+/** Whether an element is the stream's own, such as a stream error. */
+const isOfStream = (xml: string): boolean => elementNameOf(xml).startsWith('stream:');
 
 /** Stanzas of several senders come in whatever order. */
 function orderOf(lines: readonly Line[]): string {
-  const heard = lines.filter(
-    ({ way, xml }) => way === 'heard' && xml.startsWith('<') && !xml.startsWith('</') && !xml.startsWith('<stream:'),
-  );
+  const heard = lines.filter(({ way, xml }) => way === 'heard' && elementNameOf(xml) !== '' && !isOfStream(xml));
   const senders = new Set(heard.map(({ xml }) => parse(xml).attrs.from));
   return senders.size > 1 ? 'receives in any order' : 'receives';
 }
 
-/** A resumption id differs from run to run. */
-const resuming = (name: string, xml: string): string =>
-  xml.replace(
-    /previd="[^"]*"/,
-    'previd="{session of '
-      + `${name.replace(/#(\d+)/, (_, number: string) => (number === '2' ? '' : `#${Number(number) - 1}`))}}"`,
-  );
+/** What a client sends. A resumption id differs from run to run, so the scenario names the former session. */
+function sentOf(name: string, element: Element, cast: Cast): string {
+  if (element.name !== 'resume') return cast.sent(element);
+  const former = name.replace(/#(\d+)/, (_, number: string) => (number === '2' ? '' : `#${Number(number) - 1}`));
+  return new Element('resume', { ...element.attrs, previd: `{session of ${former}}` }).toString();
+}
 
-const idsIn = (xml: string): readonly string[] => [...xml.matchAll(/ id=(["'])(.*?)\1/g)].map(([, , id = '']) => id);
+/** The ids of an element and of all elements in it. */
+const idsIn = (element: Element | string | undefined): readonly string[] =>
+  typeof element === 'object' ? [element.attrs.id ?? [], ...element.children.map(idsIn)].flat() : [];
 
 /** A stanza without the values that differ from run to run.
  *  @param given the ids that clients have given; the server's own are others each time */

@@ -2,7 +2,6 @@
  *  until it is told to go on. The same acts give the same way, so a step back is the way without its last act. Runs in
  *  the browser. Not here: how it is shown (page/views/play/play-server.js), the store, which is given. @module */
 import { parse } from 'ltx';
-import type { Element } from 'ltx';
 import { defaultConfig, defaultFederation } from '../../core/config.ts';
 import type { CoreConfig } from '../../core/config.ts';
 import type { Effect } from '../../core/effect.ts';
@@ -14,9 +13,12 @@ import { parseBare } from '../../core/stanzas/jid.ts';
 import type { Store } from '../../core/store/store.ts';
 import { recorded } from '../../core/traces/recording.ts';
 import { sessionHeader } from '../../core/traces/session-trace.ts';
+import { elementOf } from '../../core/traces/stanza-words.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 import type { TraceStep } from '../../core/traces/trace.ts';
 import { StreamReader } from '../../core/xml/reader.ts';
+import { elementNameOf } from '../../core/xml/start-tag.ts';
+import { presenceOf } from '../../judges/presence.ts';
 import { Fates } from '../record/fates.ts';
 import { statePath, takenOf } from '../data/sheets.ts';
 import { inboxesOf } from '../views/inbox.ts';
@@ -264,7 +266,7 @@ export class PlayServer {
     const party = await this.#logIn(who, who.split('/')[0] ?? '');
     Object.assign(party, { isBound: true, session, handled });
     await this.#say(party, `<resume xmlns="urn:xmpp:sm:3" h="${handled}" previd="${session}"/>`);
-    if (party.lines.findLast(({ way }) => way === 'heard')?.xml.startsWith('<failed')) {
+    if (elementNameOf(party.lines.findLast(({ way }) => way === 'heard')?.xml ?? '') === 'failed') {
       this.#feed({ type: 'stream.lost', stream: party.stream });
       party.isHere = false;
       await this.#connect(who, true);
@@ -277,7 +279,7 @@ export class PlayServer {
       party,
       `<presence to="${this.#site.room}/${who.split('/')[0]}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`,
     );
-    if (!party.lines.slice(from).some(({ xml }) => xml.includes('code="201"'))) return;
+    if (!party.lines.slice(from).some(isRoomCreated)) return;
     await this.#say(
       party,
       `<iq type="set" id="room" to="${this.#site.room}"><query xmlns="http://jabber.org/protocol/muc#owner">`
@@ -417,13 +419,10 @@ function answerTo(xml: string, party: SimulatedClient): string | undefined {
     : undefined;
 }
 
-/** Parses a client's output, which may use the stream's namespace prefix. */
-function elementOf(xml: string): Element | undefined {
-  try {
-    return parse(xml);
-  } catch {
-    return undefined;
-  }
+/** Whether a room tells a client that it has created the room (XEP-0045 §10.1.1). */
+function isRoomCreated({ way, xml }: Line): boolean {
+  const element = way === 'heard' ? elementOf(xml) : undefined;
+  return element?.name === 'presence' && presenceOf(element).codes?.includes('201') === true;
 }
 
 /** A transition, as machines that are played by themselves tell of it. */

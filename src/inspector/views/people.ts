@@ -2,6 +2,7 @@
  *  words of the answer (sight.ts), the facts (src/core/watching/sight.ts). @module */
 import type { Core } from '../../core/server.ts';
 import type { Sight } from '../../core/watching/sight.ts';
+import { elementFromOf, elementNameOf, elementTypeOf } from '../../core/xml/start-tag.ts';
 import type { Recorder } from '../record/recorder.ts';
 import { visibilityOf } from './sight.ts';
 import type { LastSent, Visibility } from './sight.ts';
@@ -32,17 +33,14 @@ export function sighted({ core, roll }: Recorder, watcher: string, contact: stri
   for (const subject of roll.subjects) {
     if (subject.kind !== 'session' || subject.isOver || !isOf(subject.name, sight.watcher)) continue;
     for (const entry of subject.log.items) {
-      if (!('way' in entry) || entry.way !== 'out') continue;
-      const [, attributes = ''] = /^<presence(\s[^>]*)>/.exec(entry.xml) ?? [];
-      const type = attributeOf(attributes, 'type');
-      const isTold = isOf(attributeOf(attributes, 'from') ?? '', sight.contact) && (type === undefined || type === 'unavailable');
+      if (!('way' in entry) || entry.way !== 'out' || elementNameOf(entry.xml) !== 'presence') continue;
+      const [from = '', type] = [elementFromOf(entry.xml), elementTypeOf(entry.xml)];
+      const isTold = isOf(from, sight.contact) && (type === undefined || type === 'unavailable');
       if (isTold && entry.at >= (sent?.at ?? 0)) sent = { at: entry.at, what: type === undefined ? 'available' : 'unavailable' };
     }
   }
   return { sight, sent: sent?.what };
 }
-
-const attributeOf = (attributes: string, name: string): string | undefined => new RegExp(`\\s${name}=["']([^"']*)`).exec(attributes)?.[1];
 
 /** Somebody who may see a contact online, and whether. */
 export interface Watcher {

@@ -5,6 +5,7 @@
 import { Element, parse } from 'ltx';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { Jid } from '../../core/stanzas/jid.ts';
+import { NS } from '../../core/xml/namespaces.ts';
 import { Cast } from './cast.ts';
 import type { Entry, Subject, TransitionEntry } from '../record/subject.ts';
 import { isStanza, turnsOf } from './watched.ts';
@@ -30,8 +31,11 @@ const boundIn = (entries: readonly Entry[]): number => entries.findLastIndex((en
 
 /** What came before is what `connects` does. */
 function sinceBound(entries: readonly Entry[]): readonly Entry[] {
-  return entries.slice(boundIn(entries) + 1).filter((entry) => !isStanza(entry) || !/^<iq[^>]*><bind[\s/>]/.test(entry.xml));
+  return entries.slice(boundIn(entries) + 1).filter((entry) => !isStanza(entry) || !isBinding(elementOf(entry.xml)));
 }
+
+const isBinding = (stanza?: Element): boolean =>
+  stanza?.name === 'iq' && stanza.getChild('bind', NS.bind) !== undefined;
 
 /** Where a machine was before the first stanza that is kept; where none is, where it is. */
 function stateBefore(entries: readonly Entry[], machine: string, part: string, states: ReadonlyMap<string, string>): string {

@@ -120,6 +120,19 @@ test('the clock stands still; a session is over once it has gone on for as long 
   ]);
 });
 
+test('a text that looks like the status of a new room makes no client configure the room', async () => {
+  const xml = '<message to="verona@rooms.localhost" type="groupchat"><body>code="201"</body></message>';
+  const server = await played([
+    { do: 'enter', who: juliet },
+    { do: 'send', who: juliet, xml },
+    { do: 'enter', who: romeo },
+  ]);
+  const requests = server.clients.map(({ lines }) =>
+    lines.filter(({ way, xml: line }) => way === 'said' && line.startsWith('<iq type="set"')),
+  );
+  expect(requests.map(({ length }) => length)).toEqual([1, 0]);
+});
+
 test("a client that can't act is refused in a sentence", async () => {
   const server = await played([{ do: 'close', who: juliet }]);
   await expect(server.act({ do: 'send', who: juliet, xml: '<presence/>' })).rejects.toThrow(

@@ -318,6 +318,8 @@ describe('why one does not see another online', () => {
     expect(last()).toBe('The last recorded presence from romeo@localhost to juliet@localhost is available.');
     await says(romeo, '<presence type="unavailable"/>');
     expect(last()).toBe('The last recorded presence from romeo@localhost to juliet@localhost is unavailable.');
+    await says(romeo, `<presence id=" type='unavailable'"/>`);
+    expect(last()).toBe('The last recorded presence from romeo@localhost to juliet@localhost is available.');
   });
 
   test('who may see somebody, and who is there to be asked about', async () => {

@@ -1,5 +1,6 @@
 /** Plays the same steps on two pairs of real cores, one of them with Openfire's wires, and finds where they differ.
  *  Runs in the browser. Not here: how it is shown (page/views/guarantees). @module */
+import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Wiring } from '../../../../machines/wires.ts';
 import { defaultDelays } from '../../../core/config.ts';
@@ -67,7 +68,7 @@ function missedOf(right: Outcome, wrong: Outcome): UserFrame['missed'] {
   return right.read.flatMap((xml) => {
     const index = unmatched.indexOf(gistOf(xml));
     if (index >= 0) unmatched.splice(index, 1);
-    return index >= 0 || xml === CLOSING_TAG ? [] : { xml, fate: xml.includes('<body>') ? 'held' : 'lost' };
+    return index >= 0 || xml === CLOSING_TAG ? [] : { xml, fate: parse(xml).getChild('body') ? 'held' : 'lost' };
   });
 }
 
