@@ -130,7 +130,7 @@ export const numbered: readonly Numbered[] = [
       + 'with push that has not acknowledged it, once and soon. So do a request and the end of its session. A group '
       + 'wakes [its absent members](../explanation/rooms.md#members-who-are-not-in-the-room). Nothing else does. A '
       + 'text that no client receives is [told to the application](../explanation/missed.md), unless an event for '
-      + 'something still unread stands for it; also across restarts.',
+      + 'something still unread is outstanding; also across restarts.',
     bounds: 'three users; two servers; mostly 15 minutes in place of 72 hours',
   },
   {
