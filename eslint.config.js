@@ -62,7 +62,7 @@ const unformatted = readFileSync(new URL('.prettierignore', import.meta.url), 'u
 const missing = unformatted.filter((file) => !existsSync(new URL(file, import.meta.url)));
 if (missing.length > 0) throw new Error(`Remove from .prettierignore what does not exist: ${missing.join(', ')}`);
 
-const generated = ['dist', 'dist-site', 'docs/reference/api'];
+const generated = ['dist', 'dist-site', 'docs/reference/api', 'src/config/settings.ts', 'src/embedded/admin-type.ts'];
 /** Programs of the release, and its declarations: nobody changes them. */
 const released = ['test/released/programs', 'test/released/unnamed.d.ts'];
 const pages = ['docs/tools/site/**/*.js', 'src/inspector/page/**/*.js', 'src/console/page/**/*.js'];

@@ -17,19 +17,14 @@ export type { RoomDescription, RoomSummary, ServerRooms } from './embedded/rooms
 
 // The configuration.
 export { loadConfig, parseConfig } from './config/config.ts';
-export type { CallsSettings, Config, ConfigArguments, LogLevel, Port } from './config/config.ts';
+export type { ConfigArguments } from './config/config.ts';
 export { ConfigError, configErrorCodes } from './config/config-error.ts';
 export type { ConfigErrorCode } from './config/config-error.ts';
-export type {
-  ComponentSettings, FilesSettings, OtherDomains, PubsubSettings, S2sConfig,
-} from './config/config-federation.ts';
-export type { WebhookSettings } from './config/config-webhooks.ts';
-export type { ConsoleSettings } from './config/config-console.ts';
-export type { JwtSettings } from './config/config-jwt.ts';
-export type { InvitationSettings, LdapSettings } from './config/config-logins.ts';
-export type { NodesSettings } from './config/config-nodes.ts';
 export type { JsonObject } from './config/config-source.ts';
-export type { ServerSettings } from './config/settings.ts';
+export type {
+  CallsSettings, ComponentSettings, Config, ConsoleSettings, FilesSettings, InvitationSettings, JwtSettings,
+  LdapSettings, LogLevel, NodesSettings, OtherDomains, Port, PubsubSettings, S2sConfig, ServerSettings, WebhookSettings,
+} from './config/settings.ts';
 export type { Reloaded } from './server/reload.ts';
 
 // The parts, for a server that a program puts together itself.

@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
+import { updateTypes } from '../../src/build/generated.js';
 
 const root = join(import.meta.dirname, '..', '..');
 const page = join(root, 'docs', 'reference', 'api-report.md');
@@ -96,4 +97,7 @@ function namesOf(statement: ts.Statement): readonly string[] {
 /** Whether the page is not what the sources say. */
 export const isStale = (): boolean => readFileSync(page, 'utf8') !== apiReport();
 
-if (process.argv[1] === import.meta.filename) writeFileSync(page, apiReport());
+if (process.argv[1] === import.meta.filename) {
+  updateTypes();
+  writeFileSync(page, apiReport());
+}

@@ -13,8 +13,6 @@ import { isPictureStale, writePicture } from './architecture.ts';
 import { EMBEDDING_ONLY, modelOf } from '../../src/machine-formats/model.ts';
 import { staleDrawings, writeDrawings } from './diagrams.ts';
 import { effectsOf } from './effects.ts';
-import { writeOperations } from './operations.ts';
-import { writeSettingsType } from './settings-type.ts';
 import { staleExamples } from './examples.ts';
 
 const directory = join(import.meta.dirname, '..', 'reference', 'machines');
@@ -121,8 +119,6 @@ const lines = (...parts: readonly string[]): string => `${parts.join('\n')}\n`;
 if (process.argv[1] === import.meta.filename) {
   if (!process.argv.includes('--check')) {
     writePages();
-    await writeSettingsType();
-    await writeOperations();
     await writeDrawings();
     writeGenerated();
     writePicture();

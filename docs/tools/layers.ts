@@ -44,7 +44,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/machine-formats', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/import-export', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],
-  ['src/build', 'src/server/processes/built.ts'],
+  ['src/build', 'src/server/processes/built.ts', 'src/server/operations', 'src/config/config-schema.ts'],
   ['src/config', 'src/core', 'src/stores', 'src/runtime', 'machines', 'src/printable.ts'],
   [
     'src/server', 'src/config', 'src/core', 'src/stores', 'src/runtime', 'src/cluster', 'src/monitors', 'src/inspector',

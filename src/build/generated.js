@@ -1,7 +1,7 @@
 /** Decides when the generated files that are not committed are written. It is JavaScript for the reason that start.js
- *  gives. Not here: the files (docs/tools/built-files.ts). @module */
+ *  gives. Not here: the files (types/write.ts, docs/tools/built-files.ts). @module */
 import { execFileSync } from 'node:child_process';
-import { readdirSync, statSync, utimesSync } from 'node:fs';
+import { readFileSync, readdirSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 
 const checkout = join(import.meta.dirname, '..', '..');
@@ -32,9 +32,26 @@ function modifiedAt(path) {
   return Math.max(stats?.mtimeMs ?? -1, ...names.map((name) => modifiedAt(join(path, name))));
 }
 
+/** Writes the sources with the types of keys and operations, if one is missing or a module that they are made of has
+ *  changed since. That takes about a second.
+ *  @throws Error when the generator fails; it has printed why */
+export function updateTypes(root = checkout) {
+  const list = join(root, 'src/build/types/inputs.txt');
+  const writtenAt = modifiedAt(list);
+  const times =
+    writtenAt < 0
+      ? [-1]
+      : readFileSync(list, 'utf8')
+          .split('\n')
+          .map((file) => modifiedAt(join(root, file)));
+  if (times.some((time) => time < 0 || time > writtenAt))
+    execFileSync(process.execPath, [join(root, 'src/build/types/write.ts')], { stdio: 'inherit' });
+}
+
 /** Writes the files.
  *  @throws Error when the generator fails; it has printed why */
 export function writeGenerated(root = checkout) {
+  updateTypes(root);
   execFileSync(process.execPath, [join(root, 'docs/tools/built-files.ts')], { stdio: 'inherit' });
   utimesSync(join(root, stamp), new Date(), new Date());
 }
@@ -42,6 +59,7 @@ export function writeGenerated(root = checkout) {
 /** Writes the files if they were never written, or are older than their inputs, as after `git pull`.
  *  @throws as `writeGenerated` does */
 export function updateGenerated(root = checkout, sources = inputs) {
+  updateTypes(root);
   const writtenAt = modifiedAt(join(root, stamp));
   if (sources.some((input) => modifiedAt(join(root, input)) > writtenAt)) writeGenerated(root);
 }

@@ -1,7 +1,8 @@
 /** The checks of a configuration: each source against the schema, then the sources together. What a
  *  check finds becomes one ConfigError, the first in the order of the text. @module */
 import { ConfigError, type Mistake, type Place } from './config-error.ts';
-import { allowedText, configSchema, pathText, schemaAt, type KeyPath, type SchemaNode } from './config-schema.ts';
+import { allowedText, configSchema, mayBeSecretAt, pathText, schemaAt } from './config-schema.ts';
+import type { KeyPath, SchemaNode } from './config-schema.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import { nearestKey } from './nearest-key.ts';
 import { faultsOf, type Fault } from './schema-check.ts';
@@ -84,13 +85,7 @@ const valueAt = (value: unknown, path: KeyPath): unknown =>
 
 /** A value in a message; what may hold a secret is not shown. */
 function shownAt(path: KeyPath, { value }: ConfigSource, root: KeyPath): string {
-  if (root.length > 0) return shown(valueAt(value, path));
-  if (path[0] === 'webhooks' && [undefined, 'url', 'secret'].some((key) => key === path[1])) return 'wrong';
-  const mayBeSecret = (path[0] === 'components' && path.at(-1) !== 'domain') || (path[0] === 'calls' && !path.includes('host') && !path.includes('ports'));
-  const mayBeUrl = path[0] === 'store' && path[1] !== 'synchronous' && path[1] !== 'patienceMs';
-  const mayBeEither = path[0] === 'nodes' && !['name', 'shards', 'leaseMs'].includes(String(path[1]));
-  const mayBeKey = path[0] === 'jwt' && /^$|^secret|^keyFile/.test(String(path[1] ?? ''));
-  return mayBeKey || mayBeSecret || mayBeUrl || mayBeEither ? 'wrong' : shown(valueAt(value, path));
+  return root.length === 0 && path.length > 0 && mayBeSecretAt(path) ? 'wrong' : shown(valueAt(value, path));
 }
 
 /** A value as the operator wrote it, no longer than a line. */

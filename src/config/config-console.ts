@@ -2,18 +2,7 @@
 import { isLoopback } from '../runtime/address.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource } from './config-source.ts';
-
-/** Where the console listens.
- *  @public */
-export interface ConsoleSettings {
-  readonly host: string;
-  /** 0 is any free one. */
-  readonly port: number;
-  /** The origin under which browsers reach the console over HTTPS. Without it the console is for this machine only. */
-  readonly url?: string;
-  /** Whether a proxy handles TLS, so that the port itself speaks plain HTTP. */
-  readonly behindProxy: boolean;
-}
+import type { ConsoleSettings } from './settings.ts';
 
 /** The key as it is written, with its defaults. */
 export interface WrittenConsole {

@@ -1,78 +1,13 @@
 /** The part of the configuration that is about other domains: rooms, components, other servers. What follows
  *  from what was left out, and what contradicts what. @module */
 import { isIP } from 'node:net';
-import type { RoomLimits, RoomsConfig } from '../core/config.ts';
+import type { RoomsConfig } from '../core/config.ts';
 import { prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
-import type { Endpoint } from '../runtime/dns/endpoint.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import { readTarget, type WrittenTarget } from './target.ts';
-
-/** How the server deals with others.
- *  @public */
-export interface S2sConfig {
-  readonly enabled: boolean;
-  /** By domain. */
-  readonly targets: ReadonlyMap<string, Endpoint>;
-  readonly allow?: readonly string[];
-  readonly deny: readonly string[];
-  readonly requireTls: boolean;
-  readonly dialback: boolean;
-  /** An absolute path. */
-  readonly ca?: string;
-  readonly queueLimit: number;
-  readonly linkLimit: number;
-  readonly unacknowledgedLimit?: number;
-  readonly waitMs: number;
-  readonly idleMs: number;
-}
-
-/** A component that may connect; it has one of the two secrets.
- *  @public */
-export interface ComponentSettings {
-  readonly domain: string;
-  readonly secret?: string;
-  /** An absolute path. */
-  readonly secretFile?: string;
-}
-
-/** Whether users may publish, how much, and at which domain beside their accounts.
- *  @public */
-export interface PubsubSettings {
-  readonly enabled: boolean;
-  readonly domain?: string | false;
-  readonly nodeLimit: number;
-  readonly itemLimit: number;
-  readonly itemLength: number;
-}
-
-/** Whether users may send files, how much, how long these are kept, and at which domain clients ask for a place.
- *  @public */
-export interface FilesSettings {
-  readonly enabled: boolean;
-  readonly domain?: string | false;
-  readonly maxBytes: number;
-  readonly accountBytes: number;
-  readonly days?: number | false;
-  readonly url?: string;
-}
-
-/** The part of the configuration that is about other domains.
- *  @public */
-export interface OtherDomains {
-  readonly rooms: {
-    readonly domain: string | false;
-    readonly limits: RoomLimits;
-    readonly openAfterMs?: number;
-    readonly countServerRooms?: boolean;
-    readonly creators?: NonNullable<RoomsConfig['creators']>;
-  };
-  readonly s2s: S2sConfig;
-  readonly components: readonly ComponentSettings[];
-  readonly pubsub?: PubsubSettings;
-  readonly files?: FilesSettings;
-}
+import type { ComponentSettings, FilesSettings, OtherDomains, PubsubSettings, S2sConfig } from './settings.ts';
 
 /** What the sources have of it, each checked and laid one over the other, before anything follows of it. */
 export interface WrittenDomains {

@@ -6,31 +6,7 @@ import { longestToken } from '../runtime/sasl/password.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import type { Warn } from './config-typed.ts';
-
-/** Which JSON Web Tokens take the place of a password. It has exactly one of `secret`, `secretFile`, `keyFile` and
- *  `jwksUrl`. Files are absolute paths.
- *  @public */
-export interface JwtSettings {
-  readonly issuer: string;
-  readonly audience: string;
-  /** The claim with the audience in a token without `aud`; false if such a token needs none. `aud` unless given. */
-  readonly audienceClaim?: string | false;
-  readonly algorithms: readonly string[];
-  readonly secret?: string;
-  readonly secretFile?: string;
-  readonly keyFile?: string;
-  readonly jwksUrl?: string;
-  readonly nameClaim: string;
-  readonly ignoreCase: boolean;
-  /** Whether the claim may be an e-mail address, whose account has its percent-encoded form as a name. */
-  readonly emailNames?: boolean;
-  /** The most bytes of a token; 8,192 unless given. */
-  readonly maxTokenBytes?: number;
-  /** For how long after its token's expiry a login stays valid. */
-  readonly graceSeconds: number;
-  readonly refreshSeconds: number;
-  readonly timeoutMs: number;
-}
+import type { JwtSettings } from './settings.ts';
 
 /** The defaults that differ with `jwt`. Clients prefer SCRAM where it is offered, and SCRAM can't carry a token. */
 export const defaultsWithJwt = ({ maxTokenBytes = longestToken }: Partial<JwtSettings>): JsonObject => ({

@@ -3,36 +3,7 @@
 import type { ChangeHost } from '../core/accounts/changes.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
-
-/** The directory that checks passwords. Files are absolute paths.
- *  @public */
-export interface LdapSettings {
-  readonly url: string;
-  readonly startTls: boolean;
-  readonly caFile?: string;
-  /** Both or neither. */
-  readonly bindDn?: string;
-  readonly bindPasswordFile?: string;
-  readonly base: string;
-  readonly attribute: string;
-  readonly filter?: string;
-  readonly timeoutMs: number;
-  /** Whether accounts, display names and groups are taken from the directory, every `syncSeconds`. */
-  readonly sync?: boolean;
-  readonly syncSeconds?: number;
-  readonly nameAttribute?: string;
-  readonly groupBase?: string;
-  readonly groupFilter?: string;
-}
-
-/** Who may invite, and for how long an invitation is valid.
- *  @public */
-export interface InvitationSettings {
-  readonly enabled: boolean;
-  readonly days: number;
-  readonly users: 'none' | 'contacts' | 'accounts';
-  readonly landingPage?: string;
-}
+import type { InvitationSettings, LdapSettings } from './settings.ts';
 
 /** The keys that have a say in whether a directory can be used. */
 interface Beside {

@@ -2,26 +2,7 @@
  *  (src/cluster/network). @module */
 import { conflict } from './config-check.ts';
 import type { ConfigSource } from './config-source.ts';
-
-/** How a node finds the others of its cluster; it has one of the two secrets.
- *  @public */
-export interface NodesSettings {
-  /** The URLs of the NATS servers; at least one. They may have passwords. */
-  readonly nats: readonly string[];
-  /** The node's name: letters, digits, `-` and `_`. */
-  readonly name: string;
-  readonly secret?: string;
-  /** An absolute path. */
-  readonly secretFile?: string;
-  readonly shards: number;
-  readonly leaseMs: number;
-  /** An absolute path. */
-  readonly caFile?: string;
-  /** The client certificate for NATS; an absolute path. */
-  readonly clientCertFile?: string;
-  /** The key of that certificate; an absolute path. */
-  readonly clientKeyFile?: string;
-}
+import type { NodesSettings } from './settings.ts';
 
 /** The settings as a file has them, merged with the defaults. */
 export type WrittenNodes = Omit<NodesSettings, 'nats'> & { readonly nats: string | readonly string[] };

@@ -30,6 +30,8 @@ export interface SchemaNode {
   readonly default?: unknown;
   readonly examples?: readonly unknown[];
   readonly description?: string;
+  /** The value is a secret, or may be one by mistake: no message or log has it, and forms hide it. */
+  readonly writeOnly?: boolean;
 }
 
 /** The path of a value in the configuration. */
@@ -54,6 +56,31 @@ function leaves(node: SchemaNode, path: readonly string[]): [string, SchemaNode]
   // A key such as `store` is a value or a group.
   return node.properties === undefined || Array.isArray(node.type) ? [[path.join('.'), resolved(node)], ...inside] : inside;
 }
+
+/** The defaults that a node of the schema has, in the shape of its values. */
+type DefaultsOf<Node> = Node extends { readonly default: infer Value }
+  ? Value
+  : Node extends { readonly properties: infer Members }
+    ? { readonly [Name in keyof Members as Members[Name] extends Defaulted ? Name : never]: DefaultsOf<Members[Name]> }
+    : never;
+type Defaulted = { readonly default: unknown } | { readonly properties: unknown };
+
+/** The default of each key, for code that reads an optional member of `Config`: `defaults.auth.tokenDays`. */
+export const defaults = defaultsOf(configSchema) as DefaultsOf<typeof schema>;
+
+function defaultsOf({ properties, default: value }: SchemaNode): unknown {
+  if (properties === undefined) return value;
+  const members = Object.entries(properties).map(([name, node]) => [name, defaultsOf(resolved(node))] as const);
+  const present = members.filter(([, inner]) => inner !== undefined);
+  return present.length === 0 ? undefined : Object.fromEntries(present);
+}
+
+/** Whether a value that is written at a path may have a secret: it is at, below or around a key with `writeOnly`. */
+export const mayBeSecretAt = (path: KeyPath): boolean =>
+  hasSecret(schemaAt(path) ?? {}) || path.some((_, end) => schemaAt(path.slice(0, end))?.writeOnly === true);
+
+const hasSecret = ({ writeOnly, properties = {}, items }: SchemaNode): boolean =>
+  writeOnly === true || [...Object.values(properties), ...(items ? [items] : [])].some(hasSecret);
 
 /** The keys of the objects that a list or a table holds, such as `components[].domain`. */
 export const innerKeys: readonly string[] = [...configKeys].flatMap(([key, node]) => {

@@ -10,15 +10,16 @@ import type { ConfigSource, JsonObject } from './config-source.ts';
 /** Takes a sentence about a setting that is valid, but probably not what was meant. */
 export type Warn = (sentence: string) => void;
 
-/** A checked source with its paths and URLs as they were meant. */
-export function asMeant(source: ConfigSource, warn: Warn): ConfigSource {
+/** The value of a checked source, with its paths and URLs as they were meant. The schema's format `path` says which
+ *  values are paths, and these become absolute. */
+export function asMeant(source: ConfigSource, warn: Warn): JsonObject {
   const visit = (value: unknown, path: KeyPath): unknown => {
     if (typeof value === 'string') return textAsMeant(value, path, source, warn);
     if (Array.isArray(value)) return value.map((item, index) => visit(item, [...path, index]));
     if (typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, visit(inner, [...path, key])]));
   };
-  return { ...source, value: visit(source.value, []) as JsonObject };
+  return visit(source.value, []) as JsonObject;
 }
 
 function textAsMeant(text: string, path: KeyPath, source: ConfigSource, warn: Warn): string {
@@ -27,10 +28,9 @@ function textAsMeant(text: string, path: KeyPath, source: ConfigSource, warn: Wa
   if (formats.includes('website') || formats.includes('websocket')) return text.trim();
   if (!formats.includes('path')) return text;
   const { prefix, subject } = source.place(path);
-  const meant = pathAsMeant(text, source.directory, (problem) => warn(`${prefix}${subject} ${problem}`));
-  const warning = /(secret|password)File$/i.test(String(path.at(-1)))
-    ? secretFileWarning(resolve(source.directory, meant))
-    : undefined;
+  const warnOfPath: Warn = (problem) => warn(`${prefix}${subject} ${problem}`);
+  const meant = resolve(source.directory, pathAsMeant(text, source.directory, warnOfPath));
+  const warning = /(secret|password)File$/i.test(String(path.at(-1))) ? secretFileWarning(meant) : undefined;
   if (warning !== undefined) warn(`${prefix}${subject}: ${warning}`);
   return meant;
 }

@@ -1,31 +1,8 @@
 /** The key `webhooks`. Not here: what it switches on (src/server/webhooks). @module */
-import type { ChatEventType } from '../core/chat-event.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource } from './config-source.ts';
 import { readSecret } from './secret.ts';
-
-/** Where events are sent, and how. It has one of the two secrets.
- *  @public */
-export interface WebhookSettings {
-  readonly url: string;
-  readonly secret?: string;
-  /** An absolute path. */
-  readonly secretFile?: string;
-  readonly events: readonly ChatEventType[];
-  /** Whether the events of messages have their text. */
-  readonly text: boolean;
-  /** Whether `message.missed` is sent too. */
-  readonly missed?: boolean;
-  /** The most events in one request. */
-  readonly batchSize: number;
-  /** The most first attempts at a time. */
-  readonly concurrency: number;
-  readonly timeoutMs: number;
-  readonly retryDays: number;
-  /** The most events that wait, and their most bytes. */
-  readonly backlogLimit: number;
-  readonly backlogBytes: number;
-}
+import type { WebhookSettings } from './settings.ts';
 
 const malformed = 'is not whsec_ and at least 24 bytes in base64';
 const secretHint = 'Make one with: echo whsec_$(openssl rand -base64 32)';

@@ -2,154 +2,28 @@
  *  The keys and their defaults are in config.schema.json, what is wrong with a value is said by
  *  config-check.ts; here they become the one value that the server is started with. @module */
 import { resolve } from 'node:path';
-import type { AccountLimits, ContactAddresses, PrivacyLimits } from '../core/config.ts';
-import type { Groups } from '../core/groups.ts';
 import { parseBare, prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
-import type { Limits } from '../runtime/limits.ts';
 import type { ProxyProtocolOptions } from '../runtime/listeners/listener.ts';
 import { addressesOf, isLoopbackOnly } from './addresses.ts';
 import { checkSource, conflict } from './config-check.ts';
-import { consoleOf, type ConsoleSettings, type WrittenConsole } from './config-console.ts';
+import { consoleOf, type WrittenConsole } from './config-console.ts';
 import { ConfigError } from './config-error.ts';
-import { otherDomains, type OtherDomains, type WrittenDomains } from './config-federation.ts';
-import { defaultsWithJwt, jwtOf, type JwtSettings } from './config-jwt.ts';
-import { checkLandingPage, ldapOf, type InvitationSettings, type LdapSettings } from './config-logins.ts';
-import { nodesOf, type NodesSettings, type WrittenNodes } from './config-nodes.ts';
+import { otherDomains, type WrittenDomains } from './config-federation.ts';
+import { defaultsWithJwt, jwtOf } from './config-jwt.ts';
+import { checkLandingPage, ldapOf } from './config-logins.ts';
+import { nodesOf, type WrittenNodes } from './config-nodes.ts';
 import { refuseEqualPorts } from './config-ports.ts';
-import { configKeys } from './config-schema.ts';
+import { defaults } from './config-schema.ts';
 import { fileSource, optionSource, settingsText, wholeFile } from './config-source.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import { checkStoreKeys, storeIn } from './config-store.ts';
 import { asMeant, type Warn } from './config-typed.ts';
-import { webhooksOf, type WebhookSettings } from './config-webhooks.ts';
+import { webhooksOf } from './config-webhooks.ts';
 import { environmentSources, misspelledVariables } from './environment.ts';
+import type { Config, JwtSettings, LdapSettings, OtherDomains, Port, WebhookSettings } from './settings.ts';
 
-/** A port to listen on; 0 is any free one, false is none. */
-export type Port = number | false;
-
-/** How much is logged. */
-export type LogLevel = 'silent' | 'fatal' | 'error' | 'warn' | 'info' | 'debug' | 'trace';
-
-/** Everything a server needs to know, complete and checked. `docs/reference/config.md` has a row for
- *  each key.
- *  @public */
-export interface Config extends OtherDomains {
-  /** Prepared (RFC 7622 §3.2). */
-  readonly domain: string;
-  /** The addresses to listen on: IPv4 or IPv6, never a name. */
-  readonly host: readonly string[];
-  /** The addresses on which `ports.http` listens; those of `host` unless given. */
-  readonly httpHost?: readonly string[];
-  /** Where `ports.component` is open. */
-  readonly componentHost: readonly string[];
-  readonly ports: {
-    readonly c2s: Port; readonly c2sTls: Port; readonly http: Port; readonly https: Port;
-    /** Both false where there are no other servers. */
-    readonly s2s: Port; readonly s2sTls: Port;
-    readonly component: Port;
-  };
-  /** The absolute path of the data directory; with `memory` nothing may be written there. */
-  readonly data: string;
-  readonly memory: boolean;
-  /** With `url` it is in PostgreSQL, unless `memory` is set; `passwordFile` is an absolute path. */
-  readonly store: { readonly synchronous: 'full' | 'normal'; readonly url?: string; readonly passwordFile?: string; readonly patienceMs?: number };
-  /** How many processes serve clients; one unless given. */
-  readonly workers?: number | 'auto';
-  /** Only where the server is one node of a cluster. */
-  readonly nodes?: NodesSettings;
-  /** Both files or neither; absolute paths. */
-  readonly tls: {
-    readonly keyFile?: string;
-    readonly certFile?: string;
-    readonly minVersion: 'TLSv1.2' | 'TLSv1.3';
-    /** TLS before authentication on loopback too. */
-    readonly required: boolean;
-  };
-  /** Only behind proxies that send a PROXY header. */
-  readonly proxyProtocol?: ProxyProtocolOptions;
-  readonly webSocket: {
-    readonly behindProxy: boolean; readonly origins?: readonly string[]; readonly url?: string;
-    readonly trustedProxies?: readonly string[];
-  };
-  /** Off unless given. */
-  readonly bosh?: { readonly enabled: boolean; readonly url?: string };
-  readonly auth: {
-    readonly mechanisms: readonly string[]; readonly anonymous: boolean; readonly iterations: number;
-    readonly downgradeProtection?: boolean; readonly tokenDays?: number; readonly tokenLimit?: number;
-    readonly freeFailures?: number; readonly maxDelayMs?: number;
-  };
-  /** Only where a directory checks the passwords. */
-  readonly ldap?: LdapSettings;
-  /** Only where an application's tokens are taken in place of passwords. */
-  readonly jwt?: JwtSettings;
-  /** Off unless given. */
-  readonly invitations?: InvitationSettings;
-  readonly insecurePlain: boolean;
-  /** Set also when `openRegistration` is. */
-  readonly registration: boolean;
-  readonly openRegistration: boolean;
-  /** Unless it is given, true on a new store, and false on one that an earlier release has created. */
-  readonly strangersMayAsk?: boolean;
-  /** Whether the names of accounts and rooms have the further spellings of RFC 6122; off unless given. */
-  readonly nodeprep?: boolean;
-  /** Members by the name of their group, or the absolute path of a file with them. */
-  readonly groups?: string | Groups;
-  /** Prepared, and of the domain. */
-  readonly admins?: readonly string[];
-  /** What one account may grow to, and how many may be made from one address in an hour. */
-  readonly accounts: AccountLimits & {
-    readonly registrationsPerHour: number; readonly strangerMessagesPerHour?: number;
-  };
-  readonly streamManagement?: boolean;
-  /** How long clients may be away and come back, and how much is kept for them. */
-  readonly resumption?: {
-    readonly seconds: number; readonly longestSeconds: number; readonly pushSeconds: number; readonly sessions: number;
-    readonly queueBytes: number; readonly waitingBytes: number; readonly acrossRestarts?: boolean;
-  };
-  readonly privacy: PrivacyLimits;
-  readonly limits: Limits;
-  readonly drainTimeoutMs: number;
-  readonly unauthenticatedTimeoutMs: number;
-  /** Two minutes where neither this nor `unauthenticatedTimeoutMs` is given. */
-  readonly slowLoginTimeoutMs?: number;
-  readonly offline: { readonly limit: number; readonly asideDays: number; readonly waitMs?: number | false };
-  /** The accounts whose archived messages don't wait for a client. */
-  readonly archiveOnly?: readonly string[];
-  /** Whose messages are archived, and for how long. */
-  readonly archive?: { readonly accounts: boolean; readonly rooms: boolean; readonly days: number | false };
-  /** Whether telephones are woken. */
-  readonly push?: boolean;
-  readonly pushText?: readonly string[];
-  /** Small extensions that are left out, by name. */
-  readonly without?: readonly string[];
-  /** The STUN and TURN server that clients are told of; none without a host. It has at most one of the two secrets. */
-  readonly calls?: CallsSettings;
-  readonly contacts?: ContactAddresses;
-  /** Only where events are sent to an application. */
-  readonly webhooks?: WebhookSettings;
-  /** Every session is recorded when there is a directory; an absolute path. */
-  readonly record: { readonly directory?: string; readonly bodies: boolean; readonly maxBytes: number };
-  /** `port` is false when it is off; 0 is any free one. */
-  readonly inspector: { readonly host: string; readonly port: Port; readonly bodies: boolean };
-  /** Only where the console is on. */
-  readonly console?: ConsoleSettings;
-  /** Health, readiness and metrics over HTTP; off unless given. */
-  readonly health?: { readonly host: string; readonly port: Port };
-  /** Whether the theorems are held against the server while it runs; as the inspector unless given. */
-  readonly monitors?: boolean;
-  readonly logLevel: LogLevel;
-}
-
-/** Which server helps clients to call each other.
- *  @public */
-export interface CallsSettings {
-  readonly host?: string;
-  readonly ports: { readonly plain: number; readonly tls: number | false };
-  readonly secret?: string;
-  /** An absolute path. */
-  readonly secretFile?: string;
-}
+export type { Config };
 
 /** The settings that the command line gives. */
 export interface ConfigArguments {
@@ -205,9 +79,11 @@ export const parseConfig = (text: string, fileName: string): Config => combine([
 export function combine(sources: readonly ConfigSource[], warn: Warn = () => {}): Config {
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
-  const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);
+  const meant = sources.map((source) => asMeant(source, warn));
+  const given = meant.map((value): JsonObject => ({ ...value, store: storeIn(value) })).reduce(merge);
+  const ofJwt = 'jwt' in given ? defaultsWithJwt(given['jwt'] as JsonObject) : {};
   const { $schema, nodes, ldap, jwt, httpHost, console: writtenConsole, proxyProtocol, webhooks, ...settings } =
-    [defaults(), 'jwt' in given ? defaultsWithJwt(given['jwt'] as JsonObject) : {}, given].reduce(merge);
+    [structuredClone<JsonObject>(defaults), ofJwt, given].reduce(merge);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
   const host = addressesOf(config.host, domain);
@@ -326,17 +202,6 @@ function refuseInsecurePlain(config: Config, sources: readonly ConfigSource[]): 
   conflict(source, ['insecurePlain'], problem, 'Set host to 127.0.0.1, or remove insecurePlain.');
 }
 
-function defaults(): JsonObject {
-  const nest = (path: readonly string[], value: unknown): JsonObject => {
-    const [name = '', ...rest] = path;
-    return { [name]: rest.length > 0 ? nest(rest, value) : value };
-  };
-  return [...configKeys]
-    .filter(([, node]) => node.default !== undefined)
-    .map(([key, node]) => nest(key.split('.'), structuredClone(node.default)))
-    .reduce(merge, {});
-}
-
 function merge(under: JsonObject, over: JsonObject): JsonObject {
   const both = Object.entries(over).map(([key, value]) => {
     const below = under[key];
@@ -346,28 +211,6 @@ function merge(under: JsonObject, over: JsonObject): JsonObject {
 }
 
 const isObject = (value: unknown): value is JsonObject => typeof value === 'object' && value !== null && !Array.isArray(value);
-
-function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
-  const absolute = (object: JsonObject, ...keys: string[]): JsonObject => {
-    const paths = keys.filter((key) => key in object).map((key) => [key, resolve(directory, String(object[key]))] as const);
-    return { ...object, ...Object.fromEntries(paths) };
-  };
-  const { tls, record, s2s, components, calls, nodes, ldap, jwt } = value;
-  return {
-    ...absolute(value, 'data'),
-    ...(typeof value['groups'] === 'string' && absolute(value, 'groups')),
-    store: absolute(storeIn(value), 'passwordFile'),
-    ...(isObject(tls) && { tls: absolute(tls, 'keyFile', 'certFile') }),
-    ...(isObject(calls) && { calls: absolute(calls, 'secretFile') }),
-    ...(isObject(nodes) && { nodes: absolute(nodes, 'secretFile', 'caFile', 'clientCertFile', 'clientKeyFile') }),
-    ...(isObject(ldap) && { ldap: absolute(ldap, 'caFile', 'bindPasswordFile') }),
-    ...(isObject(jwt) && { jwt: absolute(jwt, 'secretFile', 'keyFile') }),
-    ...(isObject(s2s) && { s2s: absolute(s2s, 'ca') }),
-    ...(Array.isArray(components) && { components: components.map((component: JsonObject) => absolute(component, 'secretFile')) }),
-    ...(isObject(value['webhooks']) && { webhooks: absolute(value['webhooks'], 'secretFile') }),
-    ...(isObject(record) && { record: absolute(record, 'directory') }),
-  };
-}
 
 function readText(file: string): string {
   try {

@@ -7,7 +7,7 @@ import { configKeys } from '../config/config-schema.ts';
 import type { JsonObject } from '../config/config-source.ts';
 import type { Config } from '../config/config.ts';
 
-/** The keys that apply without a restart; a group stands for all its keys. docs/reference/config.md lists them. */
+/** The keys that apply without a restart; a group stands for all its keys. The reference is generated from this. */
 export const reloadableKeys: readonly string[] = [
   'admins',
   'groups',

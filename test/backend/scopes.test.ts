@@ -6,7 +6,8 @@ import type { Client } from '../console/client.ts';
 import { command } from '../operations/administered.ts';
 import { scopes, withBackend } from './backend.ts';
 
-const granted = {
+/** What tokens that exist may do. No operation leaves its scope; a new one needs no entry. */
+const released = {
   'messages:send': ['messages.send'],
   'messages:edit': ['messages.correct', 'messages.retract'],
   'messages:erase': ['messages.erase'],
@@ -14,7 +15,13 @@ const granted = {
   contacts: ['contacts.set', 'contacts.remove', 'contacts.list'],
   conversations: ['accounts.find', 'conversations.create', 'conversations.markRead'],
 };
-const scoped = [...operationsByName.keys()].filter((name) => Object.values(granted).flat().includes(name));
+const grantedBy = (wanted: string): readonly string[] =>
+  [...operationsByName].flatMap(([name, { scope }]) => (scope === wanted ? name : []));
+const scoped = [...operationsByName].flatMap(([name, { scope }]) => (scope === undefined ? [] : name));
+
+test.each(Object.entries(released))('the scope %s keeps its operations', (scope, names) => {
+  expect(grantedBy(scope)).toEqual(expect.arrayContaining(names));
+});
 
 /** No operation takes the input, so none runs. */
 async function permitted(client: Client, names: readonly string[]): Promise<readonly string[]> {
@@ -28,7 +35,7 @@ test('a token has only its scopes, and administrators can neither use the others
     stranger.with({ authorization: `Bearer ${(await server.admin.tokens.create(input)).token}` });
   expect(await permitted(client, [...operationsByName.keys()])).toEqual(scoped);
   for (const scope of scopes)
-    expect(await permitted(await tokenOf({ name: scope, scopes: [scope] }), scoped)).toEqual(granted[scope]);
+    expect(await permitted(await tokenOf({ name: scope, scopes: [scope] }), scoped)).toEqual(grantedBy(scope));
 
   const juliet = await stranger.logIn('juliet');
   const tokens = [await juliet.createToken('hers'), await tokenOf({ name: 'plain' })];

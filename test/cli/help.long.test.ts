@@ -1,39 +1,17 @@
-/** The reference pages say what the program says. Both are rewritten by `npx vitest run test/cli -u`
- *  and their difference is read. @module */
+/** The reference of the command line says what the program says. `npm run reference` rewrites it. @module */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { pathOf, regenerated } from '../../docs/tools/declared.ts';
 import packageFile from '../../package.json' with { type: 'json' };
-import { configTable } from '../../src/config/config-reference.ts';
 import { configOptions } from '../../src/config/options.ts';
 import { waystate } from './command-line.ts';
 
-const pageOf = (name: string): URL => new URL(`../../docs/reference/${name}`, import.meta.url);
-
-/** The page with its generated parts made anew. */
-async function regenerated(page: URL, marker: RegExp, make: (mark: string) => Promise<string>): Promise<string> {
-  const text = readFileSync(page, 'utf8');
-  const parts = await Promise.all([...text.matchAll(marker)].map(async ([all, mark = '']) => [all, await make(mark)] as const));
-  return parts.reduce((whole, [old, fresh]) => whole.replace(old, () => `${old.slice(0, old.indexOf('-->') + 3)}\n\n${fresh}\n\n<!-- end -->`), text);
-}
-
 describe('command line: what it says of itself', () => {
-  test('the table of docs/reference/config.md is the schema', async () => {
-    const page = pageOf('config.md');
-    const fresh = await regenerated(page, /<!-- (keys): .*?<!-- end -->/gs, () => Promise.resolve(configTable()));
-    expect(fresh).toContain('| `limits.maxStanzaBytes` | `262144` |');
-    await expect(fresh).toMatchFileSnapshot(page.pathname);
-  });
-
   test('docs/reference/cli.md is the help of every command', async () => {
-    const page = pageOf('cli.md');
-    const fresh = await regenerated(page, /<!-- help(?:: ([a-z ]+?))? -->.*?<!-- end -->/gs, async (mark) => {
-      const { code, stdout, stderr } = await waystate([...mark.split(' ').filter(Boolean), '--help']);
-      expect([code, stderr]).toEqual([0, '']);
-      return `\`\`\`text\n${stdout.trim()}\n\`\`\``;
-    });
+    const fresh = await regenerated('cli.md');
     expect(fresh.match(/^Usage: /gm)).toHaveLength(fresh.match(/^#{2,3} waystate\b/gm)?.length ?? NaN);
     for (const { flags } of configOptions) expect(fresh).toContain(flags);
-    await expect(fresh).toMatchFileSnapshot(page.pathname);
+    expect(readFileSync(pathOf('cli.md'), 'utf8'), 'Run: npm run reference').toBe(fresh);
   });
 
   test('--version is that of the package', async () => {

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ConfigError, configErrorCodes, type ConfigErrorCode } from '../../src/config/config-error.ts';
-import { configKeys } from '../../src/config/config-schema.ts';
+import { configKeys, configSchema, defaults } from '../../src/config/config-schema.ts';
 import { loadConfig, parseConfig, type Config } from '../../src/config/config.ts';
 import { configOptions } from '../../src/config/options.ts';
 import { defaultConfig, defaultRoomLimits } from '../../src/core/config.ts';
@@ -22,51 +22,32 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const { rosterLimit, resourceLimit, directedLimit, documentLimit, requestLimit, backlogLimit, drainingLimit } = defaultConfig;
 const accountLimits = { rosterLimit, resourceLimit, directedLimit, documentLimit, requestLimit, backlogLimit, drainingLimit };
 
-/** The whole configuration by default; a key that the type has and the schema lacks, or the other
- *  way round, makes the comparison below fail. */
-const byDefault: Config = {
-  domain: 'localhost',
+/** A group whose keys need each other has an example of them, and is absent unless it is given. */
+const isOffByDefault = (name: string): boolean => {
+  const { type, examples } = configSchema.properties?.[name] ?? {};
+  return type === 'object' && examples !== undefined;
+};
+const ofSchema = Object.fromEntries(Object.entries(defaults).filter(([name]) => !isOffByDefault(name)));
+
+/** The whole configuration by default: the schema's defaults, whose values test/released/configuration.test.ts holds,
+ *  what follows from them, and those that the core and the runtime have too. */
+const byDefault = {
+  ...(ofSchema as unknown as Config),
   host: loopback,
   componentHost: loopback,
-  ports: { c2s: 5222, c2sTls: 5223, http: 5280, https: 5443, s2s: false, s2sTls: false, component: false },
-  rooms: { domain: 'rooms.localhost', limits: defaultRoomLimits, creators: 'anyone', openAfterMs: 300_000 },
-  s2s: { enabled: false, targets: new Map(), deny: [], requireTls: true, dialback: true, queueLimit: 1000, linkLimit: 1000, unacknowledgedLimit: 16_777_216, waitMs: 30_000, idleMs: 600_000 },
-  components: [],
-  admins: [],
+  ports: { ...defaults.ports, s2s: false, s2sTls: false, component: false },
+  rooms: { ...defaults.rooms, domain: 'rooms.localhost', limits: defaultRoomLimits, creators: 'anyone' },
+  s2s: { ...defaults.s2s, enabled: false, targets: new Map() },
   data: resolve('data'),
-  memory: false,
-  store: { synchronous: 'full', patienceMs: 30_000 },
-  tls: { minVersion: 'TLSv1.2', required: false },
-  webSocket: { behindProxy: false },
-  auth: { mechanisms: ['SCRAM-SHA-256-PLUS', 'SCRAM-SHA-1-PLUS', 'SCRAM-SHA-256', 'SCRAM-SHA-1', 'PLAIN'], anonymous: false, iterations: 10_000, downgradeProtection: true, tokenDays: 21, tokenLimit: 50,
-    freeFailures: 5, maxDelayMs: 10_000 },
-  invitations: { enabled: true, days: 7, users: 'none' },
-  insecurePlain: false,
-  registration: false,
-  openRegistration: false,
-  nodeprep: false,
-  accounts: { ...accountLimits, registrationsPerHour: 100 },
+  accounts: { ...defaults.accounts, ...accountLimits },
   privacy: defaultConfig.privacy,
   limits: defaultLimits,
-  drainTimeoutMs: 5000,
-  unauthenticatedTimeoutMs: 30_000,
   slowLoginTimeoutMs: 120_000,
-  streamManagement: true,
-  resumption: { seconds: 600, pushSeconds: 259_200, longestSeconds: 3600, acrossRestarts: false, sessions: 10, queueBytes: 4_194_304, waitingBytes: 268_435_456 },
-  offline: { limit: 1000, asideDays: 30, waitMs: 3000 },
-  archive: { accounts: true, rooms: true, days: 30 },
-  push: true,
-  pubsub: { enabled: true, domain: 'pubsub.localhost', nodeLimit: 500, itemLimit: 1_000, itemLength: 131_072 },
-  files: { enabled: true, domain: 'upload.localhost', maxBytes: 1_073_741_824, accountBytes: 5_368_709_120 },
-  calls: { ports: { plain: 3478, tls: false } },
-  record: { bodies: false, maxBytes: 67_108_864 },
-  inspector: { host: '127.0.0.1', port: 0, bodies: false },
-  console: { host: '127.0.0.1', port: 0, behindProxy: false },
-  workers: 1,
-  health: { host: '127.0.0.1', port: false },
-  bosh: { enabled: false },
-  logLevel: 'info',
-};
+  pubsub: { ...defaults.pubsub, domain: 'pubsub.localhost' },
+  files: { ...defaults.files, domain: 'upload.localhost' },
+  inspector: { ...defaults.inspector, port: 0 },
+  console: { ...defaults.console, port: 0 },
+} as Config;
 
 /** What another domain than localhost brings with it. */
 const federated: { readonly [Key in keyof Config]?: Config[Key] | undefined } = {
@@ -109,23 +90,26 @@ describe('configuration: what holds', () => {
     expect(Object.fromEntries(limits.map(([key, node]) => [key.slice('limits.'.length), node.default]))).toEqual(defaultLimits);
   });
 
+  test('each default of the schema is in `defaults`', () => {
+    const withDefault = [...configKeys].filter(([, node]) => node.default !== undefined);
+    expect(withDefault.length).toBeGreaterThan(100);
+    for (const [key, node] of withDefault) expect(defaults).toHaveProperty(key, node.default);
+  });
+
   test('every default and every example in the schema is allowed', () => {
     for (const [key, node] of configKeys) {
       const values = [node.default, ...(node.examples ?? [])].filter((value) => value !== undefined);
       for (const value of values) {
         const isOfNode = key.startsWith('nodes.');
-        const nodes = { nats: 'nats://localhost', name: 'one', secretFile: 'secret', [key.slice('nodes.'.length)]: value };
-        const directory = { url: 'ldap://localhost', base: 'o=a', bindDn: 'cn=a', bindPasswordFile: 'secret' };
-        const ldap = { ...directory, sync: true, groupBase: 'o=a', [key.slice('ldap.'.length)]: value };
-        const provider = { issuer: 'a', audience: 'b', algorithms: ['RS256'], jwksUrl: 'https://localhost' };
-        const jwt = { ...provider, [key.slice('jwt.'.length)]: value };
-        const endpoint = { url: 'http://localhost', secret: `whsec_${'a'.repeat(32)}` };
-        const webhooks = { ...endpoint, [key.slice('webhooks.'.length)]: value };
-        const group = Object.entries({ ldap, jwt, webhooks }).find(([name]) => key.startsWith(`${name}.`));
-        const alone = group === undefined ? nested(key, value) : nested(...group);
-        const text = JSON.stringify(isOfNode ? { store: 'postgres://localhost/waystate', nodes } : alone);
+        // A group that needs several keys has an example of them.
+        const [group = '', name] = key.split('.');
+        const [example] = configSchema.properties?.[group]?.examples ?? [];
+        const isInExample = name !== undefined && typeof example === 'object';
+        const written = isInExample ? nested(group, { ...example, [name]: value }) : nested(key, value);
+        const store = isOfNode && { store: 'postgres://localhost/waystate' };
+        const text = JSON.stringify({ ...store, ...(written as object) });
         // The file of a key alone is refused for the lack of the other, not for its value.
-        if ((key.endsWith('File') && key !== 'store.passwordFile' && !isOfNode) || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');
+        if ((key.endsWith('File') && key !== 'store.passwordFile' && !isInExample) || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');
         else expect(() => parseConfig(text, 'x'), key).not.toThrow();
       }
       expect(node.description, key).toMatch(/\.$/);

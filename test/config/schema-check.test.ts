@@ -83,7 +83,7 @@ test('a configuration is allowed exactly when a complete validator of JSON Schem
 });
 
 test('the schema has no keyword that is not heeded', () => {
-  const words = ['$schema', '$id', '$defs', 'title', 'description', 'default', 'examples'];
+  const words = ['writeOnly', '$schema', '$id', '$defs', 'title', 'description', 'default', 'examples'];
   const heeded = [
     '$ref',
     'type',

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import fastify from 'fastify';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { isSettingsTypeStale } from '../../docs/tools/settings-type.ts';
 import { ConfigError, createServer, memoryStore, passwordAuthenticator } from '../../src/index.ts';
 import type { EmbeddedServerOptions, Store } from '../../src/index.ts';
 import { drain, embedded, ports, temporaryFolder } from './embedded.ts';
@@ -19,10 +18,6 @@ const express = createRequire(import.meta.url)('express');
 const info = '<iq id="i" type="get" to="localhost"><query xmlns="http://jabber.org/protocol/disco#info"/></iq>';
 
 describe('the keys', () => {
-  test('their type is that of the schema', async () => {
-    expect(await isSettingsTypeStale(), 'run: node docs/tools/settings-type.ts').toBe(false);
-  });
-
   const cyclic: Record<string, unknown> = {};
   cyclic['limits'] = cyclic;
   test.each<[unknown, string]>([

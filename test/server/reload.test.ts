@@ -1,12 +1,11 @@
 /** SIGHUP and the configuration file, on a real server. Not here: with workers (test/cluster/workers). @module */
 import { EventEmitter } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { loadConfig, type Config } from '../../src/config/config.ts';
 import { createLog } from '../../src/server/logging/log.ts';
-import { reloadableKeys } from '../../src/server/reload.ts';
 import { serve } from '../../src/cli/commands/serve.ts';
 import type { Addresses } from '../../src/server/running-server.ts';
 import { startServer } from '../../src/server/start.ts';
@@ -115,10 +114,4 @@ test('the level of the log changes', async () => {
   await reload({ logLevel: 'debug' });
   log.debug({}, 'a detail');
   expect(lines).toContain('a detail');
-});
-
-test('the reference lists the keys that need no restart', () => {
-  const page = readFileSync(new URL('../../docs/reference/config.md', import.meta.url), 'utf8');
-  const listed = /open sessions too:\n\n(.*?)\n\n/s.exec(page)?.[1] ?? '';
-  expect(listed.replaceAll('`', '').split(/,\s/)).toEqual(reloadableKeys);
 });

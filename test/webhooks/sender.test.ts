@@ -1,7 +1,7 @@
 /** The sender on a clock of the test's own, against endpoints that are slow, down, or refuse some events. @module */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { WebhookSettings } from '../../src/config/config-webhooks.ts';
 import { parseConfig } from '../../src/config/config.ts';
+import type { WebhookSettings } from '../../src/config/settings.ts';
 import type { EventStore } from '../../src/core/store/event-operations.ts';
 import type { Store } from '../../src/core/store/store.ts';
 import { disabledMarkOf } from '../../src/server/webhooks/disabled.ts';

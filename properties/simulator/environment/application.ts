@@ -1,7 +1,7 @@
 /** The application behind the webhooks of one site, and the real sender that serves it. The sender has the store
  *  without its delays, and nobody waits for its timers, so an endpoint that is down keeps no world from resting.
  *  Not here: HTTP and signatures (test/webhooks). @module */
-import type { WebhookSettings } from '../../../src/config/config-webhooks.ts';
+import type { WebhookSettings } from '../../../src/config/settings.ts';
 import type { ChatEvent, MissedEvent } from '../../../src/core/chat-event.ts';
 import type { FullStore } from '../../../src/core/store/operations.ts';
 import { disabledMarkOf } from '../../../src/server/webhooks/disabled.ts';

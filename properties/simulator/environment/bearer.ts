@@ -1,7 +1,7 @@
 /** The real verifier of JWTs in a simulated process. It stands in for src/server/logins/start-jwt.ts, which has the
  *  real clock. @module */
+import type { JwtSettings } from '../../../src/config/settings.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { JwtSettings } from '../../../src/config/config-jwt.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { KeyCache } from '../../../src/runtime/jwt/key-cache.ts';
 import { keySourceOf } from '../../../src/runtime/jwt/key-sources.ts';

@@ -2,7 +2,7 @@
  *  histories have the default configuration. The others change keys that are read from the configuration's schema, so
  *  a new switch or limit is covered without an entry here. @module */
 import fc from 'fast-check';
-import { configKeys } from '../../../src/config/config-schema.ts';
+import { configKeys, schemaAt } from '../../../src/config/config-schema.ts';
 import { defaultSizes, type Sizes } from '../../../src/core/sizes.ts';
 import type { Trouble } from '../environment/application.ts';
 import type { DiskOptions } from '../environment/disk.ts';
@@ -94,10 +94,11 @@ export const plainSettings: Omit<Settings, 'seed' | 'profiles'> = {
 };
 
 /** Keys of what lies outside the simulation: files, processes, listeners and the ports of operators. */
-const outside = new RegExp(
-  '^(memory|insecurePlain|monitors'
-    + '|(store|nodes|ldap|jwt|webhooks|tls|webSocket|bosh|calls|record|inspector|console|health)\\.)',
-);
+const outside = /^(memory|insecurePlain|monitors|(tls|webSocket|bosh|calls|record|inspector|console|health)\.)/;
+
+/** A group such as `jwt` has an example in the schema, because one of its keys alone is no valid configuration. */
+const needsOtherKeys = (key: string): boolean =>
+  key.includes('.') && schemaAt(key.split('.', 1))?.examples !== undefined;
 
 /** Below these a well-behaved client can't log in or be answered in time, or the world never rests. */
 const floors: readonly (readonly [key: RegExp, floor: number])[] = [
@@ -116,7 +117,7 @@ const often =
 
 const change = fc.oneof(
   ...[...configKeys].flatMap(([key, node]): fc.WeightedArbitrary<[string, boolean | number]>[] => {
-    if (outside.test(key)) return [];
+    if (outside.test(key) || needsOtherKeys(key)) return [];
     const weight = often.test(key) ? 6 : 1;
     // The schema has no default for this key; on a new store it is true.
     if (key === 'strangersMayAsk') return [{ weight, arbitrary: fc.constant([key, false]) }];

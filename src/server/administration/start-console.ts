@@ -1,6 +1,6 @@
 /** Connects the console to a running server. Not here: the console itself (src/console). @module */
 import type { Config } from '../../config/config.ts';
-import type { ConsoleSettings } from '../../config/config-console.ts';
+import type { ConsoleSettings } from '../../config/settings.ts';
 import type { ConsoleHost } from '../../console/host.ts';
 import { Refusal } from '../../console/http.ts';
 import { openConsole, type ConsoleListener } from '../../console/listener.ts';

@@ -6,8 +6,6 @@ import type { SchemaNode } from '../../config/config-schema.ts';
 export type Schema<T> = SchemaNode & {
   /** Only for the compiler; no schema has this member. */
   readonly valueType?: T;
-  /** The value is a secret: no log has it, and forms hide it. */
-  readonly writeOnly?: boolean;
 };
 
 /** The type of the values of a schema. */

@@ -11,9 +11,10 @@ import { memoryFiles } from '../../runtime/files/memory.ts';
 import type { FileStorage } from '../../runtime/files/storage.ts';
 import type { ListenerAddress } from '../../runtime/listeners/listener.ts';
 import type { Log } from '../../runtime/log.ts';
+import { defaults } from '../../config/config-schema.ts';
 import { isLoopbackOnly } from '../../config/addresses.ts';
-import type { FilesSettings } from '../../config/config-federation.ts';
 import type { Config } from '../../config/config.ts';
+import type { FilesSettings } from '../../config/settings.ts';
 
 /** An HTTP server of a program, by which clients come in. */
 export interface SharedHttp {
@@ -52,7 +53,7 @@ export class Files {
       domain,
       accountBytes,
       maxBytes: config.memory ? Math.min(maxBytes, memoryBytes) : maxBytes,
-      time: retentionMs(days ?? config.archive?.days ?? 30),
+      time: retentionMs(days ?? config.archive?.days ?? defaults.archive.days),
       url: (isSecure) => this.#addressFor(isSecure),
     };
   }

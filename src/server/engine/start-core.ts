@@ -14,10 +14,10 @@ import type { RegistrationLimit } from '../../core/features/register.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import { retentionMs } from '../../core/retention.ts';
 import { version } from '../../version.ts';
-import type { ComponentSettings, PubsubSettings, S2sConfig } from '../../config/config-federation.ts';
-import type { CallsSettings, Config } from '../../config/config.ts';
+import type { Config } from '../../config/config.ts';
 import { keptSecret, makeSecret, readSecret } from '../../config/secret.ts';
 import { passwordPolicyOf } from '../../config/config-logins.ts';
+import type { CallsSettings, ComponentSettings, PubsubSettings, S2sConfig } from '../../config/settings.ts';
 import { pagesOriginOf } from '../network/pages-origin.ts';
 
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */

@@ -3,7 +3,7 @@
  *  is in them, and neither is any object that isn't plain data. @module */
 import { pino, type DestinationStream } from 'pino';
 import type { Log } from '../../runtime/log.ts';
-import type { LogLevel } from '../../config/config.ts';
+import type { LogLevel } from '../../config/settings.ts';
 import { LogFile } from './log-file.ts';
 import { isConfidential } from './log-keys.ts';
 import { withWarnings } from './warnings.ts';

@@ -1,6 +1,8 @@
 /** Keeps accounts, display names and groups in step with the directory (`ldap.sync`). One process reads the directory
  *  and stores a snapshot; every process takes its groups from that snapshot. Not here: the searches and the snapshot
  *  (src/runtime/ldap), what groups do (src/core/presence/groups.ts). @module */
+import { defaults } from '../../config/config-schema.ts';
+import type { LdapSettings } from '../../config/settings.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { lockOut } from '../../core/accounts/changes.ts';
 import { credentialsFrom } from '../../core/store/keys.ts';
@@ -9,7 +11,6 @@ import { ServerList } from '../../core/store/server-list.ts';
 import type { Directory } from '../../runtime/ldap/directory.ts';
 import { nextSnapshot, readSnapshot, writeSnapshot, type StoredSnapshot } from '../../runtime/ldap/snapshot.ts';
 import type { Log } from '../../runtime/log.ts';
-import type { LdapSettings } from '../../config/config-logins.ts';
 import { makeChange, type ChangedServer } from '../changes/change-host.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { GroupRegistry } from '../shared-groups/registry.ts';
@@ -59,7 +60,7 @@ export class DirectorySync {
     this.#directory = directory;
     this.#settings = settings;
     this.#host = host;
-    this.#intervalMs = (settings.syncSeconds ?? 300) * 1000;
+    this.#intervalMs = (settings.syncSeconds ?? defaults.ldap.syncSeconds) * 1000;
     this.#returned = ServerList.of(host.store, host.domain, 'urn:waystate:ldap#returned', mostReturned);
     this.#announce = host.engine.openSignal?.('directory', () => void this.#enqueue());
   }

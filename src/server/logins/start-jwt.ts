@@ -1,6 +1,6 @@
 /** The parts of a server for the key `jwt`. This file and jose are loaded only when it is set. @module */
+import type { JwtSettings } from '../../config/settings.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { JwtSettings } from '../../config/config-jwt.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { KeyCache } from '../../runtime/jwt/key-cache.ts';
 import { keySourceOf } from '../../runtime/jwt/key-sources.ts';

@@ -6,10 +6,10 @@ import type { Authenticator } from '../../runtime/authenticator.ts';
 import { ldapAuthenticator } from '../../runtime/ldap/authenticator.ts';
 import { Directory } from '../../runtime/ldap/directory.ts';
 import { certificatesOf } from '../../runtime/tls/pem.ts';
-import type { LdapSettings } from '../../config/config-logins.ts';
 import { ensureAccount, type ChangedServer } from '../changes/change-host.ts';
 import { DirectorySync, type SyncHost } from './ldap-sync.ts';
 import { readSecret } from '../../config/secret.ts';
+import type { LdapSettings } from '../../config/settings.ts';
 
 /** The server that the parts are for. */
 export interface LdapHost extends Omit<SyncHost, 'store'> {

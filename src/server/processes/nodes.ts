@@ -8,12 +8,12 @@ import type { NodeOptions } from '../../cluster/network/options.ts';
 import type { Log } from '../../runtime/log.ts';
 import { databaseName } from '../../stores/postgres/url.ts';
 import { own } from '../../stores/sqlite/owner.ts';
-import type { NodesSettings } from '../../config/config-nodes.ts';
 import type { Config } from '../../config/config.ts';
 import { awaitDatabase } from '../data/await-database.ts';
 import { folderIn } from '../data/files.ts';
 import { databaseOptions } from '../data/postgres.ts';
 import { keptSecret, leastCharacters, readSecret } from '../../config/secret.ts';
+import type { NodesSettings } from '../../config/settings.ts';
 import type { RunningServer } from '../running-server.ts';
 import { startServer, type Surroundings } from '../start.ts';
 

@@ -1,7 +1,7 @@
 /** The batches that wait for the endpoint, and when each is tried. First attempts, retries, and single events that
  *  have failed have a queue each, so that an event which is refused for ever holds up no others. It does no I/O, and
  *  its times are those of a monotonic clock. Not here: the store and the endpoint (sender.ts). @module */
-import type { WebhookSettings } from '../../config/config-webhooks.ts';
+import type { WebhookSettings } from '../../config/settings.ts';
 import type { BatchSummary } from '../../core/store/event-operations.ts';
 import type { Failure } from './endpoint.ts';
 

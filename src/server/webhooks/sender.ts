@@ -1,7 +1,7 @@
 /** Moves the store's events into batches, and those to the endpoint. A batch is stored before its first attempt and
  *  removed after its last, so a successor repeats it under the same id. A sender lasts as long as its process is the
  *  one that sends. Not here: when a batch is tried (backlog.ts), which process sends (start.ts). @module */
-import type { WebhookSettings } from '../../config/config-webhooks.ts';
+import type { WebhookSettings } from '../../config/settings.ts';
 import { eventsOf } from '../../core/store/event-operations.ts';
 import type { EventBatch, EventPage, EventStore, StoredEvent } from '../../core/store/event-operations.ts';
 import type { Log } from '../../runtime/log.ts';

@@ -1,6 +1,7 @@
 /** Starts the webhooks of a process. Every core writes its events to the store; the process that has the first shard
  *  sends them all, so those of a node that never returns are sent too. Not here: the sending (sender.ts). @module */
-import { signingKeysOf, type WebhookSettings } from '../../config/config-webhooks.ts';
+import { signingKeysOf } from '../../config/config-webhooks.ts';
+import type { WebhookSettings } from '../../config/settings.ts';
 import { invariant } from '../../core/invariant.ts';
 import { keepsArchives } from '../../core/store/archive-operations.ts';
 import { keepsEvents } from '../../core/store/event-operations.ts';

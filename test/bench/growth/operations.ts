@@ -1,6 +1,8 @@
 /** A case for each operation of the table, by its name. What follows the name after a comma is a variant.
- *  cases.test.ts fails for an operation that has none. @module */
+ *  An operation that only reads, and needs no more than an account or a room, gets its case without an entry.
+ *  cases.test.ts fails for any other that has none. @module */
 import { accountsAt, statusAt } from '../../../src/server/control/control.ts';
+import { operationsByName } from '../../../src/server/operations/all.ts';
 import { PASSWORD } from '../load/job.ts';
 import { TokenLogin } from '../load/token-login.ts';
 import type { Case, Subject } from './subject.ts';
@@ -61,7 +63,6 @@ const inputs: Readonly<Record<string, Input>> = {
   'accounts.list': ({ account }) => ({ after: `${account}@localhost` }),
   'accounts.list, a search': ({ account }) => ({ search: account }),
   'accounts.list, a search for a display name': ({ account }) => ({ search: account.replace('user', 'person ') }),
-  'accounts.describe': ofAccount,
   'accounts.add': ({ fresh }) => ({ account: fresh, password: PASSWORD }),
   'accounts.addMany': ({ fresh }) => ({
     accounts: Array.from({ length: 3 }, (_, n) => ({ account: `${fresh}-${n}`, name: fresh })),
@@ -76,7 +77,6 @@ const inputs: Readonly<Record<string, Input>> = {
   'accounts.revokePasswordLink': after('accounts.passwordLink', ofAccount),
   'sessions.list': none,
   'sessions.end': async ({ subject, account }) => ({ session: (await subject.client().login(account, 'PLAIN')).jid }),
-  'devices.list': ofAccount,
   async 'devices.revoke'({ subject, account }) {
     await new TokenLogin(account, 'phone').login(subject.client());
     const { items } = await subject.perform<{ items: { device: string }[] }>('devices.list', { account });
@@ -88,10 +88,8 @@ const inputs: Readonly<Record<string, Input>> = {
   'rooms.list': ({ room }) => ({ after: room }),
   'rooms.list, a search': ({ room }) => ({ search: room.slice(0, room.indexOf('@')) }),
   'rooms.create': ({ fresh }) => ({ room: fresh }),
-  'rooms.describe': ofRoom,
   'rooms.configure': ({ room, fresh }) => ({ room, description: fresh }),
   'rooms.members': ofRoom,
-  'rooms.occupants': ofRoom,
   'rooms.setMember': ({ room, stranger }) => ({ room, account: stranger, affiliation: 'member' }),
   'rooms.destroy': ({ subject }) => ({ room: `room${subject.spent()}` }),
   'links.list': none,
@@ -112,8 +110,6 @@ const inputs: Readonly<Record<string, Input>> = {
   'contacts.set': ({ account, stranger }) => ({ account, contact: stranger }),
   'contacts.remove': after('contacts.set', ({ account, stranger }) => ({ account, contact: stranger })),
   'contacts.list': ofAccount,
-  'server.health': none,
-  'server.check': none,
   'server.warnings': none,
   'server.enableWebhooks': none,
   'server.clearLoginDelay': () => ({ ip: '127.0.0.1' }),
@@ -137,6 +133,15 @@ const inputs: Readonly<Record<string, Input>> = {
   'accounts.find': ({ account }) => ({ subject: account }),
 };
 
+const isGiven = (member: string): member is 'account' | 'room' => member === 'account' || member === 'room';
+
+/** The inputs of the operations that need no entry, and have none. */
+const plainInputs = [...operationsByName].flatMap(([name, { input, audit, writes }]): [string, Input][] => {
+  const { required = [] } = input;
+  if (name in inputs || audit !== undefined || writes === true || !required.every(isGiven)) return [];
+  return [[name, (given) => Object.fromEntries(required.map((member) => [member, given[member]]))]];
+});
+
 export const operationIn = (name: string): string => name.replace(/,.*/, '');
 
 const caseOf =
@@ -155,7 +160,7 @@ const caseOf =
   };
 
 export const operationCases: ReadonlyMap<string, Case> = new Map(
-  Object.entries(inputs).map(([name, input]) => [name, caseOf(name, input)]),
+  [...plainInputs, ...Object.entries(inputs)].map(([name, input]) => [name, caseOf(name, input)]),
 );
 
 /** What operators ask of a server beside the table. */

@@ -1,13 +1,14 @@
-/** The table of all keys in docs/reference/config.md, made from the schema; a test holds the page
- *  equal to it. @module */
-import { allowedText, configKeys, type SchemaNode } from './config-schema.ts';
+/** The table of all keys in docs/reference/config.md, made from the schema. Not here: who writes it (declared.ts).
+ *  @module */
+import { allowedText, configKeys, type SchemaNode } from '../../src/config/config-schema.ts';
 
 /** The table, in Markdown.
  *  @example
  *  console.log(configTable()); // | Key | Default | Allowed | Meaning | … */
 export function configTable(): string {
-  const rows = [...configKeys].map(([key, node]) =>
-    `| ${[`\`${key}\``, defaultText(node), allowedText(node), node.description ?? ''].join(' | ')} |`);
+  const rows = [...configKeys].map(
+    ([key, node]) => `| ${[`\`${key}\``, defaultText(node), allowedText(node), node.description ?? ''].join(' | ')} |`,
+  );
   return ['| Key | Default | Allowed | Meaning |', '|---|---|---|---|', ...rows].join('\n');
 }
 
