@@ -9,7 +9,7 @@ import { lastsDays, oneOf } from './settings.ts';
 import type { Profile, Settings } from './settings.ts';
 
 /** A history while it is being drawn (history.ts). */
-interface Draft {
+export interface Draft {
   readonly settings: Settings;
   readonly acts: readonly Act[];
 }

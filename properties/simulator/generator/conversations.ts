@@ -1,7 +1,7 @@
 /** Read markers, bookmarks and lost notifications in drawn histories. They matter only while a device with push is
  *  away, which acts that are drawn one by one would seldom meet. @module */
 import type { Act } from './acts.ts';
-import type { History } from './history.ts';
+import type { Draft } from './authority.ts';
 import { DESK, LOCAL_ROOM, NURSE, PHONE, ROMEO, available, chat } from './openings.ts';
 
 const speak = (by: number): Act => ({ do: 'visit', by, room: LOCAL_ROOM, then: 10 });
@@ -37,7 +37,7 @@ const withCrash = (step: number): readonly Act[] => [
 
 /** Most histories with a group, and one in eleven of the others, get such an episode. The seed decides, so that nothing
  *  more is drawn. */
-export function withConversations({ settings, acts }: History): History {
+export function withConversations({ settings, acts }: Draft): Draft {
   const { seed, hasGroup } = settings;
   const direct = acts.some((act) => act.do === 'restart') ? withCrash(2 + (seed % 5)) : inChat;
   const episode = hasGroup === true ? inGroup[seed % 5] : seed % 11 === 7 ? direct : undefined;
