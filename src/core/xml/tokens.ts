@@ -2,7 +2,6 @@
  *  sections. Nothing is judged before it is complete, except what can't become right any more:
  *  that is why the pieces make no difference. Spec: XML 1.0 §2.4, §2.7, §2.8, §3.1; RFC 6120 §11.1.
  *  Not here: what tags say (tag.ts), how much may be kept and what it is part of (reader.ts). @module */
-import { detached } from './detached.ts';
 import { isPlainData, isSpace, malformed, StreamFault } from './characters.ts';
 import { TagEnd } from './tag.ts';
 
@@ -200,7 +199,9 @@ export abstract class TokenReader {
   /** Tiny pieces would make a chain that is many times as big as its text. Copying it whenever it has
    *  grown by an eighth costs little per character. */
   #keepMore(piece: string): void {
-    this.#kept += piece;
-    if (this.#kept.length - this.#flat > 1024 + this.#flat / 8) this.#keep(this.#incomplete, detached(this.#kept));
+    const chained = this.#kept.length + piece.length - this.#flat;
+    // Unlike `+`, `join` makes one string of its parts.
+    if (chained > 1024 + this.#flat / 8) this.#keep(this.#incomplete, [this.#kept, piece].join(''));
+    else this.#kept += piece;
   }
 }
