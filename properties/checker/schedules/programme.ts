@@ -91,7 +91,11 @@ export interface Programme {
 }
 
 /** The name of a server that a JID belongs to. */
-export const siteOf = (jid: string): string => jid.slice(jid.indexOf('@') + 1).split('/')[0] ?? '';
+export function siteOf(jid: string): string {
+  const start = jid.indexOf('@') + 1;
+  const end = jid.indexOf('/', start);
+  return jid.slice(start, end < 0 ? jid.length : end);
+}
 
 /** Whether a programme has two servers and a network between them. */
 export const hasNetwork = ({ clients }: Programme): boolean => clients.some(({ jid }) => siteOf(jid) !== 'localhost');

@@ -10,6 +10,7 @@ import { tell } from '../../../src/core/traces/recording.ts';
 import { batchLength } from '../../../src/runtime/connection/output.ts';
 import type { Connection, Entry, Event, Item, Message, Phase, Stanza } from '../../specification/log.ts';
 import { isStanza } from '../../world/acknowledging.ts';
+import { peek } from '../../world/parse.ts';
 import type { ClientStream, Heard, StreamWatcher } from '../client/stream.ts';
 import type { Failures } from '../failures.ts';
 import type { EventLoop } from './event-loop.ts';
@@ -205,7 +206,7 @@ export class Recorder {
     if ('request' in effect) requests.add(effect.request);
     const connection = 'stream' in effect ? connections.get(effect.stream ?? '') : undefined;
     if (connection === undefined) return;
-    if (effect.type === 'send') this.#written(connection, parse(effect.xml), effect.sequence);
+    if (effect.type === 'send') this.#written(connection, peek(effect.xml), effect.sequence);
     else if (effect.type === 'close') this.record({ type: 'written', connection, item: { is: 'closing tag' } });
     else if (effect.type === 'disconnect') this.record({ type: 'written', connection, item: { is: 'stream error' } });
     connection.isClosed ||= effect.type === 'close' || effect.type === 'disconnect';
