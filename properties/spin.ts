@@ -72,6 +72,9 @@ export function missingPrograms(): string[] {
   return Object.entries(tried).filter(([program, version]) => spawnSync(program, [version]).status !== 0).map(([program]) => program);
 }
 
+/** Whether tcc is installed. It compiles a verifier in a twentieth of the time that gcc takes without optimising. */
+const hasTcc = (): boolean => spawnSync('tcc', ['-v']).status === 0;
+
 /** Lets SPIN verify a model, breadth first and without reduction.
  *  @param statement judge by this one only; otherwise by all
  *  @param level how much the compiler does: one statement is refuted sooner than a compiler that optimises is done
@@ -88,8 +91,12 @@ export function verify(model: string, statement?: string, level: '-O0' | '-O1' =
     writeFileSync(join(folder, 'model.pml'), model);
     // Without -o2, SPIN leaves out variables that are only written: its states would be fewer.
     run('spin', `-DONLY=${statement === undefined ? 0 : numberOf(statement)}`, '-o2', '-a', 'model.pml');
-    run('gcc', level, '-DBFS', '-DNOREDUCE', '-DSAFETY', '-DNOFAIR', `-DMEMLIM=${MEGABYTES}`, '-o', 'pan', 'pan.c');
-    return reportOf(run(join(folder, 'pan'), '-n'), (performance.now() - began) / 1000);
+    const isSmall = level === '-O0';
+    const definitions = ['-DBFS', '-DNOREDUCE', '-DSAFETY', '-DNOFAIR', `-DMEMLIM=${MEGABYTES}`];
+    run(isSmall && hasTcc() ? 'tcc' : 'gcc', level, ...definitions, '-o', 'pan', 'pan.c');
+    // To clear the default hash table of 2^24 slots takes longer than to verify a small model. No state is lost.
+    const printed = run(join(folder, 'pan'), '-n', isSmall ? '-w20' : '-w24');
+    return reportOf(printed, (performance.now() - began) / 1000);
   } finally {
     rmSync(folder, { recursive: true });
   }
