@@ -27,6 +27,8 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
   readonly #table: Table;
   readonly #choices: Choices;
   readonly #places: Place[];
+  /** By the branches of a cell, which belong to one state and one event. */
+  readonly #behaviours = new Map<readonly Branch[], string>();
 
   constructor(entry: CatalogueEntry, choices: Choices) {
     super(entry.step as unknown as Stepper<M>);
@@ -90,17 +92,9 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
 
   override step(number: number, event: EventFrom<M> | TimerEvent): Cell<M> {
     const place = this.#place(number);
-    const branchesIn = (state: string): readonly Branch[] => this.#table.cells[state]?.[event.type] ?? [];
-    // States in which the event does the same are one way; those that it leaves as they are may differ.
-    this.#narrowed(number, [
-      ...Map.groupBy(place.possible, (state) =>
-        JSON.stringify(
-          branchesIn(state).map((branch) => ({ ...branch, next: branch.next === state ? '' : branch.next })),
-        ),
-      ).values(),
-    ]);
+    this.#narrowed(number, [...Map.groupBy(place.possible, (state) => this.#behaviourOf(state, event.type)).values()]);
     const [state = ''] = place.possible;
-    for (const { guard, do: deeds, next } of branchesIn(state)) {
+    for (const { guard, do: deeds, next } of this.#table.cells[state]?.[event.type] ?? []) {
       const given = { event: event as Readonly<Record<string, unknown>>, context: place.context, state };
       const holds = guard === undefined ? true : formulaOf(this.#table.guards[guard] ?? null, given);
       const isOpen = holds instanceof Formula;
@@ -122,6 +116,18 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
       };
     }
     return { next: number, effects: [], ignored: true };
+  }
+
+  /** States in which an event does the same are one way, and have the same text here; those that it leaves as they are
+   *  may differ. */
+  #behaviourOf(state: string, type: string): string {
+    const branches = this.#table.cells[state]?.[type];
+    if (branches === undefined) return '[]';
+    const behaviour =
+      this.#behaviours.get(branches)
+      ?? JSON.stringify(branches.map((branch) => ({ ...branch, next: branch.next === state ? '' : branch.next })));
+    this.#behaviours.set(branches, behaviour);
+    return behaviour;
   }
 
   /** The state after the same event has come any number of times, and at least once; undefined where it does more than
