@@ -18,7 +18,7 @@ const { values } = readCommandLine({
   about: 'Applies small faults to every machine, or to the code of the server, and counts those that a theorem finds.',
   options: {
     scope: { type: 'string', value: 'NAME', choices: ['test', 'pull-request'], default: 'pull-request', about: 'the largest scopes' },
-    machine: { type: 'string', value: 'NAME', about: 'only this machine' },
+    machine: { type: 'list', value: 'NAME', about: 'only these machines' },
     name: { type: 'string', about: 'only the mutants of machines whose name contains the text' },
     list: { type: 'string', value: 'FILE', about: 'keeps each mutant of a machine with its result' },
     'every-killer': { type: 'boolean', about: 'counts every statement that finds a mutant, not only the first' },
@@ -37,7 +37,8 @@ const { values } = readCommandLine({
   },
 });
 
-const isAsked = (name: string): boolean => (values.machine === undefined || name.startsWith(`${values.machine}: `)) && name.includes(values.name ?? '');
+const isAsked = (name: string): boolean =>
+  (values.machine?.some((machine) => name.startsWith(`${machine}: `)) ?? true) && name.includes(values.name ?? '');
 const show = (line: string): void => {
   if (process.stdout.isTTY) process.stdout.write(`\r\x1b[K${line.slice(0, process.stdout.columns - 1)}`);
 };
@@ -47,7 +48,7 @@ function run(taken: Extent): void {
   const verdicts = new Map<Omit<Mutant, 'step'>, Verdict>();
   const trial = new Trial(checks, taken, values['every-killer']);
   for (const entry of catalogue) {
-    if (values.machine !== undefined && values.machine !== entry.name) continue;
+    if (values.machine?.includes(entry.name) === false) continue;
     show(`${entry.name}: making its mutants`);
     for (const mutant of mutantsOf(entry).filter(({ name }) => isAsked(name))) {
       show(mutant.name);
