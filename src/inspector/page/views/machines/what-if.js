@@ -66,7 +66,7 @@ function answerOf(own, { source }, theorems) {
         h('a', { href: addressOf(`mutants/${own[0]?.machine}/${own[0]?.where}`) }, plural(others, 'other mistake')),
         ' in its guard, its effects or its order.',
       ),
-  ].filter((part) => part !== false);
+  ].filter((part) => typeof part !== 'boolean');
 }
 
 /** @param {Mutant} mutant
