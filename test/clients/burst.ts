@@ -13,6 +13,8 @@ import { password } from './server.ts';
 import type { TestServer } from './server.ts';
 
 const [count, times] = isFull ? [1_000, 100] : [100, 10];
+/** Most breaks come before a log-in is complete, so one message may wait for nearly all of them. */
+const patienceMs = times * 2_500;
 
 /** A client that comes back. */
 export interface Returning extends Omit<Row, 'mechanism'> {
@@ -39,7 +41,8 @@ export function bursts(row: Returning, server: () => TestServer): void {
       const { port } = service;
       line = await Line.open(() => Number(port));
       service.port = String(line.port);
-      [his, hers] = [startClient(command, { ...trust, ...env }), startClient(referenceProgram, trust)];
+      his = startClient(command, { ...trust, ...env }, patienceMs);
+      hers = startClient(referenceProgram, trust, patienceMs);
       await hers.connect({ service: services.starttls, username: accounts.juliet, password, resource: 'balcony' });
       await his.connect({
         service: service.href,

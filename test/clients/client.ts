@@ -136,15 +136,14 @@ export interface Client extends Commands, HistoryCommands, FileCommands, AdHocCo
 
 interface Line { readonly command?: number; readonly result?: unknown; readonly problem?: string; readonly saw?: Sight }
 
-const patienceMs = 25_000;
-
 /** Starts a program.
  *  @param command the program and its arguments
- *  @param env what makes the program trust the server's certificate */
-export function startClient(command: readonly string[], env: Readonly<Record<string, string>>): Client {
+ *  @param env what makes the program trust the server's certificate
+ *  @param patienceMs how long a command may take, and how long `see` waits */
+export function startClient(command: readonly string[], env: Readonly<Record<string, string>>, patienceMs = 25_000): Client {
   const [program = '', ...args] = command;
   const child = spawn(program, args, { env: { ...process.env, ...env }, stdio: ['pipe', 'pipe', 'pipe'] });
-  const clientProcess = new ClientProcess(child);
+  const clientProcess = new ClientProcess(child, patienceMs);
   const ask = <R>(name: string) => (...given: readonly unknown[]): Promise<R> => clientProcess.ask(name, given) as Promise<R>;
   return {
     connect: ask('connect'), relapse: ask('relapse'), disconnect: ask('disconnect'), message: ask('message'),
@@ -159,14 +158,16 @@ export function startClient(command: readonly string[], env: Readonly<Record<str
 
 class ClientProcess {
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
+  readonly #patienceMs: number;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   #seen: Sight[] = [];
   #look = (): void => {};
   #errors = '';
   #commands = 0;
 
-  constructor(child: ChildProcessByStdio<Writable, Readable, Readable>) {
+  constructor(child: ChildProcessByStdio<Writable, Readable, Readable>, patienceMs: number) {
     this.#child = child;
+    this.#patienceMs = patienceMs;
     child.stderr.setEncoding('utf8').on('data', (text: string) => (this.#errors += text));
     createInterface(child.stdout).on('line', (text) => this.#hear(JSON.parse(text) as Line));
     child.once('error', (error) => this.#fail(error)).once('exit', () => this.#fail(new Error(`The program has ended. ${this.#errors}`)));
@@ -176,7 +177,7 @@ class ClientProcess {
     const answer = Promise.withResolvers<unknown>();
     this.#waiting.set((this.#commands += 1), answer);
     this.#child.stdin.write(`${JSON.stringify({ command: this.#commands, name, given })}\n`);
-    return await bounded(answer.promise, () => `${name} isn't done. ${this.#errors}`);
+    return await bounded(answer.promise, this.#patienceMs, () => `${name} isn't done. ${this.#errors}`);
   }
 
   async see(wanted: Partial<Sight>): Promise<Sight> {
@@ -188,7 +189,7 @@ class ClientProcess {
       found.resolve(this.#seen.splice(at, 1)[0] as Sight);
     };
     this.#look();
-    return await bounded(found.promise, () => `Nothing fits ${JSON.stringify(wanted)} in ${JSON.stringify(this.#seen)}. ${this.#errors}`);
+    return await bounded(found.promise, this.#patienceMs, () => `Nothing fits ${JSON.stringify(wanted)} in ${JSON.stringify(this.#seen)}. ${this.#errors}`);
   }
 
   async end(): Promise<void> {
@@ -219,7 +220,7 @@ function fits(sight: Sight, wanted: Partial<Sight>): boolean {
   return Object.entries(wanted).every(([key, value]) => isDeepStrictEqual(sight[key as keyof Sight], value));
 }
 
-async function bounded<T>(promise: Promise<T>, complaint: () => string): Promise<T> {
+async function bounded<T>(promise: Promise<T>, patienceMs: number, complaint: () => string): Promise<T> {
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => late.reject(new Error(complaint())), patienceMs);
   try {

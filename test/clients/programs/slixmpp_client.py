@@ -45,7 +45,6 @@ class Client(ClientXMPP):
         if self.resumes:
             self.register_plugin("xep_0198")
             self.add_event_handler("session_resumed", lambda _: self.here.set())
-            self.add_event_handler("disconnected", lambda _: self.come_back())
         self.add_event_handler("message", self.tell_message)
         for copy in ("sent", "received"):
             self.add_event_handler(f"carbon_{copy}", lambda message, copy=copy: self.tell_message(message[f"carbon_{copy}"], copy))
@@ -69,9 +68,12 @@ class Client(ClientXMPP):
             self.enable_direct_tls, self.enable_starttls = is_direct, not is_direct
             self.connect(*address)
 
-    def come_back(self):
-        self.here.clear()
-        self.loop.call_later(0.01, self.reach)
+    def connection_lost(self, exception):
+        # Not on the event "disconnected": a broken TLS handshake has two, and two attempts at once block each other.
+        super().connection_lost(exception)
+        if self.resumes:
+            self.here.clear()
+            self.loop.call_later(0.01, self.reach)
 
     def keeps(self, stanza):
         return not self.resumes or any(kept is stanza for _, kept in self["xep_0198"].unacked_queue)
