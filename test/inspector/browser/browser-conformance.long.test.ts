@@ -14,8 +14,7 @@ describe.runIf(isInstalled)(isInstalled ? 'requirements in a browser' : 'require
   afterEach(() => server.stop());
 
   test('the theorems lead there; a requirement is found, leads to its section, and the section says what it requires', async () => {
-    const page = await browser.open(server.inspector ?? '');
-    await page.goto(new URL('#/theorems', page.url()).href);
+    const page = await browser.open(`${server.inspector}#/theorems`);
     await page.getByRole('link', { name: 'requirements' }).click();
     await page.getByLabel('Search', { exact: true }).fill('RFC 6120 §4.3.5 #3');
     const first = page.locator('.requirement').first();
@@ -30,8 +29,7 @@ describe.runIf(isInstalled)(isInstalled ? 'requirements in a browser' : 'require
   });
 
   test('exceptions are found by the filter, each with its reason; it fits a phone', async () => {
-    const page = await browser.open(server.inspector ?? '', { viewport: { width: 390, height: 844 } });
-    await page.goto(new URL('#/conformance', page.url()).href);
+    const page = await browser.open(`${server.inspector}#/conformance`, { viewport: { width: 390, height: 844 } });
     await page.locator('.requirement').first().waitFor();
     await page.getByLabel('Show', { exact: true }).selectOption('exceptions');
     expect(await page.locator('.requirement').first().innerText()).toMatch(/not here|gap|definition|out of scope/);

@@ -44,8 +44,7 @@ describe.runIf(isInstalled)('an inbox, in a browser', () => {
   });
 
   test('Play shows what waits for a client whose line is cut', async () => {
-    const page = await open(server.inspector ?? '');
-    await page.evaluate("location.hash = '#/play/server'");
+    const page = await open(`${server.inspector}#/play/server`);
     const client = (who: string) => page.getByRole('region', { name: who, exact: true });
     await client('romeo/orchard').getByRole('button', { name: 'Make it resumable' }).click();
     await client('romeo/orchard').getByRole('button', { name: 'Cut the line' }).click();

@@ -17,11 +17,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
   });
   afterAll(() => server.stop());
 
-  async function opened(hash: string, options = {}): Promise<Page> {
-    const page = await open(server.inspector ?? '', options);
-    await go(page, hash);
-    return page;
-  }
+  const opened = (hash: string, options = {}): Promise<Page> => open(`${server.inspector}${hash}`, options);
   const go = (page: Page, hash: string): Promise<void> => page.evaluate((to) => void Object.assign(globalThis, { location: to }), hash);
   const details = (page: Page): ReturnType<Page['locator']> => page.locator('.details');
   const panel = (page: Page): ReturnType<Page['locator']> => page.locator('dialog.panel');

@@ -51,11 +51,7 @@ describe.runIf(isInstalled)(
     });
     afterAll(() => inspector.stop());
 
-    async function opened(hash: string, options = {}): Promise<Page> {
-      const page = await open(inspector.address, options);
-      await go(page, hash);
-      return page;
-    }
+    const opened = (hash: string, options = {}): Promise<Page> => open(inspector.address + hash, options);
     const go = (page: Page, hash: string): Promise<void> =>
       page.evaluate((to) => void Object.assign(globalThis, { location: to }), hash);
     const taken = (page: Page): ReturnType<Page['locator']> => page.locator('.play-steps > li').first();

@@ -22,7 +22,6 @@ describe.runIf(isInstalled)('tabs', () => {
     const tabs: Page[] = [];
     for (let n = 0; n < 9; n += 1) {
       const tab = await context.newPage();
-      tab.setDefaultTimeout(12_000);
       await tab.goto(server.inspector ?? '');
       await isLive(tab);
       tabs.push(tab);

@@ -22,11 +22,8 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
   });
   afterEach(() => server.stop());
 
-  async function opened(part: string, options?: Parameters<typeof browser.open>[1]): Promise<Page> {
-    const page = await browser.open(server.inspector ?? '', options);
-    await page.goto(new URL(`#/theorems${part}`, page.url()).href);
-    return page;
-  }
+  const opened = (part: string, options = {}): Promise<Page> =>
+    browser.open(`${server.inspector}#/theorems${part}`, options);
 
   /** The trace that a link leads to, as the server gives it. */
   async function traceBehind(page: Page, href: string | null): Promise<ReturnType<typeof decodeTrace>> {
@@ -101,8 +98,7 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     } });
     const inspector = await startInspector(await watching.promise);
     onTestFinished(() => inspector.stop());
-    const page = await browser.open(inspector.address);
-    await page.goto(new URL('#/theorems/live', page.url()).href);
+    const page = await browser.open(`${inspector.address}#/theorems/live`);
     await page.locator('.lights [data-theorem]').first().waitFor();
     await world.account('juliet');
     const juliet = await world.connect('juliet', 'balcony');
