@@ -4,7 +4,8 @@
  *  `#!/usr/bin/env -S node --max-semi-space-size=16` would give it, and is not understood everywhere, such as by
  *  BusyBox. Here too: what a start leaves behind is collected, and how far the rest of the heap grows. @module */
 
-const flags = ['--max-semi-space-size=16', '--expose-gc'];
+/** The flags of Node with which a server runs. */
+export const flags = ['--max-semi-space-size=16', '--expose-gc'];
 
 /** Begins this process anew with the flags, unless whoever has started it has set a size already. It stays the same
  *  process to everybody else: its number, its environment, its streams, and who hears its signals. Where that can't be

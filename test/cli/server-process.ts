@@ -5,9 +5,21 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { servingFor } from '../../src/server/processes/built.ts';
+import { flags } from '../../src/server/young-generation.ts';
 
 /** The command's file in this checkout. */
 export const main = join(import.meta.dirname, '../../src/cli/main.ts');
+
+let serving: string | undefined;
+
+/** The command that `waystate serve` replaces itself with. To find that out takes a quarter of a start, so this process
+ *  does it once for all its servers.
+ *  @param program the command's file; any other than {@link main} is started as it is */
+export function serveCommand(program = main): readonly string[] {
+  const words = program === main ? [...flags, (serving ??= servingFor(main))] : [program];
+  return [process.execPath, ...words, 'serve'];
+}
 
 /** A line of the log. */
 export type Facts = Readonly<Record<string, string>>;
@@ -41,8 +53,8 @@ export interface ServerProcess {
 /** Starts a server, and doesn't wait for it.
  *  @param args what follows `serve` */
 export function spawnServer(args: readonly string[], options: SpawnOptions = {}): ServerProcess {
-  const { program = main, wrapper = [], cwd, env, detached = false, onLog } = options;
-  const [file = '', ...words] = [...wrapper, process.execPath, program, 'serve', ...args];
+  const { program, wrapper = [], cwd, env, detached = false, onLog } = options;
+  const [file = '', ...words] = [...wrapper, ...serveCommand(program), ...args];
   const child = spawn(file, words, {
     cwd,
     detached,

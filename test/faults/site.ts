@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { shardOf } from '../../src/core/shards.ts';
+import { serveCommand } from '../cli/server-process.ts';
 import { freeNetwork } from '../network/free-port.ts';
 import { Daemon } from './daemon.ts';
 import { Database } from './database.ts';
@@ -12,9 +13,6 @@ import { pathOf } from './needs.ts';
 import { nodeNames } from './network.ts';
 import type { Network } from './network.ts';
 import { until } from './until.ts';
-
-/** It serves with the built code, where that is of these sources. */
-const mainOf = (checkout = join(import.meta.dirname, '../..')): string => resolve(checkout, 'src/cli/main.ts');
 
 /** Below those that the system hands out, and each on an address of its own: nobody takes one during a restart. */
 export const ports = { nats: 14_222, c2sTls: 15_223, http: 15_280, s2s: 15_269 } as const;
@@ -105,7 +103,8 @@ export class Site {
       ...keys,
     };
     writeFileSync(join(directory, `${name}.json`), JSON.stringify(config));
-    const command = [...prefix, process.execPath, mainOf(checkout), 'serve', '--config', `${name}.json`];
+    const program = checkout === undefined ? undefined : resolve(checkout, 'src/cli/main.ts');
+    const command = [...prefix, ...serveCommand(program), '--config', `${name}.json`];
     return new Daemon({ name, directory, command, ready: '"msg":"serving"' });
   }
 
