@@ -2,8 +2,10 @@
  *  address. @module */
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -19,6 +21,24 @@ export const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : un
 
 /** Of the user `waystate`, who is no superuser and owns the database `waystate`. It is asked for over TCP only. */
 export const password = 'wh@t/light #breaks';
+
+const run = promisify(execFile);
+
+/** Makes a data directory. `initdb` takes over a second, so its first result is kept, and copied from then on. */
+async function initialize(data: string): Promise<void> {
+  const options = ['-U', 'admin', '-E', 'UTF8', '--no-locale', '--no-sync'];
+  options.push('--auth-local=trust', '--auth-host=scram-sha-256');
+  const initdb = join(programs, 'initdb');
+  const key = hash('sha1', JSON.stringify([statSync(initdb).mtimeMs, process.getuid?.(), options]));
+  const kept = join(import.meta.dirname, '../../../node_modules/.cache/waystate/postgres', key);
+  if (existsSync(kept)) return void (await run('cp', ['-a', kept, data]));
+  await run(initdb, ['-D', data, ...options], { ...user, cwd: dirname(data) });
+  mkdirSync(dirname(kept), { recursive: true });
+  const copy = mkdtempSync(`${kept}-`);
+  await run('cp', ['-a', `${data}/.`, copy]);
+  // Others see the copy only once it is whole. If one of them was faster, theirs stays.
+  await rename(copy, kept).catch(() => rmSync(copy, { recursive: true }));
+}
 
 export class Cluster {
   /** An address of its own, and a port below those that the system hands out: nobody takes it during a restart. */
@@ -50,19 +70,7 @@ export class Cluster {
     if (!isInstalled) throw new Error('PostgreSQL is not installed: apt-get install postgresql');
     this.directory = mkdtempSync(join(tmpdir(), 'waystate-postgres-'));
     if (user) chownSync(this.directory, user.uid, user.gid);
-    const options = [
-      '-D',
-      'data',
-      '-U',
-      'admin',
-      '-E',
-      'UTF8',
-      '--no-locale',
-      '--no-sync',
-      '--auth-local=trust',
-      '--auth-host=scram-sha-256',
-    ];
-    await promisify(execFile)(join(programs, 'initdb'), options, { ...user, cwd: this.directory });
+    await initialize(join(this.directory, 'data'));
     process.on('exit', this.#abort);
     await this.start();
     await this.sql(`CREATE USER waystate PASSWORD '${password}'`, 'postgres');
@@ -136,7 +144,7 @@ export class Cluster {
   /** Runs a client program of PostgreSQL as the superuser, and gives its output. */
   async tool(name: 'pg_dump' | 'psql', ...args: readonly string[]): Promise<string> {
     const where = [`--host=${this.directory}`, `--port=${this.port}`, '--username=admin'];
-    return (await promisify(execFile)(join(programs, name), [...where, ...args], { maxBuffer: 1 << 26 })).stdout;
+    return (await run(join(programs, name), [...where, ...args], { maxBuffer: 1 << 26 })).stdout;
   }
 
   /** Writes a file that PostgreSQL can read, and gives its path. */
