@@ -45,6 +45,9 @@ const inetrc = '{resolv_conf,"/dev/null"}.\n{lookup,[file]}.\n';
  *  makes two at once, so one is made before ejabberd starts. */
 const loadHosts = 'net:getaddrinfo("localhost").';
 
+/** Idle schedulers would spin, and take the processor from the other tests. */
+const sleeping = ['+sbwt', 'none', '+sbwtdcpu', 'none', '+sbwtdio', 'none'];
+
 const ejabberd: Program = {
   name: 'ejabberd', domain, rooms,
   files: (options, directory, { key, cert }) => ({
@@ -57,7 +60,7 @@ const ejabberd: Program = {
   }),
   command: (directory) => ({
     file: 'erl',
-    args: ['-noinput', '-mnesia', 'dir', `"${join(directory, 'db')}"`, '-eval', loadHosts, '-s', 'ejabberd'],
+    args: [...sleeping, '-noinput', '-mnesia', 'dir', `"${join(directory, 'db')}"`, '-eval', loadHosts, '-s', 'ejabberd'],
     env: {
       ERL_LIBS: libraries(),
       ERL_INETRC: join(directory, 'inetrc'),

@@ -109,7 +109,7 @@ export async function startPeer(program: Program, options: PeerOptions): Promise
         await end();
         throw new Error(`${name} has not started:\n${log}`);
       }
-      await sleep(20);
+      await sleep(100);
     }
   };
 
