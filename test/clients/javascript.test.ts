@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { accountsOf, claims, referenceProgram, strophe } from './claims.ts';
 import type { Row } from './claims.ts';
-import { isFull } from '../effort.ts';
+import { dueOf } from '../effort.ts';
 import { startServer } from './server.ts';
 import type { TestServer } from './server.ts';
 
@@ -25,7 +25,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 // Each library over one transport, and in full over all that it speaks.
-for (const row of rows) if (isFull || row.over === 'starttls' || row === rows.at(-1)) claims(row, () => server);
+for (const row of dueOf(rows, (each) => each.over === 'starttls' || each === rows.at(-1))) claims(row, () => server);
 
 test('SIGTERM ends the server in order, and nothing went wrong in it', async () => {
   expect(await server.stop()).toEqual({ code: 0, complaints: [] });
