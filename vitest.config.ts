@@ -14,7 +14,6 @@ const waiting = [
   'data/full-disk.long.test.ts',
   'import-export/servers.long.test.ts',
   'hostile/slow.long.test.ts',
-  'peers/harness.long.test.ts',
   'data/readiness.long.test.ts',
   'clients/archive.long.test.ts',
   'faults/faults.long.test.ts',
@@ -116,7 +115,7 @@ const slow = [
 ];
 
 /** Under V8's defaults a worker spends a quarter of its time optimizing code that is soon done, and collecting a small
- *  heap. The long tests keep the default heap: threads and forks inherit these flags, and some test their memory. */
+ *  heap. A test that measures memory starts a process of its own. */
 const compilerFlags = ['--invocation-count-for-turbofan=30000', '--no-flush-bytecode'];
 const heapFlags = ['--min-semi-space-size=64', '--initial-old-space-size=512', '--single-threaded-gc'];
 
@@ -149,7 +148,7 @@ export default defineConfig(({ mode }) => {
     hookTimeout: 180_000,
     expect: { poll: { timeout: 25_000 } },
     pool: 'forks' as const,
-    execArgv: isFull ? compilerFlags : [...compilerFlags, ...heapFlags],
+    execArgv: [...compilerFlags, ...heapFlags],
     setupFiles: ['test/setup.ts'],
     // Without the cache each process and thread that a test starts strips the same sources of their types again.
     env: {
@@ -160,8 +159,9 @@ export default defineConfig(({ mode }) => {
       ...(process.platform === 'darwin' && { TMPDIR: '/private/tmp' }),
     },
   };
-  // More than there are cores, since tests also wait. The long tests start many processes of their own.
-  const maxWorkers = availableParallelism() + (isFull ? 1 : 2);
+  // More than there are cores, since tests also wait.
+  const maxWorkers = availableParallelism() + 2;
+  const globalSetup = ['test/package/built.ts'];
   const alone = 'test/**/*.alone.test.ts';
   return {
     test: {
@@ -172,13 +172,16 @@ export default defineConfig(({ mode }) => {
         // A worker keeps what it has loaded from file to file: loading took a third of the time.
         {
           test: {
-            ...common, ...native, name: 'tests', isolate: false, maxWorkers, globalSetup: ['test/package/built.ts'],
+            ...common, ...native, name: 'tests', isolate: false, maxWorkers, globalSetup,
             include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut, ...mocking, ...isolated],
           },
         },
         { test: { ...common, name: 'mocking', maxWorkers, include: mocking, exclude: [alone, ...leftOut] } },
         {
-          test: { ...common, ...native, name: 'isolated', maxWorkers, include: isolated, exclude: [alone, ...leftOut] },
+          test: {
+            ...common, ...native, name: 'isolated', maxWorkers, globalSetup,
+            include: isolated, exclude: [alone, ...leftOut],
+          },
         },
         {
           test: {

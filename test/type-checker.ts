@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '..');
 
-/** What the compiler prints about the project in this folder of the checkout. */
+/** What the compiler prints about the project in this folder or file, which may be relative to the checkout. */
 export const complaintsIn = (project: string): Promise<string> =>
   new Promise((resolve, reject) => {
     const tsc = join(root, 'node_modules/typescript-native/bin/tsc');

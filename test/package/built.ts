@@ -1,6 +1,6 @@
-/** A folder for the built package that all test files of a run share; vitest makes it at the beginning and removes it
- *  at the end. The generated files that tests read are brought up to date first. Not here: who builds the package
- *  (installed.ts). @module */
+/** A folder for the built package and its projects, which the test files of a run share; vitest makes it at the
+ *  beginning and removes it at the end. The generated files that tests read are brought up to date first. Not here: who
+ *  builds the package (installed.ts). @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

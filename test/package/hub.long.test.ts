@@ -144,11 +144,14 @@ describe.skipIf(!isInstalled)('hub in Chromium', () => {
           document.forms[0].requestSubmit();
         }, 100);`;
         for (const [index, page] of pages.entries()) await page.evaluate(writing(users[1 - index]!));
+        // A selector of Playwright's would search the growing list in each frame.
+        const hasRead = (line: string) => `[...messages.children].some((item) => item.textContent === '${line}')`;
+        const polling = { polling: 100, timeout: 0 };
         /** Waits until each page has read what the other writes next, or has written last. */
         async function caughtUp(offset = 0): Promise<number[]> {
           const counts = await Promise.all(pages.map((page) => page.evaluate<number>('count')));
           for (const [index, count] of counts.entries())
-            await pages[1 - index]!.waitForSelector(`li:text-is("${users[index]}: ${count + offset}")`, { timeout: 0 });
+            await pages[1 - index]!.waitForFunction(hasRead(`${users[index]}: ${count + offset}`), undefined, polling);
           return counts;
         }
         async function replace(signal: NodeJS.Signals): Promise<void> {

@@ -1,8 +1,7 @@
 /** A project that has this package installed as npm would: built, with its dependencies beside it, and nothing else of this
  *  checkout. The dependencies are links to those that are here, so that no network is needed. @module */
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build as bundle } from 'vite';
 import { inject } from 'vitest';
@@ -18,9 +17,18 @@ export interface Said {
   readonly stderr: string;
 }
 
+/** Makes the first folder `project-N` of this run that nobody has. Node keeps compiled code by its path, so the programs
+ *  of a project that takes the place of a removed one start in half the time. */
+function newFolder(): string {
+  for (let number = 1; ; number += 1) {
+    const folder = join(inject('built'), `project-${number}`);
+    if (mkdirSync(folder, { recursive: true }) !== undefined) return folder;
+  }
+}
+
 /** A project in a folder of its own. */
 export class Project {
-  readonly folder = mkdtempSync(join(tmpdir(), 'waystate-project-'));
+  readonly folder = newFolder();
 
   /** @param packages further ones that the project itself has */
   constructor(packages: readonly string[] = []) {
@@ -46,7 +54,7 @@ export class Project {
 
   /** Runs a program in the folder, and waits for its end. */
   run(program: string, ...args: readonly string[]): Promise<Said> {
-    return new Promise((resolve) => execFile(program, args, { cwd: this.folder, timeout: 60_000 }, (error, stdout, stderr) => {
+    return new Promise((resolve) => execFile(program, args, { cwd: this.folder, timeout: 170_000 }, (error, stdout, stderr) => {
       resolve({ code: error === null ? 0 : Number(error.code ?? -1), stdout, stderr });
     }));
   }

@@ -1,9 +1,9 @@
 /** The package under the Nodes that docs/guides/embed.md names, and under those that lack something of the newest;
  *  `.ci/run` installs them under these names. @module */
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { complaintsIn } from '../type-checker.ts';
 import { Project, programNamed } from './installed.ts';
 import { doJob, wellDone } from './job.ts';
 
@@ -91,7 +91,7 @@ describe('package: machines, core and properties', () => {
     expect(await project.run(node, 'properties.js')).toEqual({ code: 0, stdout: '', stderr: '' });
   });
 
-  test('they use nothing that is newer than Node 20 (ES2023), and nothing of Node', { timeout: 120_000 }, () => {
+  test('they use nothing that is newer than Node 20 (ES2023), and nothing of Node', { timeout: 120_000 }, async () => {
     const root = join(import.meta.dirname, '../..');
     const files = [
       'machines/index.ts',
@@ -113,9 +113,6 @@ describe('package: machines, core and properties', () => {
       target: 'es2023',
       lib: ['es2023', 'webworker'],
     };
-    project.write('portable.json', JSON.stringify({ compilerOptions, files }));
-    const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
-    const args = [tsc, '-p', join(project.folder, 'portable.json'), '--pretty', 'false', '--singleThreaded'];
-    expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
+    expect(await complaintsIn(project.write('portable.json', JSON.stringify({ compilerOptions, files })))).toBe('');
   });
 });

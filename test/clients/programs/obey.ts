@@ -1,5 +1,6 @@
 /** The JavaScript side of the line protocol between a test and a client program (../client.ts). @module */
 import { Console } from 'node:console';
+import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import type { Commands, HistoryCommands, Sight } from '../client.ts';
 
@@ -17,6 +18,8 @@ type Known = Commands & Partial<HistoryCommands>;
 
 /** Carries out commands until standard input ends. */
 export function obey(commands: Known): void {
+  // The program is killed at the end, and Node would then save nothing for the next start.
+  flushCompileCache();
   createInterface(process.stdin).on('line', (line) => void carryOut(commands, JSON.parse(line) as Order)).on('close', () => process.exit());
 }
 

@@ -24,7 +24,7 @@ export async function runTests(folder: string, files: readonly string[]): Promis
     isolate: false,
     maxWorkers: 1,
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    execArgv: process.execArgv.filter((flag) => flag.startsWith('--invocation-count')),
+    execArgv: process.execArgv.filter((flag) => /^--(invocation-count|.*-space-size|single-threaded)/.test(flag)),
     testTimeout: 120_000,
     hookTimeout: 180_000,
     expect: { poll: { timeout: 25_000 } },
