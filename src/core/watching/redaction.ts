@@ -40,10 +40,13 @@ const numberAlone = (text: string): string => text.replace(archiveId, `$1-${REDA
 /** The id of an unarchived message of a room (rooms/state/identifiers.ts): its time stays, and a replay matches it. */
 const timeAlone = (text: string): string => text.replace(/^([0-9a-f]{8})[0-9a-f]{24}$/, `$1${'0'.repeat(24)}`);
 /** The token in an invitation or a password link, and the ids that the store has of it (features/invitations). */
-const withoutInvitation = (text: string): string =>
-  text
+function withoutInvitation(text: string): string {
+  // A pattern that looks behind is tried at every character, which is slow for the many texts without a token.
+  if (!/\/password\/|;preauth=|\/invite\/|^invitation-/.test(text)) return text;
+  return text
     .replace(/(?<=\/password\/[\w-]+\/)[0-9a-f]{32}/, REDACTED)
     .replace(/(?<=;preauth=|\/invite\/)[0-9a-f]{32}|(?<=^invitation-)(?:[0-9a-f]{64}|redacted)\S*$/, REDACTED);
+}
 /** Elements whose `id` names such a message (XEP-0424, XEP-0425). */
 const retractions: ReadonlySet<string> = new Set([NS.retraction, NS.moderation, NS.fastening]);
 /** Payloads of an iq whose text the server acts on; all others are people's, or documents. */
