@@ -20,6 +20,9 @@ interface Place {
   readonly context: Readonly<Record<string, Value>>;
 }
 
+/** By step function: each proof has the same machines, but for one mutant. */
+const tables = new WeakMap<object, Table>();
+
 /** A machine whose states are formulas. Its name is that of the variable for its state; `name.key` are those of its
  *  context. */
 export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
@@ -32,7 +35,8 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
 
   constructor(entry: CatalogueEntry, choices: Choices) {
     super(entry.step as unknown as Stepper<M>);
-    this.#table = tableOf(entry);
+    this.#table = tables.get(entry.step) ?? tableOf(entry);
+    tables.set(entry.step, this.#table);
     this.name = entry.name;
     this.#choices = choices;
     this.#places = [

@@ -118,7 +118,9 @@ class Induction {
   readonly #eligible: Variant['eligible'];
   /** The variables that the proof is about. */
   readonly #relevant: readonly string[];
-  #ways: readonly Way[] | undefined;
+  /** The ways that have been worked out, and the rest. A proof that fails needs only those up to its failure. */
+  readonly #ways: Way[] = [];
+  readonly #further: Iterator<Way> = this.#distinctWays();
 
   constructor(ask: Solver, theorem: ProvedTheorem, system: System, { eligible }: Variant) {
     this.#theorem = theorem;
@@ -142,9 +144,9 @@ class Induction {
     this.#solve = (...assertions) => ask([...declarations, ...assertions].join('\n'));
   }
 
-  /** How many ways a step can go; none before they are needed. */
+  /** How many ways of a step have been looked at. */
   get ways(): number {
-    return this.#ways?.length ?? 0;
+    return this.#ways.length;
   }
 
   /** The invariant holds in the first state. */
@@ -195,8 +197,7 @@ class Induction {
 
   /** Looks for a step after which a formula doesn't hold. */
   async #steps(part: Part, formulaOf: (way: Way) => string): Promise<Failing | undefined> {
-    this.#ways ??= this.#distinct([...this.#system.ways()]);
-    for (let from = 0; from < this.#ways.length; from += AT_ONCE) {
+    for (let from = 0; this.#hasWaysFrom(from); from += AT_ONCE) {
       const some = this.#ways.slice(from, from + AT_ONCE);
       const wrong = some.map(
         (way, index) => `(and (= way ${index}) ${way.conditions.join(' ')} (not ${formulaOf(way)}))`,
@@ -216,6 +217,16 @@ class Induction {
     return undefined;
   }
 
+  /** Works out the ways of one question, and says whether there are any. */
+  #hasWaysFrom(from: number): boolean {
+    while (this.#ways.length < from + AT_ONCE) {
+      const next = this.#further.next();
+      if (next.done === true) break;
+      this.#ways.push(next.value);
+    }
+    return from < this.#ways.length;
+  }
+
   /** Looks for a state that the invariant allows, and in which a formula holds. */
   #stateWhere(formula: string): ReturnType<Solver> {
     return this.#solve(`(assert ${this.#invariant})`, `(assert ${formula})`);
@@ -231,6 +242,7 @@ class Induction {
   async #brokenBy(values: Values, next: Values): Promise<readonly string[]> {
     const broken: string[] = [];
     for (const { words, formula } of this.#theorem.invariants) {
+      if (![...namesIn(formula)].some((name) => name in next)) continue;
       if (await this.#solve(this.#exactly(values), `(assert (not ${withValues(next, formula)}))`)) broken.push(words);
     }
     return broken;
@@ -255,25 +267,20 @@ class Induction {
 
   /** The ways as far as they differ in what the proof is about. A condition on anything else is left out: what holds
    *  without it holds with it. */
-  #distinct(ways: readonly Way[]): readonly Way[] {
+  *#distinctWays(): Generator<Way> {
     const names = new Set(this.#relevant);
     // What is only true or false doesn't become part of a value.
     const numbers = new Set(Object.entries(brought).flatMap(([name, sort]) => (sort === 'Int' ? [name] : [])));
     const isRelevant = (condition: string): boolean =>
       [...namesIn(condition)].some((name) => names.has(name) || numbers.has(name));
-    const relevant = ways.map((way): Way => ({
-      ...way,
-      conditions: way.conditions.filter(isRelevant),
-      next: Object.fromEntries(Object.entries(way.next).filter(([name]) => names.has(name))),
-    }));
-    return [
-      ...new Map(
-        relevant.map((way) => [
-          JSON.stringify([way.cause, way.conditions, way.next, way.isFollowed, this.#saidIn(way)]),
-          way,
-        ]),
-      ).values(),
-    ];
+    const seen = new Set<string>();
+    for (const way of this.#system.ways()) {
+      const conditions = way.conditions.filter(isRelevant);
+      const next = Object.fromEntries(Object.entries(way.next).filter(([name]) => names.has(name)));
+      const key = JSON.stringify([way.cause, conditions, next, way.isFollowed, this.#saidIn(way)]);
+      if (!seen.has(key)) yield { ...way, conditions, next };
+      seen.add(key);
+    }
   }
 
   /** What the theorem asks of the output. */

@@ -22,7 +22,14 @@ import { sampleOf } from '../effort.ts';
 
 let ask: Solver;
 beforeAll(async () => {
-  ask = await startSolver();
+  const solver = await startSolver();
+  // Up to its fault, the proof for a mutant has the questions of the proofs before it.
+  const answers = new Map<string, ReturnType<Solver>>();
+  ask = (question) => {
+    const answer = answers.get(question) ?? solver(question);
+    answers.set(question, answer);
+    return answer;
+  };
 });
 
 /** The theorem that a statement of the explorer is a part of, such as T8 of `T8 eof`. */
