@@ -129,9 +129,9 @@ export const numbered: readonly Numbered[] = [
       'Text, an invitation or a call [wakes](../guides/files-and-calls.md#notifications-on-telephones) each device '
       + 'with push that has not acknowledged it, once and soon. So do a request and the end of its session. A group '
       + 'wakes [its absent members](../explanation/rooms.md#members-who-are-not-in-the-room), unless they have muted '
-      + 'it or given it up. Nothing else does. A crash loses no notification of an archived chat message. A text that no '
-      + 'client receives is [told to the application](../explanation/missed.md), unless an event for something still '
-      + 'unread is outstanding; also across restarts.',
+      + 'it or given it up. Nothing else does. A crash loses no notification of an archived chat message. A text that '
+      + 'no client receives is [told to the application](../explanation/missed.md), unless an event for something '
+      + 'still unread is outstanding; also across restarts.',
     bounds: 'three users; two servers; mostly 15 minutes in place of 72 hours',
   },
   {
