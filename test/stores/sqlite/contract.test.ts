@@ -1,5 +1,5 @@
 /** The contract on the embedded store, with both of its sides in one thread: to start a thread takes longer than most
- *  of these tests. Not here: the contract with the real thread (sqlite.test.ts). @module */
+ *  of these tests. Not here: the real thread (sqlite.test.ts, ../model.test.ts). @module */
 import { EventEmitter } from 'node:events';
 import { rmSync } from 'node:fs';
 import { BatchHandler } from '../../../src/stores/sqlite/batch-handler.ts';

@@ -1,4 +1,4 @@
-/** The embedded store: the contract, and what only a file and a thread can get wrong. Not here: what
+/** The embedded store: what only a file and a thread can get wrong. Not here: the contract (contract.test.ts), what
  *  a kill leaves behind (kill.test.ts), the transactions (sqlite-batch.test.ts). @module */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import ts from 'typescript';
 import type { FullStore } from '../../../src/core/store/operations.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
-import { durableContract, storeContract } from '../contract.ts';
+import { durableContract } from '../contract.ts';
 import { create, juliet, record, romeo, temporaryDirectory } from '../fixtures.ts';
 
 const openKept = async () => {
@@ -27,7 +27,6 @@ const openKept = async () => {
   };
 };
 
-storeContract('sqlite', openKept);
 durableContract(openKept);
 
 let root: string;
