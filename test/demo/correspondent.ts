@@ -8,6 +8,7 @@ import { ports } from '../faults/site.ts';
 import type { Site } from '../faults/site.ts';
 import { until } from '../faults/until.ts';
 import { Wire } from '../faults/wire.ts';
+import '../clients/programs/native-scram.ts';
 
 const password = 'nightingale';
 

@@ -9,6 +9,7 @@ import { createLog } from '../../src/server/logging/log.ts';
 import { startServer } from '../../src/server/start.ts';
 import type { Observer } from '../../src/core/kernel/observer.ts';
 import { freePorts } from '../network/free-port.ts';
+import '../clients/programs/native-scram.ts';
 
 /** A server, and the way in. */
 export interface Stage {

@@ -12,7 +12,8 @@ test('hello.ts reports its own greetings, and not a message that has waited', as
   await drain(nurse);
 
   const url = `ws://${server.addresses.http}/xmpp-websocket`;
-  const args = ['docs/guides/hello.ts', 'juliet@localhost', url, 'romeo@localhost', url];
+  const scram = '--import=./test/clients/programs/native-scram.ts';
+  const args = [scram, 'docs/guides/hello.ts', 'juliet@localhost', url, 'romeo@localhost', url];
   const env = { ...process.env, WAYSTATE_PASSWORD: 'secret' };
   const { stdout } = await promisify(execFile)(process.execPath, args, { env });
   expect(stdout.trim().split('\n')).toEqual([

@@ -12,6 +12,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { serve } from '../released/serving.ts';
 import { Visitor } from '../released/visitor.ts';
 import { Project } from './installed.ts';
+import '../clients/programs/native-scram.ts';
 
 let project: Project;
 const children: ChildProcess[] = [];

@@ -63,7 +63,8 @@ describe('examples', () => {
   });
 
   test('a client under test: it comes back, the clock is the test\'s, an offline message comes', async () => {
-    const { stdout, code } = await project.run(process.execPath, '--test', '--test-reporter=tap', example('test-a-client.ts'));
+    const scram = `--import=${new URL('../clients/programs/native-scram.ts', import.meta.url).href}`;
+    const { stdout, code } = await project.run(process.execPath, scram, '--test', '--test-reporter=tap', example('test-a-client.ts'));
     expect(stdout).toContain('# pass 6');
     expect(code).toBe(0);
   });

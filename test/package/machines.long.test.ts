@@ -13,6 +13,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { checkServer, serverTheorems, serverTheoremsWith, webSocketServer } from '../../properties/index.ts';
 import type { Act, Deed, TestedServer } from '../../properties/index.ts';
 import { programNamed } from './installed.ts';
+import '../clients/programs/native-scram.ts';
 
 const root = join(import.meta.dirname, '../..');
 const project = mkdtempSync(join(tmpdir(), 'waystate-project-'));

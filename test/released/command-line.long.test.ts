@@ -60,6 +60,7 @@ describe('command line of the release', () => {
     const hello = spawn(
       process.execPath,
       [
+        `--import=${new URL('../clients/programs/native-scram.ts', import.meta.url).href}`,
         `--import=${new URL('../clients/programs/read-after-write.ts', import.meta.url).href}`,
         'programs/guides/hello.ts',
         'juliet@localhost',

@@ -7,6 +7,7 @@ import type { Authenticate, XmppClient } from '@xmpp/client';
 import type { Element } from 'ltx';
 import type { Archived, Commands, HistoryCommands, Session, Sight } from '../client.ts';
 import { obey, saw } from './obey.ts';
+import './native-scram.ts';
 import './read-after-write.ts';
 
 const rosterNs = 'jabber:iq:roster';
@@ -34,7 +35,7 @@ function countStanzas(counted: XmppClient): void {
 
 const commands: Commands & HistoryCommands = {
   async connect({ service, domain = 'localhost', username, password, resource, resumes }) {
-    // Its SCRAM takes a second of the processor each time.
+    // PLAIN needs fewer bytes, and a line that breaks has few.
     const credentials = resumes && ((authenticate: Authenticate) => authenticate({ username, password }, 'PLAIN'));
     entity = client({ service, domain, resource, username, password, userAgent, timeout: 10_000, ...(credentials && { credentials }) });
     entity.reconnect.delay = 10;

@@ -13,6 +13,7 @@ import { waystate } from '../../cli/command-line.ts';
 import { startServer } from '../../clients/server.ts';
 import { isWhole } from '../../effort.ts';
 import { samples } from './databases.ts';
+import '../../clients/programs/native-scram.ts';
 
 const domain = 'delta.example';
 const room = `lounge@conference.${domain}`;

@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { client, xml } from '@xmpp/client';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { browsing, isInstalled } from './browsing.ts';
+import '../../clients/programs/native-scram.ts';
 
 describe.runIf(isInstalled)('an embedded resource in a browser', () => {
   const { open, complaints, picture } = browsing();
