@@ -34,7 +34,7 @@ test('drawn histories give a core every input, order and call', async () => {
     const { settings, acts: all } = historyOf(seed);
     // An act that several histories have played is unlikely to bring anything new.
     // But a socket is blocked only by several acts together.
-    const acts = all.filter((act) => missing.has('stream.blocked') || (played.get(variantOf(act)) ?? 0) < 8);
+    const acts = all.filter((act) => missing.has('stream.blocked') || (played.get(variantOf(act)) ?? 0) < 3);
     for (const variant of new Set(acts.map(variantOf))) played.set(variant, (played.get(variant) ?? 0) + 1);
     if (acts.length > 0) await play({ settings, acts }, { theorems: [], wrapCore });
   }

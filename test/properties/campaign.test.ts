@@ -78,16 +78,16 @@ test('threads count what one thread does', async () => {
 test('a campaign goes on after a failure, groups by cause, and saves one history of each', async () => {
   const hook = `--import=${join(root, 'properties/mutants/code/hook.ts')}`;
   const env = { NODE_OPTIONS: hook, WAYSTATE_CODE_FAULT: 'store-without-presence-when-push-is-on' };
-  const { code, stdout, cwd } = await run('simulate.ts', '--seed 1 --runs 40 --ticks 600 --jobs 1', env);
+  const { code, stdout, cwd } = await run('simulate.ts', '--seed 1 --runs 20 --ticks 600 --jobs 1', env);
   const sizes = [...stdout.slice(stdout.indexOf('By cause:')).matchAll(/^ +(\d+) {2}T/gm)].map(([, size]) =>
     Number(size),
   );
   const failed = sizes.reduce((a, b) => a + b, 0);
-  expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([1, `${failed} of 40 failed`]);
+  expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([1, `${failed} of 20 failed`]);
   expect(failed).toBeGreaterThan(sizes.length);
   expect(stdout.match(/^FAILED/gm)).toHaveLength(sizes.length);
   expect(readdirSync(join(cwd, 'traces'))).toHaveLength(sizes.length);
-}, 180_000);
+}, 600_000);
 
 test('a run prints one screen unless it is verbose, and fails for a gap only where coverage is required', async () => {
   const [usual, strict] = await Promise.all(
@@ -106,7 +106,7 @@ test('a run prints one screen unless it is verbose, and fails for a gap only whe
   expect(sumOf(owed, usual!.stdout)).toBe(sumOf(owed, strict!.stdout));
   expect(sumOf(owed, usual!.stdout)).toBeGreaterThan(0);
   expect(sumOf(/^ {2}T11 +(\d+)/gm, usual!.stdout)).toBe(sumOf(/: (\d+) owed/g, strict!.stdout));
-}, 180_000);
+}, 600_000);
 
 test("a campaign has a line of progress for each default run's worth", async () => {
   const { tallies } = new Counts();

@@ -1,5 +1,6 @@
-/** The simulation of the whole server in short: seeded histories hold and repeat exactly, each theorem refutes a wrong
- *  server, and a failure is reduced. `npm run properties` plays many more. @module */
+/** The simulation of the whole server: histories repeat exactly, each theorem refutes a wrong server, and a failure is
+ *  reduced. Not here: that the theorems hold (`npm run properties` in checks.long.test.ts). @module */
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { replayers } from '../../properties/replay.ts';
 import { check, shrink, statements } from '../../properties/simulator/check.ts';
@@ -15,14 +16,20 @@ import { wrongServers } from './wrong-servers.ts';
 
 const seeds = (count: number, first = 1) => Array.from({ length: count }, (_, index) => first + index);
 
+/** Whether the device of an act has enabled push from the start, or goes to sleep with it. */
+const isWoken = ({ by }: { readonly by: number }, { settings, acts }: History): boolean =>
+  settings.profiles[by]?.push === true || acts.some((act) => act.do === 'doze' && act.by === by);
+
 /** For wrong servers that few histories can show: the act that such a history has. */
-const needs: readonly (readonly [about: RegExp, (act: Act) => boolean])[] = [
+const needs: readonly (readonly [about: RegExp, (act: Act, history: History) => boolean])[] = [
   [/expires an archive/, (act) => act.do === 'clock' && act.aheadMs > 3_600_000],
   [/refused request/, (act) => act.do === 'request' && act.what === 'no such domain'],
   [/private/, (act) => act.do === 'moderate' && act.what === 'private'],
   [/session keep/, (act) => act.do === 'message' && act.then === 700],
   [/behind a stall/, (act) => act.do === 'disk' && act.how === 'stall' && act.then === 'none'],
+  [/operator changes a password/, (act, all) => act.do === 'password' && act.who === 'operator' && isWoken(act, all)],
   [/password/, (act) => act.do === 'password'],
+  [/socket has drained/, (act, { acts }) => act.do === 'read' && acts.some((other) => /burst|flood/.test(other.do))],
   [/a crash has left/, (act) => act.do === 'restart' && act.signal === 'SIGKILL' && Boolean(act.step)],
   [/bookmark/, (act) => act.do === 'bookmark' && act.how === 'mute'],
   [/marker/, (act) => act.do === 'mark' && act.isGroup],
@@ -40,7 +47,8 @@ async function refute(about: string, wrong: CheckOptions, name: string) {
   expect(only).toHaveLength(1);
   for (const seed of seeds(5_000)) {
     const history = historyOf(seed);
-    const found = history.acts.some(isNeeded) ? await check(history, { ...wrong, only }) : undefined;
+    const isPromising = history.acts.some((act) => isNeeded(act, history));
+    const found = isPromising ? await check(history, { ...wrong, only }) : undefined;
     if (found?.theorem.name === name) return found;
   }
   return undefined;
@@ -63,31 +71,25 @@ describe('the generator', () => {
 });
 
 describe('the whole server', () => {
-  test.each(seeds(10))('keeps every theorem in history %i (THEOREMS T1-T10, T13)', async (seed) => {
-    expect((await check(historyOf(seed)))?.fault).toBeUndefined();
-  });
-
-  test('does the same in the same history, byte for byte (DESIGN §2)', async () => {
-    const textOf = async (seed: number) => encodeTrace(await traceOf(historyOf(seed)));
-    for (const seed of seeds(isFull ? 10 : 2)) expect(await textOf(seed)).toBe(await textOf(seed));
-  });
-
   test.each([
     [1, false],
     [1, true],
     [2, false],
     [2, true],
-  ])('leaves a trace that is replayed without it, with a restart (%i servers, saving: %s)', async (servers, saves) => {
+  ])('repeats byte for byte, and its trace replays a restart (%i servers, saving: %s)', async (servers, saves) => {
     const isWanted = ({ settings, acts }: History) =>
       settings.servers === servers
       && (settings.config['resumption.acrossRestarts'] === true) === saves
       && acts.some((act) => act.do === 'restart');
     const histories = seeds(400).map((seed) => historyOf(seed)).filter(isWanted).slice(0, isFull ? 5 : 2);
     const labels: string[] = [];
-    for (const history of histories) {
-      const trace = decodeTrace(encodeTrace(await traceOf(history)));
+    for (const [index, history] of histories.entries()) {
+      const text = encodeTrace(await traceOf(history));
+      if (index % 2 === 0) expect(encodeTrace(await traceOf(history))).toBe(text);
+      const trace = decodeTrace(text);
       const replayed = decodeTrace(encodeTrace({ ...trace, steps: [...replayers.simulation!(trace)] }));
-      expect(replayed.steps).toEqual(trace.steps);
+      // For thousands of steps, Node's comparison takes a fraction of the time of `toEqual`.
+      if (!isDeepStrictEqual(replayed.steps, trace.steps)) expect(replayed.steps).toStrictEqual(trace.steps);
       labels.push(...trace.steps.map(({ label }) => label));
     }
     const restart = servers === 2 ? /\.test: the server starts anew$/ : /^the server starts anew$/;
