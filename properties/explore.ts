@@ -19,7 +19,7 @@ import type { Programme } from './checker/schedules/programme.ts';
 import {
   federatedProgrammes, localProgrammes, programmeNamed, programmes,
 } from './checker/schedules/programmes/all.ts';
-import { federatedTheorems } from './checker/schedules/theorems/all.ts';
+import { federatedTheorems, localTheorems } from './checker/schedules/theorems/all.ts';
 import { wrongSites } from './checker/schedules/wrong-sites.ts';
 import { composedCheck } from './checker/scopes.ts';
 import { traceOf } from './checker/trace.ts';
@@ -116,15 +116,20 @@ function checkProgramme(programme: Programme): ScheduleCheck['premises'] {
   return premises;
 }
 
+function checkProgrammes(all: readonly Programme[], theorems: readonly { readonly name: string }[]): void {
+  const premises = all.filter(isInScope).map(checkProgramme);
+  for (const { name } of theorems)
+    if (premises.every((times) => times[name] === 0)) fail(`${name} holds for want of its premise`);
+}
+
 function checkCore(): void {
   console.log('\nThe real core: every schedule of each programme');
-  localProgrammes.filter(isInScope).forEach(checkProgramme);
+  checkProgrammes(localProgrammes, localTheorems);
 }
 
 function checkTwoCores(): void {
   console.log('\nTwo real cores and the lines between them: every schedule of each programme, but for the order of steps of different servers');
-  const premises = federatedProgrammes.filter(isInScope).map(checkProgramme);
-  for (const { name } of federatedTheorems) if (premises.every((times) => times[name] === 0)) fail(`${name} holds for want of its premise`);
+  checkProgrammes(federatedProgrammes, federatedTheorems);
   console.log('\nWrong servers: each must be refuted');
   for (const { name, programme: wanted, refutes, moves, makeCore } of wrongSites) {
     const programme = programmeNamed(wanted);

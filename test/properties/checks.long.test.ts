@@ -1,7 +1,8 @@
 /** The checks that anyone can run for longer, each by its command and within its usual bounds: every interleaving, the second checker,
  *  every mutant, and servers in a simulated world. Each is a process of its own, so they run side by side. @module */
 import { execFile } from 'node:child_process';
-import { constants, getPriority, setPriority } from 'node:os';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { constants, getPriority, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { missingPrograms } from '../../properties/spin.ts';
@@ -9,30 +10,72 @@ import { isWhole } from '../effort.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
+/** Checks make much that is short-lived, and run much code a few thousand times: with V8's defaults they spend a seventh
+ *  more time on collecting and optimizing. */
+const flags = [
+  '--min-semi-space-size=64',
+  '--initial-old-space-size=512',
+  '--single-threaded-gc',
+  '--invocation-count-for-turbofan=30000',
+  '--no-flush-bytecode',
+];
+
 /** The end of what a command has said, if it has failed. */
-const failureOf = (command: string, args: readonly string[]): Promise<string | undefined> => new Promise((resolve) => {
-  // They make much that is short-lived: with more room for that, less time goes into collecting it.
-  const { pid } = execFile(process.execPath, ['--min-semi-space-size=64', join(root, 'properties', `${command}.ts`), ...args], { cwd: root, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
-    resolve(error === null ? undefined : `${stdout}${stderr}`.split('\n').slice(-60).join('\n'));
+function failureOf(command: string, args: readonly string[]): Promise<string | undefined> {
+  const words = [...flags, join(root, 'properties', `${command}.ts`), ...args];
+  return new Promise((resolve) => {
+    const { pid } = execFile(process.execPath, words, { cwd: root, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
+      resolve(error === null ? undefined : `${stdout}${stderr}`.split('\n').slice(-60).join('\n'));
+    });
+    // They wait for nobody, so they take the time that the other tests leave. The longest gets twice the share.
+    const priority = constants.priority.PRIORITY_BELOW_NORMAL - (command === 'run' ? 3 : 0);
+    if (pid !== undefined) setPriority(pid, Math.max(getPriority(), priority));
   });
-  // They wait for nobody, so they take the time that the other tests leave.
-  if (pid !== undefined) setPriority(pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
-});
+}
 
 const missing = missingPrograms();
 const scope = ['--scope', isWhole ? 'pull-request' : 'test'];
 /** The mutants of all machines, or in `.ci/run` of the three that carry the two guarantees. */
-const mutated = isWhole ? [scope] : ['session', 'presence', 'route'].map((name) => [...scope, '--machine', name]);
+const mutated = isWhole ? scope : [...scope, '--machine', 'session', 'presence', 'route'];
+/** The commands already share the cores, and a second thread would load and compile the whole server again. */
+const oneThread = ['--jobs', '1'];
 
 test.concurrent.each([
   { command: 'prove', args: [], what: 'the theorems are proved, and the process ends' },
-  { command: 'explore', args: scope, what: 'every interleaving keeps the theorems, and each wrong server breaks one' },
-  ...mutated.map((args) => ({ command: 'mutants', args, what: 'a theorem notices every mutant, but for those that are listed' })),
-  { command: 'run', args: ['--seed', '1', '--require-coverage'], what: 'the whole server keeps the theorems, and all that can occur does' },
-  { command: 'simulate', args: ['--seed', '5000', '--runs', '10', '--ticks', '9000'], what: 'so do long histories' },
+  { command: 'mutants', args: mutated, what: 'a theorem notices every mutant, but for those that are listed' },
+  {
+    command: 'run',
+    args: ['--seed', '1', '--require-coverage', ...oneThread],
+    what: 'the whole server keeps the theorems, and all that can occur does',
+  },
+  {
+    command: 'simulate',
+    args: ['--seed', '5000', '--runs', '10', '--ticks', '9000', ...oneThread],
+    what: 'so do long histories',
+  },
 ])('$command: $what', { timeout: 3_600_000 }, async ({ command, args }) => {
   expect(await failureOf(command, args)).toBeUndefined();
 });
+
+/** What the statements of the composed system are about. */
+const premises = [
+  'close', 'delivered', 'drain timed out', 'error', 'goodbye', 'ping', 'processed', 'refusal', 'self available',
+  'self unavailable', 'stored', 'told available', 'told unavailable', 'welcome',
+];
+
+test.concurrent(
+  'explore: every interleaving keeps the theorems, none for want of its premise, and each wrong server breaks one',
+  { timeout: 3_600_000 },
+  async ({ onTestFinished }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'waystate-explore-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, 'summary.json');
+    expect(await failureOf('explore', [...scope, '--json', file])).toBeUndefined();
+    const rows = JSON.parse(readFileSync(file, 'utf8')) as readonly { readonly seen?: object }[];
+    const seen = rows.flatMap((row) => Object.keys(row.seen ?? {}));
+    expect([...new Set(seen)].sort()).toEqual(premises);
+  },
+);
 
 describe.runIf(missing.length === 0 || process.env['WAYSTATE_REQUIRE_ALL'])(missing.length === 0 ? 'npm run spin' : `npm run spin (skipped: ${missing.join(' and ')} not installed)`, { concurrent: true }, () => {
   test('a second checker counts the same states', { timeout: 3_600_000 }, async () => {

@@ -1,5 +1,5 @@
-/** T11 by its commands, with more seeds than cluster.test.ts has. Not here: every place of a fault, which is part of
- *  `npm run explore` (checks.long.test.ts). @module */
+/** T11 by its own commands. Not here: the first 60 seeds and every place of a fault, which are part of
+ *  `npm run properties` and `npm run explore` (checks.long.test.ts). @module */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, '..', '..');
 const commands = [
   {
     what: 'C1 to C8 hold in clusters that fail',
-    args: ['properties/simulate.ts', '--cluster', '--seed', '1', '--runs', String(runs(50))],
+    args: ['properties/simulate.ts', '--cluster', '--seed', '61', '--runs', '2', '--jobs', '1'],
   },
   {
     what: 'C9: the other theorems hold with homes apart',

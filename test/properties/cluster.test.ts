@@ -1,17 +1,14 @@
-/** T11 over real nodes in a simulated world, and that its checks notice wrong clusters. Not here: more seeds
- *  (cluster.long.test.ts). @module */
+/** T11 over real nodes in a simulated world. Not here: more seeds and C9 (`npm run properties`), and the wrong clusters
+ *  (`npm run explore`), both in checks.long.test.ts. @module */
 import { describe, expect, test } from 'vitest';
-import { homesApart } from '../../properties/world/homes-apart.ts';
 import { simulateCluster } from '../../properties/cluster/commands.ts';
-import { controls, refute } from '../../properties/cluster/controls.ts';
+import { controls } from '../../properties/cluster/controls.ts';
 import { randomPlan } from '../../properties/cluster/random-plan.ts';
 import { play } from '../../properties/cluster/play.ts';
 import { both, dies, planOf, writing } from '../../properties/cluster/programmes.ts';
 import { search } from '../../properties/cluster/search.ts';
 import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
 import { KeepsSessions, KeyGoesWithRow } from '../../properties/cluster/wrong-parts.ts';
-import { check } from '../../properties/theorem.ts';
-import { allTheorems } from '../../properties/theorems.ts';
 
 const names = clusterTheorems.map(({ name }) => name);
 
@@ -26,9 +23,8 @@ describe('a cluster (THEOREMS T11)', { timeout: 120_000 }, () => {
     expect((await play(randomPlan(1))).log()).toEqual((await play(randomPlan(1))).log());
   });
 
-  test.each(controls)('$refutedBy refutes one that $name, and not the real one', async (control) => {
-    expect((await refute(control)).failure?.theorem.name).toBe(control.refutedBy);
-    expect((await play(control.plan)).failure?.fault).toBeUndefined();
+  test.each(controls)('$refutedBy does not refute the real one where it refutes one that $name', async ({ plan }) => {
+    expect((await play(plan)).failure?.fault).toBeUndefined();
   });
 
   test('each theorem refutes a wrong cluster', () => {
@@ -46,9 +42,5 @@ describe('a cluster (THEOREMS T11)', { timeout: 120_000 }, () => {
     const whole = await simulateCluster(16, (text) => said.push(...text.split('\n')), { Database: KeepsSessions });
     expect(said.join('\n')).toMatch(/FAILED {2}C\d.* logs in.*again: npm run simulate -- --cluster --seed 16 --once/s);
     expect(said.length).toBeLessThan(whole.log().length);
-  });
-
-  test.each(allTheorems)('C9, with homes apart: $name', (theorem) => {
-    expect(check(theorem, { runs: 1, seed: 1, makeCore: homesApart }).failure).toBeUndefined();
   });
 });

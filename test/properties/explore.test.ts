@@ -1,32 +1,13 @@
-/** The exhaustive check of the composed machines, in its smaller scopes; `npm run explore` has the rest.
- *  Checked up to these bounds, not beyond them. @module */
+/** The explorer of the composed machines: its reductions leave nothing out, and each statement has a negative control.
+ *  Not here: the scopes and the controls themselves, which `npm run explore` checks (checks.long.test.ts). @module */
 import { describe, expect, test } from 'vitest';
 import { Composed } from '../../properties/checker/composed.ts';
 import { explore } from '../../properties/checker/explore.ts';
 import { statements } from '../../properties/checker/monitors.ts';
 import { quietScope } from '../../properties/checker/scope.ts';
 import type { Scope } from '../../properties/checker/scope.ts';
-import { composedScopes } from '../../properties/checker/scopes.ts';
 import { StateSet } from '../../properties/checker/state-set.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
-
-const small = composedScopes.filter(({ run }) => run === 'test');
-const seen = new Set<string>();
-
-describe('every interleaving', () => {
-  test.each(small)('$name: nothing is broken, in as many states as before', ({ scope, pinned }) => {
-    const system = new Composed(scope);
-    const { states, transitions, depth, broken, isComplete } = explore(system);
-    for (const what of system.seen().keys()) seen.add(what);
-    expect([...broken]).toEqual([]);
-    expect([states, transitions, depth]).toEqual(pinned);
-    expect(isComplete).toBe(true);
-  });
-
-  test('what the statements are about has happened, so none holds for want of it', () => {
-    expect([...seen].sort()).toEqual(['close', 'delivered', 'drain timed out', 'error', 'goodbye', 'ping', 'processed', 'refusal', 'self available', 'self unavailable', 'stored', 'told available', 'told unavailable', 'welcome']);
-  });
-});
 
 /** What the server and the rooms come to, in states in which no client's queue holds anything. Whether a
  *  client is cut off after its stream has closed is no matter to them. */
@@ -67,15 +48,9 @@ describe('what makes the check smaller leaves nothing out', () => {
   });
 });
 
-describe('negative controls', () => {
-  test.each(negativeControls)('$name: refutes $refutes in $steps steps', ({ variant, scope, refutes, steps }) => {
-    expect(explore(new Composed(scope, variant), { until: refutes }).broken.get(refutes)?.length).toBe(steps);
-  });
-
-  test('every statement is refuted by one', () => {
-    const refuted = new Set(negativeControls.map(({ refutes }) => refutes));
-    expect(Object.keys(statements).filter((name) => !refuted.has(name as never))).toEqual([]);
-  });
+test('every statement is refuted by a negative control', () => {
+  const refuted = new Set(negativeControls.map(({ refutes }) => refutes));
+  expect(Object.keys(statements).filter((name) => !refuted.has(name as never))).toEqual([]);
 });
 
 test('a set of states finds each state it was given, and numbers it once', () => {

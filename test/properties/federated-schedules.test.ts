@@ -1,33 +1,22 @@
-/** Every schedule of two real cores in small programmes, with rooms of a model and of this project, and servers that are wrong, which
- *  a theorem must refute. `npm run explore` has the larger programmes. Checked within the bounds of each programme,
- *  not beyond them. @module */
+/** The search through the schedules of two cores loses no class of schedules, and its model of the rooms agrees with
+ *  the real ones. Not here: the theorems and the wrong servers, which `npm run explore` checks (checks.long.test.ts).
+ *  @module */
 import { describe, expect, test } from 'vitest';
-import { checkSchedules } from '../../properties/checker/schedules/check.ts';
 import { compareRooms } from '../../properties/checker/schedules/compare.ts';
 import { countsOf } from '../../properties/checker/schedules/counts.ts';
 import { commutes, isMishap } from '../../properties/checker/schedules/moves.ts';
 import type { Move } from '../../properties/checker/schedules/moves.ts';
 import type { Programme } from '../../properties/checker/schedules/programme.ts';
-import { federatedProgrammes, programmeNamed } from '../../properties/checker/schedules/programmes/all.ts';
+import { programmeNamed } from '../../properties/checker/schedules/programmes/all.ts';
 import { roomProgrammes } from '../../properties/checker/schedules/programmes/rooms.ts';
 import { schedulesOf } from '../../properties/checker/schedules/schedules.ts';
 import { federatedTheorems } from '../../properties/checker/schedules/theorems/all.ts';
 import { World } from '../../properties/checker/schedules/world.ts';
 import { wrongSites } from '../../properties/checker/schedules/wrong-sites.ts';
 import { isWhole } from '../effort.ts';
-import { isSmall } from './small.ts';
 
 const names = federatedTheorems.map(({ name }) => name);
-const isPlayed = (programme: Programme): boolean => isWhole || isSmall(programme);
-
-describe('every schedule of two servers', () => {
-  // That every premise occurs takes the larger programmes: `npm run explore` sees to it.
-  test.each(federatedProgrammes.filter(isSmall))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6, T10)', (programme) => {
-    const { schedules, steps, broken } = checkSchedules(programme);
-    expect([...broken]).toEqual([]);
-    expect({ schedules, steps }, 'if the change is intended, run npm run counts').toEqual(countsOf(programme));
-  });
-});
+const isPlayed = (programme: Programme): boolean => isWhole || countsOf(programme).schedules < 100;
 
 describe('of two schedules that differ only in the order of steps of different servers one is played', () => {
   const whole = ['directed presence across, and then the end', 'a message that comes back', 'a remote room with two occupants, in a room of ours', 'unavailable and the end in one write', 'a block across'];
@@ -64,14 +53,7 @@ describe('the model of the rooms and the rooms of this project', () => {
   });
 });
 
-describe('wrong servers', () => {
-  test.each(wrongSites)('one that $name is refuted by $refutes, and the dialogue is short', ({ programme, refutes, makeCore, moves }) => {
-    const { broken } = checkSchedules(programmeNamed(programme), { makeCore, until: refutes });
-    expect(Math.max(...refutes.map((name) => broken.get(name)?.dialogue.length ?? Infinity))).toBe(moves);
-  });
-
-  test('refute every theorem', () => {
-    const refuted = new Set(wrongSites.flatMap(({ refutes }) => refutes));
-    expect(names.filter((name) => !refuted.has(name))).toEqual([]);
-  });
+test('every theorem refutes a wrong server', () => {
+  const refuted = new Set(wrongSites.flatMap(({ refutes }) => refutes));
+  expect(names.filter((name) => !refuted.has(name))).toEqual([]);
 });

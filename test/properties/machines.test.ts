@@ -1,5 +1,5 @@
-/** The theorems of the machines that stand alone, and their negative controls: machines that get it wrong
- *  in one way. Checked up to the bounds of each check, not beyond them. @module */
+/** The negative controls of the machines that stand alone: machines that get it wrong in one way. Not here: the real
+ *  machines, which `npm run explore` checks (checks.long.test.ts). @module */
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../machines/catalogue.ts';
 import { explore } from '../../properties/checker/explore.ts';
@@ -9,13 +9,6 @@ import { wellFormedChecks } from '../../properties/checker/machines/well-formed.
 import { mutantNamed } from '../../properties/mutants/operators.ts';
 
 describe('every machine, whatever happens to it', () => {
-  test.each(machineChecks.flatMap(({ scopes }) => scopes))('$name: nothing is broken, in as many states as before', (scope) => {
-    const { states, transitions, depth, broken, isComplete } = explore(scope.system());
-    expect([...broken]).toEqual([]);
-    expect([states, transitions, depth]).toEqual(scope.pinned);
-    expect(isComplete).toBe(true);
-  });
-
   test('every machine is well-formed (T12), and every one but the subscription is looked at alone', () => {
     const names = catalogue.map(({ name }) => name);
     expect(wellFormedChecks.flatMap(({ machines }) => machines)).toEqual(names);

@@ -1,5 +1,6 @@
-/** The proofs by induction (`npm run prove`): they succeed for the real machines and fail for wrong servers, and the
- *  formulas say what the machines do. All wrong servers and mutants are in prove.long.test.ts. @module */
+/** The proofs by induction fail for wrong servers, and the formulas say what the machines do. Not here: the proofs for
+ *  the real machines (`npm run prove` in checks.long.test.ts), all wrong servers and mutants (prove.long.test.ts).
+ *  @module */
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { catalogue } from '../../machines/catalogue.ts';
@@ -31,11 +32,7 @@ const theoremNamed = (name: string): ProvedTheorem =>
 /** Both broadcast unavailable presence, so the wire of Openfire's bug closes the route on either. */
 const withdrawing = expect.stringMatching(/sends (unavailable presence|a request to be invisible)$/) as string;
 
-describe('proved for any number of steps', () => {
-  test.each(provedTheorems)('$name: $statement', async (theorem) => {
-    expect((await prove(ask, theorem)).failing).toBeUndefined();
-  });
-
+describe('a proof that fails', () => {
   test.each([
     {
       name: 'openfire-4.6.0-route-removed-on-unavailable',

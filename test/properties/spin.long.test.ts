@@ -1,10 +1,10 @@
 /** The composed system, and two ends of a stream, a second time, in Promela: the text that is generated, and, where SPIN and gcc are
  *  installed, what SPIN finds in it. Where they are not, that half is skipped with the reason in its title;
- *  where WAYSTATE_REQUIRE_ALL is set, as in CI, that is a failure. `npm run spin` has the larger scopes.
+ *  where WAYSTATE_REQUIRE_ALL is set, as in CI, that is a failure. Not here: the scopes and negative controls, which
+ *  `npm run spin` compares (checks.long.test.ts).
  *  @module */
 import { describe, expect, test } from 'vitest';
 import { Composed } from '../../properties/checker/composed.ts';
-import { endsScopes } from '../../properties/checker/ends/check.ts';
 import { Ends } from '../../properties/checker/ends/ends.ts';
 import { explore } from '../../properties/checker/explore.ts';
 import type { Variant } from '../../properties/checker/generation.ts';
@@ -14,10 +14,9 @@ import { promelaOf } from '../../properties/checker/promela/promela.ts';
 import { identifierOf } from '../../properties/checker/promela/text.ts';
 import { quietScope } from '../../properties/checker/scope.ts';
 import type { Scope } from '../../properties/checker/scope.ts';
-import { composedScopes } from '../../properties/checker/scopes.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
 import { mutantNamed } from '../../properties/mutants/operators.ts';
-import { compareControl, compareEnds, compareScope, missingPrograms, verify } from '../../properties/spin.ts';
+import { missingPrograms, verify } from '../../properties/spin.ts';
 
 const missing = missingPrograms();
 if (missing.length > 0) console.warn(`Not tested, because it is not installed: ${missing.join(', ')} (apt-get install)`);
@@ -72,29 +71,12 @@ describe('the model in Promela', () => {
 });
 
 describe.skipIf(missing.length > 0)(`SPIN and the explorer${reason}`, () => {
-  const names = ['messages, opting out, a transport dies', 'two rooms', 'a room that vanishes'];
-  const small = composedScopes.filter(({ name }) => names.includes(name));
-  const controls = negativeControls.filter(({ name }) => ['openfire-4.6.0-route-removed-on-unavailable, in a room', 'no-deadline'].includes(name));
-
-  test.each(small)('$name: the same verdict, states, transitions and depth', ({ name, scope, pinned }) => {
-    const { outcome, explorer, spin } = compareScope(name, scope);
-    expect(spin).toEqual(explorer);
-    expect(spin).toMatchObject({ states: pinned?.[0], transitions: pinned?.[1], depth: pinned?.[2], holds: true });
-    expect(outcome).toBe('same');
-  });
-
-  test.each(controls)('$name: both refute $refutes in $steps steps', (control) => {
-    const { outcome, spin } = compareControl(control);
-    expect(spin).toEqual({ steps: control.steps });
-    expect(outcome).toBe('same');
-  });
-
   const system = explored(dying);
   const model = promelaOf(system);
 
   test('a step that the explorer has not taken is found', () => {
     const step = linesOf(model, 'visit_room_entered').find((line) => line.trim().startsWith(':: g_visit')) ?? '';
-    expect(verify(model.replace(`${step}\n`, ''))).toMatchObject({ isBeyond: true });
+    expect(verify(model.replace(`${step}\n`, ''), undefined, '-O0')).toMatchObject({ isBeyond: true });
   });
 
   test('a step that leads elsewhere changes what is found', () => {
@@ -104,15 +86,6 @@ describe.skipIf(missing.length > 0)(`SPIN and the explorer${reason}`, () => {
 });
 
 describe.skipIf(missing.length > 0)(`SPIN and the explorer, for two ends of a stream${reason}`, () => {
-  const [smallest] = endsScopes;
-
-  test.each(smallest === undefined ? [] : [smallest])('$name: the same verdict, states, transitions and depth', ({ name, scope, pinned }) => {
-    const { outcome, explorer, spin } = compareEnds(name, scope);
-    expect(spin).toEqual(explorer);
-    expect(spin).toMatchObject({ states: pinned?.[0], transitions: pinned?.[1], depth: pinned?.[2], holds: true });
-    expect(outcome).toBe('same');
-  });
-
   test('a machine that forgets what it has handled without a stream: both refute it in as many steps', () => {
     const machine = mutantNamed(entryOf('acknowledged'), 'acknowledged: waiting on stanza.handled: drop noteHandled');
     const system = new Ends({ modulus: 4, unacknowledged: [1, 0], answersEarly: false }, { acknowledged: machine });
