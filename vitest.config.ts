@@ -36,7 +36,6 @@ const computing = [
   'properties/campaign.test.ts',
   'released/suites.long.test.ts',
   'test/command-line.long.test.ts',
-  'properties/federated-schedules.test.ts',
   'package/node.long.test.ts',
 ];
 

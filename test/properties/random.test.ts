@@ -1,5 +1,5 @@
 /** Random search on the composed system: it refutes what the exhaustive search refutes, within a stated number of
- *  histories, and nothing of the right system. The exhaustive search is explore.test.ts. @module */
+ *  histories, and nothing of the right system. The exhaustive search is `npm run explore`. @module */
 import { describe, expect, test } from 'vitest';
 import { Composed } from '../../properties/checker/composed.ts';
 import { explore } from '../../properties/checker/explore.ts';
