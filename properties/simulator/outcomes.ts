@@ -59,6 +59,10 @@ function obstacleOf(world: World, context: Context, tracked: Tracked): Skip | un
       ? report.fate === 'bounced' || report.fate === 'dropped'
       : report.event.code === 'blocked-in-store',
   );
+  // A server that crashes may have read a message without acknowledging it, so the link still returns it.
+  const isReturnedByLink = (reports.byId.get(id) ?? []).some(
+    (report) => 'fate' in report && report.fate === 'bounced' && report.reason.code === 'link-failed',
+  );
   return firstOf({
     'not-accepted': isAccepted !== true && itself.readings.length === 0,
     block: isGivenUp && (premises.mayBlock(account, from, sentAt) || premises.mayBlock(from, account, sentAt)),
@@ -68,6 +72,7 @@ function obstacleOf(world: World, context: Context, tracked: Tracked): Skip | un
     failure:
       itself.loss
       ?? (isGivenUp ? itself.failureOf('store') : undefined)
+      ?? (isReturnedByLink ? itself.failureOf('crash') : undefined)
       ?? (itself.isHandedOver ? undefined : outageOf(premises, message))
       ?? (itself.failureOf('crash') && failures.find(['clock'], [account], sentAt)),
   });

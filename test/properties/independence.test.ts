@@ -6,6 +6,9 @@ import { openfireWires } from '../../machines/openfire-wires.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import { independence } from '../../properties/simulator/independence.ts';
+import { noteOutcomes } from '../../properties/simulator/outcomes.ts';
+import type { Outcomes } from '../../properties/simulator/outcomes.ts';
+import { play } from '../../properties/simulator/play.ts';
 import { rewire } from '../../src/core/server.ts';
 import { JULIET, ROMEO } from './written-history.ts';
 import { deafAfterUnavailable, deafTo } from './wrong-servers.ts';
@@ -49,4 +52,29 @@ test.each<[string, CheckOptions, number, Act[], string]>([
 test('messages for a client that has stopped reading are compared in the end', async () => {
   const acts: Act[] = [available, { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' }, burst];
   expect(await verdictOf(2, acts)).toEqual({ fault: undefined, outcomes: Array(8).fill('judged') });
+});
+
+test('a message is not compared if it is returned because its server has crashed after reading it', async () => {
+  // The user of this device is on the second server. The first crashes after it has read two messages of her burst.
+  const by = 4;
+  const crash: Act = { do: 'restart', server: 0, signal: 'SIGKILL', step: 3, isAtStore: false, then: 'none' };
+  const profiles = Array.from({ length: DEVICES }, () => plainProfile);
+  const settings = {
+    ...plainSettings,
+    seed: 1,
+    servers: 2,
+    store: 'batched',
+    storeLatencyMs: 2,
+    latencyMs: 2,
+  } as const;
+  const outcomes: Outcomes = new Map();
+  await play(
+    { settings: { ...settings, profiles }, acts: [{ ...message, by }, crash, { ...burst, by }] },
+    { theorems: [], watch: (world, context) => noteOutcomes(world, context, outcomes) },
+  );
+  const final = [...outcomes.values()].filter(({ when }) => when === 'in the end');
+  expect(final.map(({ isRead, skip }) => [isRead, skip])).toEqual([
+    [true, undefined],
+    ...Array(8).fill([false, 'failure']),
+  ]);
 });
