@@ -61,7 +61,7 @@ function obstacleOf(world: World, context: Context, tracked: Tracked): Skip | un
   );
   // A server that crashes may have read a message without acknowledging it, so the link still returns it.
   const isReturnedByLink = (reports.byId.get(id) ?? []).some(
-    (report) => 'fate' in report && report.fate === 'bounced' && report.reason.code === 'link-failed',
+    (report) => 'fate' in report && report.fate === 'bounced' && report.reason?.code === 'link-failed',
   );
   return firstOf({
     'not-accepted': isAccepted !== true && itself.readings.length === 0,
