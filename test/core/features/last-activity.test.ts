@@ -83,6 +83,13 @@ describe('a subscriber', () => {
     expect(await last(romeo, 'juliet@localhost')).toBe('item-not-found');
   });
 
+  test('is not told of a departure when the user has only blocked somebody else', async () => {
+    juliet.send('<iq id="b" type="set"><block xmlns="urn:xmpp:blocking"><item jid="nurse@localhost"/></block></iq>');
+    juliet.send('<presence to="romeo@localhost" type="unavailable"/>');
+    await all(romeo);
+    expect(await last(romeo, 'juliet@localhost')).toBe('item-not-found');
+  });
+
   test('is refused once it is blocked (§7, XEP-0191)', async () => {
     juliet.send('<iq id="b" type="set"><block xmlns="urn:xmpp:blocking"><item jid="romeo@localhost"/></block></iq>');
     await all(romeo);

@@ -62,13 +62,15 @@ async function opened(attrs = ''): Promise<{ readonly stream: StreamId; readonly
   return { stream, heard };
 }
 
-beforeEach(async () => {
+async function start(): Promise<void> {
   const federation = { ...defaultFederation, deny: ['evil.test'] };
   const services = { rooms: { domain: 'rooms.verona.test' }, components: [{ domain: 'post.verona.test', secret }] };
   world = new InProcess({ config: { domain: 'verona.test', secret, federation, ...services } });
   await world.account('juliet');
   juliet = await world.connect('juliet', 'balcony');
-});
+}
+
+beforeEach(start);
 
 afterEach(async () => {
   // Whatever a peer does, those who are here go on.
@@ -129,6 +131,22 @@ describe('peer: who it is (XEP-0178, XEP-0220)', () => {
       expect(rogue.fault).toBe('invalid-from');
     },
   );
+
+  test('a second proof on a stream that is established: policy-violation', () => {
+    const rogue = Rogue.proved().say('<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="EXTERNAL">=</auth>');
+    expect(rogue.fault).toBe('policy-violation');
+  });
+
+  test('a server that stops closes a stream on which it only receives (RFC 6120 §4.4)', async () => {
+    const rogue = Rogue.proved();
+    juliet.close();
+    world.feed({ type: 'server.stopping' });
+    await world.settle();
+    expect(rogue.all).toContain('</stream:stream>');
+    // Every test ends with a ping, which needs a server that runs.
+    await world.dispose();
+    await start();
+  });
 
   test('proofs that fail again and again: policy-violation (RFC 6120 §6.4.5)', () => {
     const rogue = new Rogue(secure).say(header('from="mantua.test" to="verona.test"'));

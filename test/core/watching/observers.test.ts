@@ -75,6 +75,14 @@ test('a decision about somebody who is not there has no routes', async () => {
   expect(await decisionAbout('juliet@localhost')).toMatchObject({ reach: 'store', routes: [], eligible: [], chosen: [] });
 });
 
+test('a message that is archived and stored in one request has its decision too', async () => {
+  await world.dispose();
+  world = new InProcess({ config: { archive: {} } });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  romeo = await world.connect('romeo', 'orchard');
+  expect(await decisionAbout('juliet@localhost')).toMatchObject({ id: 'm', reach: 'store' });
+});
+
 test('standing: every stream with its full JID and the states of its machines', () => {
   expect(world.core.standing()).toEqual([{
     stream: expect.any(String), jid: 'romeo@localhost/orchard', openedAt: expect.any(Number),
