@@ -101,9 +101,10 @@ function ofMachines({ machines }: Summary): Told {
   };
 }
 
-function ofSample({ seed, runs, faults, population = 0, results }: Report): Told {
+function ofSample({ seed, runs, faults, population = 0, results, units }: Report): Told {
   const { found, harmless, harmful, unlabelled } = scoreOf(results, 'properties', labels);
   const tried = found + harmless + harmful + unlabelled;
+  const { all = 0, failing = [] } = units.properties ?? {};
   const fewer = runs === undefined ? '' : ` --runs ${runs}`;
   return {
     title: 'Mechanical mutants of the code',
@@ -112,7 +113,8 @@ function ofSample({ seed, runs, faults, population = 0, results }: Report): Told
       `The properties find ${found} of ${tried} mutants, drawn from ${counted(population)}. That is `
       + `${Math.round((100 * found) / tried)} %, with a 95 % interval of ${intervalOf(found, tried).join(' to ')} % `
       + `(Wilson). Of the ${tried - found} survivors, ${harmless} ${harmless === 1 ? 'is' : 'are'} model-labelled as `
-      + 'harmless.',
+      + `harmless. Of its ${counted(all)} units of histories, ${failing.length} failed without a `
+      + 'mutant.',
   };
 }
 
