@@ -158,8 +158,8 @@ export default defineConfig(({ mode }) => {
       ...(process.platform === 'darwin' && { TMPDIR: '/private/tmp' }),
     },
   };
-  // More than there are cores, since tests also wait.
-  const maxWorkers = availableParallelism() + 2;
+  // More than there are cores, since tests also wait. The long tests start many processes of their own.
+  const maxWorkers = availableParallelism() + (isFull ? 1 : 2);
   const globalSetup = ['test/package/built.ts'];
   const alone = 'test/**/*.alone.test.ts';
   return {
