@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { reloadableKeys } from '../../src/server/reload.ts';
 import { configTable } from './config-table.ts';
-import { operationTable } from './operations.ts';
+import { operationTable, scopeTable } from './operations.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -27,6 +27,7 @@ const parts: Readonly<Record<string, (argument?: string) => string | Promise<str
       .replaceAll(/(.{1,119})(?: |$)/g, '$1\n')
       .trimEnd(),
   operations: operationTable,
+  scopes: scopeTable,
   help: helpOf,
 };
 
@@ -45,4 +46,5 @@ export async function regenerated(page: string): Promise<string> {
 }
 
 if (process.argv[1] === import.meta.filename)
-  for (const page of ['config.md', 'operations.md', 'cli.md']) writeFileSync(pathOf(page), await regenerated(page));
+  for (const page of ['config.md', 'operations.md', 'backend.md', 'cli.md'])
+    writeFileSync(pathOf(page), await regenerated(page));

@@ -1,4 +1,5 @@
-/** The table of all operations in docs/reference/operations.md. Not here: who writes it (declared.ts). @module */
+/** The reference's tables of all operations and of their scopes. Not here: who writes them (declared.ts). @module */
+import { allScopes } from '../../src/console/scopes.ts';
 import { paging } from '../../src/server/calls/page.ts';
 import { operationsByName } from '../../src/server/operations/all.ts';
 import { membersOf } from '../../src/server/operations/members.ts';
@@ -19,4 +20,13 @@ function rowOf([name, { title, input, audit, scope }]: readonly [string, Operati
 export function operationTable(): string {
   const head = ['| Operation | Purpose | Input | `action` in the log |', '|---|---|---|---|'];
   return [...head, ...[...operationsByName].map(rowOf)].join('\n');
+}
+
+/** Lists the operations of each scope but `admin`, which has all the others. */
+export function scopeTable(): string {
+  const rows = allScopes.flatMap((scope) => {
+    const names = [...operationsByName].flatMap(([name, each]) => (each.scope === scope ? `\`${name}\`` : []));
+    return names.length === 0 ? [] : `| \`${scope}\` | ${names.join(', ')} |`;
+  });
+  return ['| Scope | Operations |', '|---|---|', ...rows].join('\n');
 }

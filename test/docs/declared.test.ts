@@ -8,6 +8,7 @@ test.each([
   ['config.md', '| `limits.maxStanzaBytes` | `262144` |'],
   ['config.md', '<!-- reloadable: generated from src/server/reload.ts -->\n\n`admins`, `groups`'],
   ['operations.md', '| `accounts.add` |'],
+  ['backend.md', '| `messages:edit` | `messages.correct`, `messages.retract` |'],
 ])('%s is up to date, and has %j', async (page, sample) => {
   const fresh = await regenerated(page);
   expect(fresh).toContain(sample);
