@@ -1,13 +1,13 @@
 /** The scripts of the inspector's and the console's page have their types. @module */
 import { expect, test } from 'vitest';
-import { complaintsIn } from './type-checker.ts';
+import { compileProject } from '../src/build/compiler.ts';
 
-test('types: tsc -p src/inspector/page has nothing to say', { timeout: 360_000 }, async () => {
-  expect(await complaintsIn('src/inspector/page')).toBe('');
+test('types: tsc -p src/inspector/page has nothing to say', { timeout: 360_000 }, () => {
+  expect(compileProject('src/inspector/page')).toBe('');
 });
 
-test("types: the console's page agrees with the operations that it calls", { timeout: 360_000 }, async () => {
+test("types: the console's page agrees with the operations that it calls", { timeout: 360_000 }, () => {
   // The operations bring in the server's sources, which are checked above, and not meant for the types of the DOM.
   const ofServer = /^\S+\.ts\(\d+,\d+\): .*\n(?: .*\n)*/gm;
-  expect((await complaintsIn('src/console/page')).replaceAll(ofServer, '')).toBe('');
+  expect(compileProject('src/console/page').replaceAll(ofServer, '')).toBe('');
 });

@@ -5,24 +5,22 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
-import { updateTypes } from '../../src/build/generated.js';
+import { build, dist } from '../../src/build/build.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const page = join(root, 'docs', 'reference', 'api-report.md');
 
-/** The entry points with their sources, `waystate` last: it is made of others. */
+/** The entry points with their declarations, `waystate` last: it is made of others. */
 const entries = Object.entries(packageFile.exports)
-  .flatMap(([name, target]) => (typeof target === 'string' ? [] : [{ name: `waystate${name.slice(1)}`, file: join(root, target['waystate-source']) }]))
+  .flatMap(([name, target]) => (typeof target === 'string' ? [] : [{ name: `waystate${name.slice(1)}`, file: target.types }]))
   .sort((a, b) => b.name.length - a.name.length || (a.name < b.name ? -1 : 1));
 
-/** The page as it ought to be. */
-export function apiReport(): string {
-  const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile) as { config: { compilerOptions: object } };
-  const files = [...entries.map(({ file }) => file), join(root, 'src/ltx.d.ts'), join(root, 'src/tr46.d.ts')];
-  const { options } = ts.parseJsonConfigFileContent({ compilerOptions: { ...config.compilerOptions, noEmit: false, declaration: true, emitDeclarationOnly: true, removeComments: true, stripInternal: true }, files }, ts.sys, root);
-  const program = ts.createProgram(files, options);
-  const declarations = new Declarations(program);
-  const sections = entries.map(({ name, file }) => ({ name, found: declarations.of(file) }));
+/** The page as it ought to be.
+ *  @param folder the built package's, which has `dist` */
+function apiReport(folder: string): string {
+  const files = entries.map(({ file }) => join(folder, file));
+  const program = ts.createProgram(files, { module: ts.ModuleKind.NodeNext, noLib: true, types: [] });
+  const sections = entries.map(({ name, file }) => ({ name, found: exportsOf(program, join(folder, file)) }));
   const elsewhere = new Map<string, string>();
   return `${[
     '# What is public', '',
@@ -41,63 +39,39 @@ export function apiReport(): string {
   ].join('\n').trimEnd()}\n`;
 }
 
-/** Declarations as the compiler writes them for others, by module and name. */
-class Declarations {
-  readonly #program: ts.Program;
-  readonly #emitted = new Map<string, ReadonlyMap<string, string>>();
-
-  constructor(program: ts.Program) {
-    this.#program = program;
-  }
-
-  /** The exports of a module, sorted by name, wherever they are declared. */
-  of(file: string): readonly (readonly [name: string, text: string])[] {
-    const checker = this.#program.getTypeChecker();
-    const source = this.#program.getSourceFile(file);
-    const symbol = source && checker.getSymbolAtLocation(source);
-    if (symbol === undefined) throw new Error(`${file} is no module`);
-    return checker.getExportsOfModule(symbol).map((each) => {
-      const target = each.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(each) : each;
-      const from = target.declarations?.[0]?.getSourceFile();
-      const text = from?.isDeclarationFile === true ? target.declarations?.[0]?.getText().replace(/^export /, '') : from && this.#in(from).get(target.name);
-      if (text === undefined) throw new Error(`${each.name}, which ${file} exports, has no declaration of its own`);
-      return [each.name, text] as const;
-    }).sort(([a], [b]) => (a < b ? -1 : 1));
-  }
-
-  #in(source: ts.SourceFile): ReadonlyMap<string, string> {
-    const known = this.#emitted.get(source.fileName) ?? this.#emit(source);
-    this.#emitted.set(source.fileName, known);
-    return known;
-  }
-
-  #emit(source: ts.SourceFile): ReadonlyMap<string, string> {
-    let text = '';
-    this.#program.emit(source, (_, written) => (text = written), undefined, true);
-    const parsed = ts.createSourceFile('declarations.d.ts', text, ts.ScriptTarget.ESNext, true);
-    const found = new Map<string, string>();
-    for (const statement of parsed.statements) {
-      const own = statement.getText().replace(/^export (declare )?/, '');
-      for (const name of namesOf(statement)) {
-        // Each overload of a function is a statement of its own.
-        const before = ts.isFunctionDeclaration(statement) ? found.get(name) : undefined;
-        found.set(name, before === undefined ? own : `${before}\n${own}`);
-      }
-    }
-    return found;
-  }
+/** The exports of a module, sorted by name, wherever they are declared. */
+function exportsOf(program: ts.Program, file: string): readonly (readonly [name: string, text: string])[] {
+  const checker = program.getTypeChecker();
+  const source = program.getSourceFile(file);
+  const symbol = source && checker.getSymbolAtLocation(source);
+  if (symbol === undefined) throw new Error(`${file} is no module`);
+  return checker.getExportsOfModule(symbol).map((each) => {
+    // Each overload of a function is a declaration of its own.
+    const { declarations = [] } = each.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(each) : each;
+    if (declarations.length === 0) throw new Error(`${each.name}, which ${file} exports, has no declaration`);
+    return [each.name, declarations.map(textOf).join('\n')] as const;
+  }).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-function namesOf(statement: ts.Statement): readonly string[] {
-  if (ts.isVariableStatement(statement)) return statement.declarationList.declarations.map(({ name }) => name.getText());
-  const { name } = statement as { readonly name?: ts.Identifier };
-  return name === undefined ? [] : [name.text];
+const printer = ts.createPrinter({ removeComments: true, newLine: ts.NewLineKind.LineFeed });
+
+/** The printer would give each element of a tuple a line of its own. */
+function joinTuples(node: ts.Node): void {
+  if (ts.isTupleTypeNode(node)) ts.setEmitFlags(node, ts.EmitFlags.SingleLine);
+  ts.forEachChild(node, joinTuples);
 }
 
-/** Whether the page is not what the sources say. */
-export const isStale = (): boolean => readFileSync(page, 'utf8') !== apiReport();
+function textOf(declaration: ts.Declaration): string {
+  const statement = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
+  joinTuples(statement);
+  const text = printer.printNode(ts.EmitHint.Unspecified, statement, statement.getSourceFile());
+  return text.replace(/^export (declare )?/, '');
+}
+
+/** Whether the page is not what the package in this folder declares. */
+export const isStale = (folder: string): boolean => readFileSync(page, 'utf8') !== apiReport(folder);
 
 if (process.argv[1] === import.meta.filename) {
-  updateTypes();
-  writeFileSync(page, apiReport());
+  build();
+  writeFileSync(page, apiReport(join(dist, '..')));
 }

@@ -7,6 +7,7 @@ import { dirname, join, normalize, sep } from 'node:path';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
 import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/processes/built.ts';
+import { runCompiler } from './compiler.ts';
 import { updateGenerated, writeGenerated } from './generated.js';
 import { writeNodeEntries } from './node-entries.ts';
 
@@ -52,23 +53,13 @@ export function build(out = dist): void {
   writeFileSync(join(out, mark), made);
 }
 
+/** Writes the JavaScript and the declarations of some sources and of all that they import. */
 export function compile(files: readonly string[], out: string): void {
-  const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile) as { config: { compilerOptions: object } };
-  const own = { noEmit: false, outDir: out, rootDir: root, noCheck: true, declaration: true, rewriteRelativeImportExtensions: true, removeComments: false, stripInternal: true };
-  const { options } = ts.parseJsonConfigFileContent({ compilerOptions: { ...config.compilerOptions, ...own }, files }, ts.sys, root);
-  options.typeRoots = [join(root, 'node_modules/@types')]; // The default depends on the current folder.
-  const program = ts.createProgram(files, options);
-  const { diagnostics } = program.emit(undefined, undefined, undefined, false, { after: [() => withoutComments] });
-  const found = [...ts.getPreEmitDiagnostics(program), ...diagnostics];
-  if (found.length === 0) return;
-  throw new Error(ts.formatDiagnostics(found, { getCanonicalFileName: (name) => name, getCurrentDirectory: () => root, getNewLine: () => '\n' }));
-}
-
-/** The documentation is in the declarations. The option `removeComments` would remove it there too. */
-function withoutComments(file: ts.SourceFile): ts.SourceFile {
-  const flags = ts.EmitFlags.NoComments | ts.EmitFlags.NoNestedComments;
-  for (const statement of file.statements) ts.setEmitFlags(statement, flags);
-  return file;
+  const common = { noEmit: false, noCheck: true, outDir: out, rootDir: root, rewriteRelativeImportExtensions: true };
+  // The documentation is in the declarations alone, and `removeComments` holds for both kinds of files.
+  const passes = [{ removeComments: true }, { declaration: true, emitDeclarationOnly: true, stripInternal: true }];
+  const complaints = passes.map((options) => runCompiler(files, { ...common, ...options })).join('');
+  if (complaints !== '') throw new Error(complaints);
 }
 
 /** The declaration files that the entry points lead to. `exports` lets no program import the others. */

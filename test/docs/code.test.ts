@@ -10,7 +10,7 @@ import { describe, expect, test } from 'vitest';
 import { checkSource } from '../../src/config/config-check.ts';
 import { fileSource } from '../../src/config/config-source.ts';
 import { commandsIn, faultOf } from './commands.ts';
-import { compiled, faultsIn } from './compiled.ts';
+import { faultsIn } from './compiled.ts';
 import { codeBlocks, pages, root } from './pages.ts';
 import type { CodeBlock } from './pages.ts';
 
@@ -37,7 +37,7 @@ const nameOf = ({ page, line }: CodeBlock): string => `${page}:${line}`;
 const named = codeBlocks.map((block) => ({ name: nameOf(block), ...block }));
 
 /** Where a block is compiled: beside nothing, so that it must import what it needs. */
-const fileOf = (block: CodeBlock): string => join(root, `${nameOf(block).replaceAll(/[/:]/g, '_')}.${block.language}`);
+const fileOf = (block: CodeBlock): string => `${nameOf(block).replaceAll(/[/:]/g, '_')}.${block.language}`;
 
 describe('docs: code', () => {
   test('every language is checked, or excused', () => {
@@ -54,9 +54,16 @@ describe('docs: code', () => {
 
   test('every other block of TypeScript or JavaScript compiles', () => {
     const own = codeBlocks.filter(({ language, note }) => compiles.includes(language) && note === '');
-    const program = compiled(new Map(own.map((block) => [fileOf(block), block.code] as const)));
-    expect(own.flatMap((block) => faultsIn(program, fileOf(block)).map((fault) => `${nameOf(block)}, ${fault}`))).toEqual([]);
+    expect(faultsIn(new Map(own.map((block) => [fileOf(block), block.code])))).toEqual([]);
     expect(own.length).toBeGreaterThan(3);
+  });
+
+  test('a block that misuses the package is found out', () => {
+    const code = "import { parseJid } from 'waystate/core';\nparseJid(7);\n";
+    expect(faultsIn(new Map(['a.ts', 'b.js'].map((name) => [name, code])))).toEqual([
+      expect.stringMatching(/a\.ts\(2,\d+\): .*'number' is not assignable/),
+      expect.stringMatching(/b\.js\(2,\d+\): .*'number' is not assignable/),
+    ]);
   });
 
   test.each(named.filter(({ language }) => language in faultsOf))('$name is sound ($language)', ({ language, code }) => {

@@ -4,9 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { compiled, faultsIn } from './compiled.ts';
+import { faultsIn } from './compiled.ts';
 import { exportsOfPackage } from './exports.ts';
-import { root } from './pages.ts';
 import { isAsSaid, moduleOf, run } from './shown.ts';
 
 const examples = exportsOfPackage.flatMap(({ from, isValue, examples: own }) => own.map((example) => ({ from, isValue, ...example })));
@@ -32,9 +31,8 @@ describe('docs: examples of exports', () => {
   });
 
   test('every one compiles', () => {
-    const fileOf = (index: number): string => join(root, `example-${index}.ts`);
-    const program = compiled(new Map(examples.map(({ from, text }, index) => [fileOf(index), moduleOf(text, from)])));
-    expect(examples.flatMap(({ of }, index) => faultsIn(program, fileOf(index)).map((fault) => `${of}, ${fault}`))).toEqual([]);
+    const sources = examples.map(({ of, from, text }, index) => [`${of}-${index}.ts`, moduleOf(text, from)] as const);
+    expect(faultsIn(new Map(sources))).toEqual([]);
   });
 
   test.each(examples)('$of of $from gives what its example says, and leaves nothing open', async ({ from, text, isValue }) => {

@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import ts from 'typescript';
 import packageFile from '../../package.json' with { type: 'json' };
-import { compiled } from './compiled.ts';
 import { root } from './pages.ts';
 
 /** One export. */
@@ -31,7 +30,9 @@ export const entryFiles: ReadonlyMap<string, string> = new Map(Object.entries(pa
 export const exportsOfPackage: readonly Export[] = read();
 
 function read(): readonly Export[] {
-  const program = compiled(new Map(), [...entryFiles.values()]);
+  // Only names and comments are read, so the types of the language and of Node are not loaded.
+  const options = { module: ts.ModuleKind.NodeNext, noLib: true, types: [] };
+  const program = ts.createProgram([...entryFiles.values(), join(root, 'src/ltx.d.ts')], options);
   const checker = program.getTypeChecker();
   const seen = new Set<ts.Symbol>();
   return [...entryFiles].sort(([a], [b]) => b.length - a.length).flatMap(([from, file]) => {

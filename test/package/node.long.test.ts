@@ -3,7 +3,7 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { complaintsIn } from '../type-checker.ts';
+import { compileProject } from '../../src/build/compiler.ts';
 import { Project, programNamed } from './installed.ts';
 import { doJob, wellDone } from './job.ts';
 
@@ -113,6 +113,6 @@ describe('package: machines, core and properties', () => {
       target: 'es2023',
       lib: ['es2023', 'webworker'],
     };
-    expect(await complaintsIn(project.write('portable.json', JSON.stringify({ compilerOptions, files })))).toBe('');
+    expect(compileProject(project.write('portable.json', JSON.stringify({ compilerOptions, files })))).toBe('');
   });
 });

@@ -58,7 +58,8 @@ describe('package', () => {
   });
 
   test('nothing public has changed without its report', () => {
-    expect(isStale(), 'run: npx node docs/tools/api-report.ts, and tell of it in CHANGELOG.md').toBe(false);
+    const installed = join(project.folder, 'node_modules', 'waystate');
+    expect(isStale(installed), 'run: npx node docs/tools/api-report.ts, and tell of it in CHANGELOG.md').toBe(false);
   });
 
   test('publint finds nothing to say of it', async () => {
