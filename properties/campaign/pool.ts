@@ -21,21 +21,27 @@ export const startThread = (script: URL, workerData: unknown): Worker =>
   new Worker(script, { workerData, resourceLimits });
 
 export class Pool {
-  readonly #workers: readonly Worker[];
+  readonly #workers: Worker[] = [];
+  readonly #options: ThreadOptions;
+  readonly #size: number;
 
-  constructor(workerData: ThreadOptions, size = availableParallelism()) {
-    this.#workers = Array.from({ length: size }, () => startThread(new URL('thread.ts', import.meta.url), workerData));
+  constructor(options: ThreadOptions, size = availableParallelism()) {
+    this.#options = options;
+    this.#size = size;
   }
 
-  /** Does the jobs, and takes the next only when a thread is free.
+  /** Does the jobs, and takes the next only when a thread is free. A thread starts with its first job: to load the
+   *  server takes seconds, and V8 can abort the process when a thread is ended while it loads.
    *  @throws (rejects) what a thread has died of, or that a history does not end */
   async run<J extends Job>(jobs: Iterable<J>, onResult: (result: Result, job: J) => void): Promise<void> {
     const queue = jobs[Symbol.iterator]();
-    const work = async (worker: Worker): Promise<void> => {
-      for (let next = queue.next(); next.done !== true; next = queue.next())
+    const work = async (index: number): Promise<void> => {
+      for (let next = queue.next(); next.done !== true; next = queue.next()) {
+        const worker = (this.#workers[index] ??= startThread(new URL('thread.ts', import.meta.url), this.#options));
         onResult(await ask<Result>(worker, next.value), next.value);
+      }
     };
-    await Promise.all(this.#workers.map(work));
+    await Promise.all(Array.from({ length: this.#size }, (_, index) => work(index)));
   }
 
   /** Which functions have run on each thread. Ask while no job is under way. */
@@ -44,7 +50,7 @@ export class Pool {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#workers.map((worker) => worker.terminate()));
+    for (const worker of this.#workers) await worker.terminate();
   }
 }
 

@@ -132,8 +132,8 @@ test('replay: keys typed ahead answer one question each', async () => {
 describe('replay: from the command line', () => {
   test('a property that fails prints a command, and the command plays the failure again', async () => {
     const run = spawn(process.execPath, ['properties/run.ts', '--runs', '300', '--seed', '6121', '--only', theorem.name, '--core', 'no-goodbye', '--traces', directory], { cwd: root });
-    const [output, [code]] = await Promise.all([text(run.stdout), once(run, 'exit')]);
-    expect([code, output]).toEqual([1, expect.stringContaining(`FAILED  ${theorem.name}\n`)]);
+    const [output, errors, [code]] = await Promise.all([text(run.stdout), text(run.stderr), once(run, 'exit')]);
+    expect([code, output], errors).toEqual([1, expect.stringContaining(`FAILED  ${theorem.name}\n`)]);
     expect(output).toMatch(/ 1 {2}Romeo connects\n[^]* 2 {2}Romeo becomes available\n/);
     expect(output).toContain('✗  romeo@localhost/a is closed without having heard its own goodbye\n');
     for (const words of [theorem.name, theorem.statement, theorem.formula]) expect(output).toContain(words);
