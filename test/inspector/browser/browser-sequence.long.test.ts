@@ -101,11 +101,12 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
   test('of hundreds only those in sight are there; it follows until one scrolls back, and again from the end', async () => {
     await opened();
     juliet.send('<presence/>');
-    // Not all at once: of a rush not everything is kept.
-    for (let round = 1; round <= 8; round += 1) {
-      for (let n = 0; n < 8; n += 1) juliet.send("<presence><show>away</show></presence><presence/>");
-      await expect.poll(() => page.evaluate("document.querySelector('.sequence').scrollHeight")).toBeGreaterThan(750 * round);
-    }
+    // The recorder keeps only so many steps of each 250 ms, so no fixed number of stanzas is sure to fill the diagram.
+    const heightAfterMore = (): Promise<number> => {
+      juliet.send('<presence><show>away</show></presence><presence/>'.repeat(8));
+      return page.evaluate("document.querySelector('.sequence').scrollHeight");
+    };
+    await expect.poll(heightAfterMore, { interval: 300 }).toBeGreaterThan(6_000);
     expect(await page.locator('.arrow-row').count()).toBeLessThan(80);
     expect(await page.evaluate("document.querySelector('.sequence').scrollHeight - document.querySelector('.sequence').scrollTop - document.querySelector('.sequence').clientHeight")).toBeLessThan(2);
     await page.evaluate("document.querySelector('.sequence').scrollTop = 100");
