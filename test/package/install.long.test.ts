@@ -28,6 +28,14 @@ const run = (program: string, args: readonly string[], cwd: string): Promise<str
     );
   });
 
+let packed: Promise<string> | undefined;
+
+/** The path of the packed checkout. */
+const tarball = (): Promise<string> =>
+  (packed ??= run('npm', ['pack', '--pack-destination', folder], root).then(() =>
+    join(folder, `waystate-${version}.tgz`),
+  ));
+
 /** Where it can be had from: the checkout as it is, changes that are not committed included. */
 // Each is installed beside another end of the range of XState.
 const sources: readonly {
@@ -38,8 +46,7 @@ const sources: readonly {
   {
     from: 'a tarball',
     async make() {
-      await run('npm', ['pack', '--pack-destination', folder], root);
-      return [join(folder, `waystate-${version}.tgz`), xstates.oldest];
+      return [await tarball(), xstates.oldest];
     },
   },
   {
@@ -97,3 +104,16 @@ for (const [index, { from, lacks, make }] of sampleOf(sources).entries()) {
     },
   );
 }
+
+const attw = programNamed('attw');
+test.runIf(attw !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(
+  `are-the-types-wrong finds nothing wrong for ES modules${attw === undefined ? ' (skipped: attw is not installed)' : ''}`,
+  async () => {
+    // No types of DefinitelyTyped beside it: for those it would ask the network.
+    const options = ['--profile', 'esm-only', '--no-definitely-typed', '--format', 'json'];
+    const said = await run(attw ?? 'attw', [await tarball(), ...options], folder);
+    const { analysis } = JSON.parse(said) as { readonly analysis: { readonly entrypoints: object } };
+    const names = entryPoints.map((name) => name.replace('waystate', '.'));
+    expect(Object.keys(analysis.entrypoints)).toEqual(expect.arrayContaining(names));
+  },
+);

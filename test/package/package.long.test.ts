@@ -114,17 +114,6 @@ describe('package', () => {
     expect(await project.run(process.execPath, file)).toEqual({ code: 0, stdout: `${saidAnywhere}\n`, stderr: '' });
   });
 
-  const attw = programNamed('attw');
-  test.runIf(attw !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(`are-the-types-wrong finds nothing wrong for ES modules${attw === undefined ? ' (skipped: attw is not installed)' : ''}`, async () => {
-    const packed = await project.run('npm', 'pack', '--ignore-scripts', '--silent', './node_modules/waystate');
-    expect(packed).toMatchObject({ code: 0, stdout: expect.stringMatching(/^waystate-.*\.tgz\n$/) });
-    // No types of DefinitelyTyped beside it: for those it would ask the network.
-    const { stdout, code } = await project.run(attw ?? 'attw', packed.stdout.trim(), '--profile', 'esm-only', '--no-definitely-typed', '--format', 'json');
-    expect(code, stdout).toBe(0);
-    const { analysis: { entrypoints } } = JSON.parse(stdout) as { readonly analysis: { readonly entrypoints: object } };
-    expect(Object.keys(entrypoints)).toEqual(expect.arrayContaining(entryPoints.map((name) => name.replace('waystate', '.'))));
-  });
-
   const others: readonly (readonly [name: string, args: readonly string[]])[] = [['deno', ['run', '--node-modules-dir=manual', '--allow-env']], ['bun', ['run']]];
   for (const { name, args, program } of others.map(([name, args]) => ({ name, args, program: programNamed(name) }))) {
     test.runIf(program !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(`machines and core run under ${name}${program === undefined ? ` (skipped: ${name} is not installed)` : ''}`, async () => {
