@@ -125,7 +125,7 @@ const filesWith = (pattern: RegExp): string[] =>
 
 /** Files that do the same in each mode: they ask neither how much is to be done, nor which programs there are. Those of clients ask through files beside them. */
 function alwaysWhole(): string[] {
-  const others = [...slow, ...filesWith(/effort\.ts|installed\.ts|browsing\.ts|WAYSTATE_(?!PASSWORD)/)];
+  const others = [...slow, ...filesWith(/effort\.ts|installed\.ts|browsing\.ts|WAYSTATE_(?!PASSWORD|OPENFIRE)/)];
   return testFiles.filter((file) => !/\.long\.|clients/.test(file) && !others.includes(file));
 }
 

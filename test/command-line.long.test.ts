@@ -1,4 +1,5 @@
-/** The commands of package.json explain themselves, and refuse wrong arguments before they begin. @module */
+/** The commands of package.json explain themselves, and refuse wrong arguments before they begin. Not here: unknown
+ *  options and values of the wrong type, which one function refuses for all (command-line.test.ts). @module */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -6,35 +7,28 @@ import packageFile from '../package.json' with { type: 'json' };
 
 type Script = keyof typeof packageFile.scripts;
 
-/** Each command, and further arguments that it must refuse. */
+/** Each command, and arguments that it refuses by rules of its own. */
 const commands: [Script, string[]][] = [
-  ['properties', ['--only nothing', '--core nothing', '--judge nobody', '--runs many']],
+  ['properties', ['--only nothing', '--core nothing']],
   ['simulate', ['--servers 3', '--cluster --ticks 5', '--history nothing.jsonl']],
-  ['explore', ['--only nothing']],
-  [
-    'mutants',
-    [
-      '--scope nothing',
-      '--jobs 2',
-      '--code --jobs 0',
-      '--code --judge nobody',
-      '--code --sample 5',
-      '--code --only nothing-like-it',
-    ],
-  ],
-  ['spin', ['--limit many']],
+  ['explore', []],
+  ['mutants', ['--jobs 2', '--code --sample 5', '--code --only nothing-like-it']],
+  ['spin', []],
   ['prove', ['--wrong nothing']],
   ['report', ['T2', '--only nothing']],
   ['faults', ['--settings {']],
-  ['bench', ['--only nothing', '--only soak --minutes']],
+  ['bench', ['--only nothing']],
   ['demo', ['4']],
-  ['cluster-demo', []],
+  ['cluster-demo', ['--nonsense']],
 ];
+
+/** Shortens the loading of a command's modules by a third. */
+const resolver = `--import=${new URL('resolver.ts', import.meta.url).href}`;
 
 function run(script: Script, args: string) {
   const [, ...words] = `${packageFile.scripts[script]} ${args}`.split(' ');
   const options = { cwd: join(import.meta.dirname, '..'), encoding: 'utf8', timeout: 60_000 } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, words, options);
+  const { status, stdout, stderr } = spawnSync(process.execPath, [resolver, ...words], options);
   return { status, stdout, stderr };
 }
 
@@ -44,7 +38,7 @@ describe.each(commands)('npm run %s', (script, wrong) => {
     expect(run(script, '--help')).toEqual({ status: 0, stdout: expect.stringMatching(usage), stderr: '' });
   });
 
-  test.each(['--nonsense', ...wrong])('%s', (args) => {
+  test.each(wrong)('%s', (args) => {
     expect(run(script, args)).toEqual({ status: 2, stdout: '', stderr: expect.stringMatching(/^.+\n$/) });
   });
 });

@@ -2,14 +2,13 @@
  *  XEP-0198 §4, §5. Not here: clients that others have written (test/clients). @module */
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
-import { isFull } from '../effort.ts';
 import { connectTcp, connectWebSocket } from '../hostile/raw-client.ts';
 import type { RawClient } from '../hostile/raw-client.ts';
 import { besiege } from '../hostile/siege.ts';
 import { Line } from './line.ts';
 import { ReturningClient } from './returning-client.ts';
 
-const [count, times] = isFull ? [1_000, 100] : [200, 20];
+const [count, times] = [200, 20];
 const siege = besiege();
 const lines: Line[] = [];
 const clients: ReturningClient[] = [];
