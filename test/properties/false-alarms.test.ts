@@ -950,3 +950,13 @@ test('with other presence a device may keep its session, and not opt out by a ne
   );
   expect(fault).toBeUndefined();
 });
+
+test('a message that a socket has taken before it died is not missed, although the next device gets it', async () => {
+  const webhooks = { trouble: 'down', asksForMissed: false } as const;
+  const fault = await faultOf({ seed: 1295649154, latencyMs: 2, webhooks }, {}, [
+    { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'reaction', then: 'rest' },
+    { do: 'message', by: JULIET_DESK, to: ROMEO, isFull: false, type: 'chat', content: 'text', then: 'none' },
+    { do: 'cut', by: ROMEO, how: 'reset', step: 0, isAtStore: false, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

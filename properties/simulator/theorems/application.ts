@@ -1,9 +1,11 @@
 /** T16 for the application (`Settings.webhooks`), judged by what its endpoint has taken when all is over. Not here:
  *  devices (push.ts, absent-members.ts). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
+import type { Context } from '../../specification/context.ts';
 import type { Message, Session } from '../client/session.ts';
 import type { WebhookEvent } from '../environment/application.ts';
 import { citing, lostIn } from '../excuses.ts';
+import type { Excuse } from '../excuses.ts';
 import { RESTARTS, siteOf } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
@@ -51,7 +53,17 @@ function isTold(world: World, { user, message, conversation, since }: Missed): b
   });
 }
 
-function judgeTold(world: World, ledger: Obligations, missed: Missed): void {
+/** What a client without presence has had is set aside for the next device. So that device's reading doesn't show that
+ *  the server knew of a loss, if the socket of a client without acknowledgements took the message and then died. */
+function presumedReceipt({ custodies }: Context, { id }: Message): Excuse | undefined {
+  const { itself } = custodies.get(id);
+  const isTaken = itself.copies.some(
+    ({ isCounted, isFlushed, isDestroyed, isReturned }) => !isCounted && isFlushed && isDestroyed && !isReturned,
+  );
+  return citing('dead-socket', isTaken && itself.stored === 'aside' ? itself.failureOf('connection') : undefined);
+}
+
+function judgeTold(world: World, ledger: Obligations, context: Context, missed: Missed): void {
   const { conditions, failures, config } = world;
   const { user, message, conversation, since, former } = missed;
   // What a socket has taken is received, as far as the server can know, also if a slow client reads it after its end.
@@ -74,7 +86,8 @@ function judgeTold(world: World, ledger: Obligations, missed: Missed): void {
     const isDurable = isArchived === true && world.settings.webhooks?.asksForMissed === true;
     const restart = isDurable ? undefined : failures.find(RESTARTS, [user], message.sentAt);
     const refusal = failures.find(['store'], [user, conversation], since);
-    return lostIn(refusal ?? restart) ?? citing('expired', failures.find(['clock'], [user], 0));
+    const expiry = citing('expired', failures.find(['clock'], [user], 0));
+    return lostIn(refusal ?? restart) ?? expiry ?? presumedReceipt(context, message);
   });
 }
 
@@ -107,9 +120,9 @@ export const application: Theorem = {
     + 'gets none, and finds her in the `absent` of `message.sent` or `session.ended`.',
   unless:
     'the account is removed; she has left or muted the group, or it is administered; limits are lowered or flooded',
-  excuses: ['store-refused', 'in-memory', 'expired', 'repeated'],
+  excuses: ['dead-socket', 'store-refused', 'in-memory', 'expired', 'repeated'],
   spec: ['XEP-0198 §4', 'XEP-0160 §2'],
-  judge: (world, ledger) => {
+  judge: (world, ledger, context) => {
     const { settings, accounts, loop, failures } = world;
     if (settings.webhooks === undefined) return {};
     const open = new Set<Omit<Missed, 'since' | 'former'>>();
@@ -160,7 +173,7 @@ export const application: Theorem = {
           if (view.rooms.get(GROUP)?.nick !== undefined) caughtUp.set(`${account} ${GROUP}`, enteredAt.get(GROUP) ?? 0);
         open.forEach(review);
         if (phase !== 'empty') return;
-        for (const each of missed) judgeTold(world, ledger, each);
+        for (const each of missed) judgeTold(world, ledger, context, each);
         for (const [user, times] of away) judgeOnce(world, ledger, user, times);
         const isUnasked = (user: string): boolean =>
           eventsFor(world, user).some(({ type }) => type === 'message.missed');
