@@ -31,7 +31,7 @@ export class Pool {
   }
 
   /** Does the jobs, and takes the next only when a thread is free. A thread starts with its first job: to load the
-   *  server takes seconds, and V8 can abort the process when a thread is ended while it loads.
+   *  server takes seconds, and a thread that is ended while it loads may take the process with it.
    *  @throws (rejects) what a thread has died of, or that a history does not end */
   async run<J extends Job>(jobs: Iterable<J>, onResult: (result: Result, job: J) => void): Promise<void> {
     const queue = jobs[Symbol.iterator]();
