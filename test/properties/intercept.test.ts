@@ -5,6 +5,7 @@ import { check, theorems } from '../../properties/index.ts';
 import { interceptor } from '../../properties/world/intercepted.ts';
 import { createCore, defaultConfig, standardFeatures } from '../../src/core/index.ts';
 import type { Feature } from '../../src/core/index.ts';
+import { runs } from '../effort.ts';
 
 const asked = new Map<string, number>();
 const count = (name: string): void => void asked.set(name, (asked.get(name) ?? 0) + 1);
@@ -26,12 +27,12 @@ describe.each([silent, slow])('an extension that lets everything go on, $name', 
   const makeCore = () => createCore({ domain: 'localhost', ...defaultConfig }, [...standardFeatures, feature]);
 
   test.each(theorems)('$name', (theorem) => {
-    const { failure, premises } = check(theorem, { runs: 10, seed: 19, makeCore });
+    const { failure, premises } = check(theorem, { runs: runs(100), seed: 19, makeCore });
     expect(failure === undefined ? undefined : `${failure.fault}\n${failure.dialogue}`).toBeUndefined();
     expect(premises).toBeGreaterThan(0);
   });
 
   test('it was asked', () => {
-    expect(asked.get(feature.name)).toBeGreaterThan(150);
+    expect(asked.get(feature.name)).toBeGreaterThan(runs(1_500));
   });
 });

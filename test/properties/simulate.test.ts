@@ -81,7 +81,7 @@ describe('the whole server', () => {
       settings.servers === servers
       && (settings.config['resumption.acrossRestarts'] === true) === saves
       && acts.some((act) => act.do === 'restart');
-    const histories = seeds(400).map((seed) => historyOf(seed)).filter(isWanted).slice(0, 2);
+    const histories = seeds(400).map((seed) => historyOf(seed)).filter(isWanted).slice(0, isFull ? 5 : 2);
     const labels: string[] = [];
     for (const [index, history] of histories.entries()) {
       const text = encodeTrace(await traceOf(history));
