@@ -30,6 +30,10 @@ export interface Copy {
   isDestroyed?: boolean;
 }
 
+/** Whether a copy counts as delivered, although the socket that had it has died. */
+export const isLostInSocket = ({ isDestroyed, isCounted, isReturned }: Copy): boolean =>
+  isDestroyed === true && !isCounted && isReturned !== true;
+
 /** The way of one stanza: of a message to its recipient, or of its error back. */
 export class Custody {
   /** The server that answers for it. */
@@ -266,8 +270,7 @@ export class Custodies {
   #permittedLoss({ message, isError }: Stanza, custody: Custody, failure: Failure): Excuse | undefined {
     const { kind, at } = failure;
     if (kind === 'connection') {
-      const isDelivered = custody.copies.some((copy) => copy.isDestroyed && !copy.isCounted && !copy.isReturned);
-      return isDelivered ? { name: 'dead-socket', failure } : undefined;
+      return custody.copies.some(isLostInSocket) ? { name: 'dead-socket', failure } : undefined;
     }
     if (custody.isStored || custody.holder !== at || kind === 'store') return undefined;
     const refusal = custody.failureOf('store');

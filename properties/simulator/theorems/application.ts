@@ -2,6 +2,7 @@
  *  devices (push.ts, absent-members.ts). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Context } from '../../specification/context.ts';
+import { isLostInSocket } from '../../specification/custody.ts';
 import type { Message, Session } from '../client/session.ts';
 import type { WebhookEvent } from '../environment/application.ts';
 import { citing, lostIn } from '../excuses.ts';
@@ -53,13 +54,11 @@ function isTold(world: World, { user, message, conversation, since }: Missed): b
   });
 }
 
-/** What a client without presence has had is set aside for the next device. So that device's reading doesn't show that
- *  the server knew of a loss, if the socket of a client without acknowledgements took the message and then died. */
+/** The server sets a message aside for the next device if only a client without presence has got it. That device then
+ *  reads it also when the first socket took it and died, which the server can't tell from a receipt. */
 function presumedReceipt({ custodies }: Context, { id }: Message): Excuse | undefined {
   const { itself } = custodies.get(id);
-  const isTaken = itself.copies.some(
-    ({ isCounted, isFlushed, isDestroyed, isReturned }) => !isCounted && isFlushed && isDestroyed && !isReturned,
-  );
+  const isTaken = itself.copies.some((copy) => copy.isFlushed === true && isLostInSocket(copy));
   return citing('dead-socket', isTaken && itself.stored === 'aside' ? itself.failureOf('connection') : undefined);
 }
 
