@@ -49,6 +49,7 @@ export class Pool {
     return Promise.all(this.#workers.map((worker) => ask<FunctionRuns>(worker, 'functions')));
   }
 
+  /** Ends the threads one after the other, as a precaution: V8 has aborted in a thread at the end of a run. */
   async close(): Promise<void> {
     for (const worker of this.#workers) await worker.terminate();
   }

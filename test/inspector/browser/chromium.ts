@@ -12,7 +12,7 @@ const executablePath = existsSync(shell) ? shell : '/usr/bin/chromium';
  *  (browser.long.test.ts). */
 export const isInstalled = existsSync(executablePath);
 
-/** With the network and the compositor in the browser's own process, a page loads with a fifth less work. */
+/** With the network and the compositor in the browser's own process, a page's requests pass fewer processes. */
 const fewerProcesses = ['--in-process-gpu', '--enable-features=NetworkServiceInProcess2'];
 
 /** Starts it. */
