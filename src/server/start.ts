@@ -41,6 +41,7 @@ import { collectAfterStart } from './young-generation.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled } from '../core/accounts/disabled.ts';
 import { withStoreDefaults } from '../config/store-defaults.ts';
+import { capabilitiesOf } from '../core/store/capabilities.ts';
 import { readOrigin } from '../core/store/origin.ts';
 import { proxyUsesOf } from './network/http-proxy.ts';
 
@@ -110,8 +111,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(await commandsOf(config)),
     ...(files && { files: files.core }),
     ...('keepsNodes' in store && { storesGroups: true }),
-    ...('indexesRooms' in store && { indexesRooms: true }),
-    ...('pagesAccounts' in store && { pagesAccounts: true }),
+    ...capabilitiesOf(store),
     ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
   };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');

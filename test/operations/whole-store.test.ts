@@ -19,7 +19,7 @@ async function watched() {
   const store = memoryStore();
   for (const account of at('anna bob cleo dan joan'))
     await store.perform({ op: 'account.create', account, credentials: credentials() });
-  const perform = vi.spyOn(store, 'perform');
+  const perform = vi.spyOn(Object.assign(store, { pagesAccounts: true }), 'perform');
   return { store, asked: () => perform.mock.calls.map(([{ op }]) => op) };
 }
 
@@ -76,7 +76,7 @@ test('a server with groups reads neither the accounts nor the display names of t
   await first.admin.accounts.addMany({ accounts });
   await first.stop();
 
-  const perform = vi.spyOn(store, 'perform');
+  const perform = vi.spyOn(Object.assign(store, { pagesAccounts: true }), 'perform');
   const server = await createServer(options);
   onTestFinished(() => server.stop());
   const { admin } = server;

@@ -1,41 +1,34 @@
 /** What a hub may give to a store beside the calls of `HubStore`. A program can wrap a built-in store, by a spread, an
  *  assignment, inheritance or a proxy, in order to see or to encrypt what is stored. Such a wrapper passes the methods
  *  for logs and owners on without knowing of them, so they must carry nothing that its own methods would have seen.
- *  @module */
+ *  Not here: how a wrapper is recognized (../../stores/wrappers.ts). @module */
+import * as wrappers from '../../stores/wrappers.ts';
 import type { HubOwnership, HubRoomLogs } from './capabilities.ts';
 import type { HubStore } from './contract.ts';
 
 type Store = HubStore & Partial<HubOwnership & HubRoomLogs>;
 
-/** The key of the methods that a built-in store was made with. A spread copies it. */
-const ORIGINAL = Symbol('original');
 const CONTRACT = ['add', 'remove', 'save', 'load', 'deleteState', 'setMember', 'members'] as const;
 
-/** The same methods by their `logHeads`, for a wrapper that has taken that method and not the key. */
-const originals = new WeakMap<object, Store>();
+/** The methods that a wrapper has only if it names them. */
+const OPT_IN = ['appendToLog'] as const;
 
-/** Marks a store as built in, and hides its `appendToLog` from a spread. */
+/** The built-in stores by their `logHeads`, for a wrapper that has taken that method and not the mark. */
+const originals = new WeakMap<object, wrappers.Original<Store>>();
+
+/** Marks a store as built in. */
 export function builtIn<Made extends HubStore & HubRoomLogs>(store: Made): Made {
-  const original = { ...store };
-  originals.set(original.logHeads, original);
-  return Object.defineProperty(Object.assign(store, { [ORIGINAL]: original }), 'appendToLog', { enumerable: false });
+  const methods = { ...store };
+  originals.set(methods.logHeads, wrappers.markBuiltIn<Store>(store, methods, OPT_IN));
+  return store;
 }
 
 /** The built-in store that a store is or wraps. */
-export const originalOf = (store: Store): Store | undefined =>
-  markOf(store) ?? originals.get((store as { readonly logHeads?: object }).logHeads ?? store);
+export const originalOf = (store: Store): wrappers.Original<Store> | undefined =>
+  wrappers.originalOf(store) ?? originals.get((store as { readonly logHeads?: object }).logHeads ?? store);
 
-/** A proxy may take each property for a method, so the mark is not read as one. */
-function markOf(store: object | null): Store | undefined {
-  if (store === null) return undefined;
-  const own = Object.getOwnPropertyDescriptor(store, ORIGINAL)?.value as Store | undefined;
-  return own ?? markOf(Reflect.getPrototypeOf(store));
-}
-
-function replaces(store: Store, ...names: readonly (keyof Store)[]): boolean {
-  const original = originalOf(store);
-  return original !== undefined && names.some((name) => store[name] !== original[name]);
-}
+const replaces = (store: Store, ...methods: readonly (keyof Store)[]): boolean =>
+  wrappers.replaces(store, methods, originalOf(store));
 
 /** Whether a program has replaced a method of `HubStore` in a built-in store. */
 export const isWrapped = (store: Store): boolean => replaces(store, ...CONTRACT);
@@ -44,7 +37,7 @@ export const isWrapped = (store: Store): boolean => replaces(store, ...CONTRACT)
  *  @param roomLogs the option. Without it, only a store that has an `appendToLog` by its author's wish gets entries. */
 export function takesLogEntries(store: Store, roomLogs: boolean | undefined): boolean {
   if (store.appendToLog === undefined || roomLogs === false) return false;
-  if (originalOf(store) === undefined || Object.keys(store).includes('appendToLog')) return true;
+  if (wrappers.names(store, 'appendToLog', originalOf(store))) return true;
   // A proxy that wraps every method has replaced `appendToLog` too, perhaps without knowing of it.
   if (isWrapped(store)) return roomLogs === true && replaces(store, 'appendToLog');
   return roomLogs ?? replaces(store, 'appendToLog');

@@ -1,5 +1,6 @@
 /** A real store behind a simulated delay. It can stall and fail, and outlives a crash of its server.
  *  Spec: src/core/store/store.ts. Not here: what it keeps (database.ts), its thread (store-thread.ts). @module */
+import { optInCapabilities } from '../../../src/core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import type { StoreLimits } from '../../../src/stores/sqlite/batched-store.ts';
@@ -61,7 +62,8 @@ export class Disk {
     this.#latencyMs = options.storeLatencyMs;
     this.#wrap = wrap;
     this.#database = { memory: undefined, batched: memoryDatabase, sqlite: sqliteDatabase }[options.store]?.();
-    this.direct = wrap(this.#database === undefined ? memoryStore() : directStore(this.#database));
+    const store = this.#database === undefined ? memoryStore() : directStore(this.#database);
+    this.direct = { ...wrap(store), ...optInCapabilities };
   }
 
   /** Whether a running process waits for the answer to a request. */
@@ -84,7 +86,7 @@ export class Disk {
       answer.then(onAnswer, onAnswer);
       return answer;
     };
-    return { ...store, perform } as FullStore;
+    return { ...store, ...optInCapabilities, perform } as FullStore;
   }
 
   stall(forMs: number): void {

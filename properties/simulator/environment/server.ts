@@ -14,6 +14,7 @@ import type { AnyOrder, Input, PeerKind, StreamId } from '../../../src/core/inpu
 import type { AsyncFeature } from '../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
+import { optInCapabilities } from '../../../src/core/store/capabilities.ts';
 import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
 import { Monitors } from '../../../src/monitors/monitors.ts';
@@ -148,8 +149,7 @@ export class Server {
       components,
       startedAt: now(),
       recovery: recoveryOf(config, now()),
-      indexesRooms: true,
-      pagesAccounts: true,
+      ...optInCapabilities,
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),
     });

@@ -1,5 +1,6 @@
 /** The store of a node. A request belongs to the incarnation in which it is made, and is refused once that has
  *  ended. @module */
+import { builtIn } from '../../core/store/capabilities.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import type { AccountLocks } from '../../runtime/account-queue.ts';
 import type { KeptDomain } from '../../stores/sqlite/domains.ts';
@@ -22,20 +23,11 @@ export interface NodeStore extends FullStore, AccountLocks {
 /** @param present gives the latest incarnation
  *  @internal */
 export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
-  return {
+  return builtIn({
     ...ending,
-    keepsArchives: true,
-    keepsNodes: true,
-    surveysKeys: true,
-    servesBackends: true,
-    pagesAccounts: true,
-    indexesRooms: true,
-    keepsOrigin: true,
-    keepsRecoveryNotes: true,
-    keepsEvents: true,
     perform: (request) => present().store.perform(request),
     domains: () => present().store.domains(),
     problem: () => present().store.problem(),
     withLock: (account, change) => withLock(present(), account, change),
-  };
+  });
 }

@@ -1,6 +1,7 @@
 /** The one store of all workers: the primary has it, and the requests that a worker makes in one turn of its event loop
  *  travel as one batch. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { builtIn } from '../../core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import { AccountQueue, type AccountLocks } from '../../runtime/account-queue.ts';
@@ -135,15 +136,9 @@ const batchLimit = 256;
 
 /** The store in a worker. */
 export class RemoteStore implements FullStore, AccountLocks {
-  readonly keepsArchives = true;
-  readonly keepsNodes = true;
-  readonly surveysKeys = true;
-  readonly servesBackends = true;
-  readonly pagesAccounts = true;
-  readonly indexesRooms = true;
-  readonly keepsOrigin = true;
-  readonly keepsRecoveryNotes = true;
-  readonly keepsEvents = true;
+  declare readonly keepsArchives: true;
+  declare readonly keepsNodes: true;
+  declare readonly keepsRecoveryNotes: true;
   readonly #call: Call<StoreCalls>;
   readonly #tell: Tell<StoreCalls>;
   readonly #pending = new Map<number, Pending>();
@@ -153,6 +148,7 @@ export class RemoteStore implements FullStore, AccountLocks {
   #numbers = 0;
 
   constructor(call: Call<StoreCalls>, tell: Tell<StoreCalls>) {
+    builtIn(this);
     this.#call = call;
     this.#tell = tell;
   }

@@ -1,5 +1,6 @@
 /** A page of a domain's accounts, for administrators. A store that can't cut one is asked for all accounts. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { hasCapability } from './capabilities.ts';
 import { runTask } from './run-task.ts';
 import type { Store, StoreRequest } from './store.ts';
 import { ask, type Task } from './task.ts';
@@ -25,7 +26,7 @@ export interface PagingOperations {
   'account.page': { request: AccountRange; reply: AccountPage };
 }
 
-const isPaging = (store: object): boolean => 'pagesAccounts' in store && store.pagesAccounts === true;
+const isPaging = (store: Store): boolean => hasCapability(store, 'pagesAccounts');
 
 /** Reads a page from any store. */
 export function readAccountPage(store: Store, range: AccountRange): Promise<AccountPage> {

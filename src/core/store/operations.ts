@@ -16,9 +16,11 @@ export interface FullStore extends ArchivingStore, NodeStore {
   readonly surveysKeys?: true;
   /** True if the store also keeps idempotency keys, and finds the conversations of an account. */
   readonly servesBackends?: true;
-  /** True if the store also answers `account.page`, which lists a part of the accounts. */
+  /** True if the store also answers `account.page`, which lists a part of the accounts. A wrapper doesn't
+   *  inherit this: it sets the flag itself, or is asked for `account.list`. */
   readonly pagesAccounts?: true;
-  /** True if the store also counts rooms, lists a part of them, and finds those of a user. */
+  /** True if the store also counts rooms, lists a part of them, and finds those of a user. A wrapper doesn't
+   *  inherit this: it sets the flag itself, or is asked for `room.list` and `room.read`. */
   readonly indexesRooms?: true;
   /** True if the store also answers `origin.read`, which tells the defaults that it was created with. */
   readonly keepsOrigin?: true;

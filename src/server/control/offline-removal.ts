@@ -15,6 +15,7 @@ import { createCore } from '../../core/server.ts';
 import type { Service } from '../../core/kernel/service.ts';
 import { keepsNotes } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
+import { capabilitiesOf } from '../../core/store/capabilities.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import type { Store } from '../../core/store/store.ts';
 import { serialize } from '../../core/xml/writer.ts';
@@ -66,8 +67,8 @@ export async function removeFromStore(
   const elsewhere = new Set(
     records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)),
   );
-  const indexesRooms = 'indexesRooms' in store;
-  const core = createCore({ domain, ...defaultConfig, secret: makeSecret(), storesGroups: true, indexesRooms }, [
+  const config = { domain, ...defaultConfig, secret: makeSecret(), storesGroups: true, ...capabilitiesOf(store) };
+  const core = createCore(config, [
     ...rooms.map((of) => answering((host) => roomsService(host, { domain: of }))),
     ...[...elsewhere].map((of) => answering(() => ({ domain: of, receive: (stanza) => keep(serialize(stanza)) }))),
   ]);

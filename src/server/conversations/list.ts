@@ -9,6 +9,8 @@ import { rights } from '../../core/rooms/state/access.ts';
 import { restored } from '../../core/rooms/state/configuration-form.ts';
 import { defaultConfiguration } from '../../core/rooms/state/configuration.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
+import { readEach } from '../../core/store/account-pages.ts';
+import { hasCapability } from '../../core/store/capabilities.ts';
 import { askBackendStore, type ArchivedRoom } from '../../core/store/backend-operations.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import { runTask } from '../../core/store/run-task.ts';
@@ -127,11 +129,19 @@ export const isRoom = ({ rooms: { domain } }: ReturnType<ArchiveServer['config']
 async function roomsOf(server: ArchiveServer, account: BareJid, joined: readonly string[]): Promise<Candidate[]> {
   const { store } = server;
   const also = [...joined, ...(await itemsOf(store, account, NS.bookmarks)).keys()];
-  const rooms = await runTask(store, askBackendStore({ op: 'conversation.rooms', account, also }));
+  const found = await runTask(store, askBackendStore({ op: 'conversation.rooms', account, also }));
+  const rooms = hasCapability(store, 'indexesRooms') ? found : await withOwnRecords(store, found);
   return rooms.flatMap(({ record, first, last }) => {
     const { name, isReadable } = roomFor(server, account, record, joined);
     return isReadable ? { address: record.room, conversation: { owner: record.room }, first, last, name } : [];
   });
+}
+
+/** A wrapper may have other records than the index of the store inside it, and its own decide who reads a room. */
+async function withOwnRecords(store: FullStore, rooms: readonly ArchivedRoom[]): Promise<readonly ArchivedRoom[]> {
+  const addresses = rooms.map(({ record }) => record.room);
+  const records = await readEach(addresses, (room) => store.perform({ op: 'room.read', room }));
+  return rooms.flatMap((room, index) => (records[index] ? { ...room, record: records[index] } : []));
 }
 
 /** The name of a room, and whether the clients of an account may read its archive now. */

@@ -1,4 +1,5 @@
 /** PostgreSQL for the server and the commands. Not here: the choice of a store (store.ts). @module */
+import { builtIn } from '../../core/store/capabilities.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import type { Log } from '../../runtime/log.ts';
 import { own } from '../../stores/sqlite/owner.ts';
@@ -42,13 +43,15 @@ async function passwordReader(url: string, file: string, log: Log | undefined): 
   };
 }
 
+type OpenedDatabase = FullStore & Pick<GroupedStore, 'failure' | 'domains' | 'problem'>;
+
 /** Opens a database, and owns the data directory while it is open: files and the secret are still there, and that is
  *  where commands find the server. */
 export async function openPostgres(
   options: PostgresStoreOptions,
   directory: SqliteStoreOptions,
   stop?: AbortSignal,
-): Promise<FullStore & Pick<GroupedStore, 'failure' | 'domains' | 'problem'>> {
+): Promise<OpenedDatabase> {
   const letGo = own({ ...directory, database: databaseName(options.url) });
   const open = (given: PostgresStoreOptions): Promise<GroupedStore> => GroupedStore.open(given);
   const opening = directory.exclusive === true ? awaitDatabase(options, stop, open) : open(options);
@@ -57,20 +60,11 @@ export async function openPostgres(
     throw error;
   });
   let closed: Promise<void> | undefined;
-  return {
-    keepsArchives: true,
-    keepsNodes: true,
-    surveysKeys: true,
-    servesBackends: true,
-    pagesAccounts: true,
-    indexesRooms: true,
-    keepsOrigin: true,
-    keepsRecoveryNotes: true,
-    keepsEvents: true,
+  return builtIn<OpenedDatabase>({
     failure: store.failure,
     perform: (request) => store.perform(request),
     domains: () => store.domains(),
     problem: () => store.problem(),
     close: () => (closed ??= store.close().finally(letGo)),
-  };
+  });
 }

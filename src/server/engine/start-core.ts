@@ -1,4 +1,5 @@
 /** What a configuration says of the core: its settings and its extensions. @module */
+import type { Capability } from '../../core/store/capabilities.ts';
 import { defaultConfig, defaultRoomLimits } from '../../core/config.ts';
 import type {
   CallsConfig,
@@ -23,7 +24,7 @@ import { pagesOriginOf } from '../network/pages-origin.ts';
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
 export type CoreExternals = Pick<
   CoreConfig,
-  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes' | 'indexesRooms' | 'pagesAccounts'
+  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes' | Capability
 >;
 
 /** Reads the secrets that a configuration names, and makes the core's configuration.

@@ -1,6 +1,7 @@
 /** A store that keeps everything in memory and forgets it at the end of the process: for tests, for
  *  embedding and for `--memory`. Not here: its archives (memory-archive.ts) and nodes (memory-nodes.ts), durability (sqlite.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { builtIn } from '../../core/store/capabilities.ts';
 import type { ReaderStanding } from '../../core/store/node-operations.ts';
 import { accountPageOf } from '../../core/store/account-pages.ts';
 import type { FullStore } from '../../core/store/operations.ts';
@@ -59,16 +60,7 @@ interface Memory {
 export function memoryStore(): FullStore {
   const operations = memoryOperations();
   let closed = false;
-  return {
-    keepsArchives: true,
-    keepsNodes: true,
-    surveysKeys: true,
-    servesBackends: true,
-    pagesAccounts: true,
-    indexesRooms: true,
-    keepsOrigin: true,
-    keepsRecoveryNotes: true,
-    keepsEvents: true,
+  return builtIn({
     async perform(request) {
       if (closed) throw storeClosed();
       return carryOut(operations, request);
@@ -76,7 +68,7 @@ export function memoryStore(): FullStore {
     async close() {
       closed = true;
     },
-  };
+  });
 }
 
 /** The operations on new, empty maps.

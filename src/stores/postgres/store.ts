@@ -2,6 +2,7 @@
  *  load. Reconnects after a lost connection. Not here: the transaction of a group (fence.ts), what a request does
  *  (procedures.ts). @module */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { builtIn } from '../../core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import type { KeptDomain } from '../sqlite/domains.ts';
 import { activityOf, ownersOf } from '../fair-batches.ts';
@@ -35,15 +36,9 @@ interface Outage {
 
 /** @internal */
 export class GroupedStore implements FullStore {
-  readonly keepsArchives = true;
-  readonly keepsNodes = true;
-  readonly surveysKeys = true;
-  readonly servesBackends = true;
-  readonly pagesAccounts = true;
-  readonly indexesRooms = true;
-  readonly keepsOrigin = true;
-  readonly keepsRecoveryNotes = true;
-  readonly keepsEvents = true;
+  declare readonly keepsArchives: true;
+  declare readonly keepsNodes: true;
+  declare readonly keepsRecoveryNotes: true;
   readonly #failed = Promise.withResolvers<Error>();
   readonly failure = this.#failed.promise;
   readonly #fence: Fence;
@@ -58,6 +53,7 @@ export class GroupedStore implements FullStore {
   #clearing: NodeJS.Timeout | undefined;
 
   constructor(fence: Fence, options: PostgresStoreOptions) {
+    builtIn(this, GroupedStore.prototype);
     this.#fence = fence;
     this.#options = options;
     this.#ended = this.#work();

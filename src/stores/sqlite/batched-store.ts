@@ -1,6 +1,7 @@
 /** A store whose work another thread does. The requests of one turn of the event loop travel as one
  *  message; while it is under way the next ones gather, so that the batches grow with the load.
  *  Not here: which requests go first (../fair-batches.ts), what the thread does with a batch (batch-handler.ts). @module */
+import { builtIn } from '../../core/store/capabilities.ts';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import { activityOf, batchLimits, FairBatches, ownersOf } from '../fair-batches.ts';
 import type { BatchLimits } from '../fair-batches.ts';
@@ -53,15 +54,9 @@ export interface StoreLimits extends BatchLimits {
 /** The near side of a store thread.
  *  @internal */
 export class BatchedStore implements FullStore {
-  readonly keepsArchives = true;
-  readonly keepsNodes = true;
-  readonly surveysKeys = true;
-  readonly servesBackends = true;
-  readonly pagesAccounts = true;
-  readonly indexesRooms = true;
-  readonly keepsOrigin = true;
-  readonly keepsRecoveryNotes = true;
-  readonly keepsEvents = true;
+  declare readonly keepsArchives: true;
+  declare readonly keepsNodes: true;
+  declare readonly keepsRecoveryNotes: true;
   /** Settles when the thread has opened the store, or could not. */
   readonly opened: Promise<void>;
   /** Settles when the thread has ended without having been told to, or amid that; never otherwise. */
@@ -86,6 +81,7 @@ export class BatchedStore implements FullStore {
   #problem: string | undefined;
 
   constructor(worker: StoreThread, clock = systemClock, limits: StoreLimits = { ...batchLimits, repliesPerTurn }) {
+    builtIn(this, BatchedStore.prototype);
     this.#worker = worker;
     this.#clock = clock;
     this.#repliesPerTurn = limits.repliesPerTurn;
