@@ -22,6 +22,7 @@ import { stepRoster } from './roster.ts';
 import { stepRoute } from './route.ts';
 import { stepSession } from './session.ts';
 import { stepShutdown } from './shutdown.ts';
+import { stepStall } from './stall.ts';
 import { stepStream } from './stream.ts';
 import { stepSubscription } from './subscription.ts';
 import { stepTransport } from './transport.ts';
@@ -157,6 +158,14 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'counting.begun', modulus: 3, window: 2 }, { type: 'stanza.written' }, { type: 'stanza.handled' }, { type: 'ack.requested' }, { type: 'ack.wanted' },
       { type: 'ack.received', h: 0 }, { type: 'ack.received', h: 1 }, { type: 'ack.received', h: 2 }, { type: 'stream.lost' },
       { type: 'stream.resumed', h: 0 }, { type: 'stream.resumed', h: 1 }, { type: 'queue.released' }, { type: 'xstate.after.ackDelay.acknowledged.due' },
+    ],
+  }),
+  entry({
+    name: 'stall', about: 'Whether a client without acknowledgements has stopped reading.',
+    spec: 'RFC 6121 §8.5.2.1.1, DESIGN D11', step: stepStall,
+    alphabet: [
+      { type: 'socket.blocked' }, { type: 'socket.congested' }, { type: 'socket.unblocked' },
+      { type: 'client.arrived' }, { type: 'overdue.cleared' },
     ],
   }),
   entry({

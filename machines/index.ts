@@ -61,6 +61,8 @@ export { routeMachine, stepRoute } from './route.ts';
 export type { RouteContext, RouteEvent } from './route.ts';
 export { sessionMachine, stepSession } from './session.ts';
 export type { SessionContext, SessionEvent } from './session.ts';
+export { stallMachine, stepStall } from './stall.ts';
+export type { StallEvent } from './stall.ts';
 export { missedMachine, stepMissed } from './missed.ts';
 export type { MissedEvent } from './missed.ts';
 export { residenceMachine, stepResidence } from './residence.ts';

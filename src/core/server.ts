@@ -17,7 +17,7 @@ import type { AnyOrder, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
-import { congest, forgetSocket, loseSocket, noteBlocked, relieve, takeBack } from './messages/congested.ts';
+import { congest, forgetSocket, loseSocket, relieve, takeBack } from './messages/congested.ts';
 import { tidy } from './archive/tidy.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
@@ -55,6 +55,7 @@ import { admitRequest } from './features/strangers.ts';
 import { deliver } from './kernel/destination.ts';
 import { deliveryPortsOf } from './messages/ports.ts';
 import { confirmWritten } from './messages/receipts.ts';
+import { noteBlocked } from './messages/stall.ts';
 
 /** The core as its surroundings see it. */
 export interface Core {

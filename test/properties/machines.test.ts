@@ -222,6 +222,8 @@ const wrong: readonly (readonly [about: string, mutant: string, statement: strin
   ['lets a script take a message away', 'inbox: sent on copy.seen #1: drop setAside', 'T3.aside', 3],
   ['keeps a message from a later client', 'inbox: sent on turn.begun: drop offer', 'follows the sessions', 4],
   ['owes what is received', 'inbox: sent on copy.received: drop the transition', 'T3 leaves by receipt or return', 3],
+  ['hides messages in a closed tab', 'stall: overdue on socket.blocked: drop offerNow', 'T3 offered to others', 3],
+  ['stays stalled', 'stall: stalled on socket.unblocked: drop the transition', 'stalled for two reasons', 4],
   ['lets stanzas wait for ever', 'residence: asking on store.failed: drop refuseWaiting', 'waiting ends', 3],
   ['keeps an empty room', 'residence: occupied on room.used #2: drop scheduleExpiry', 'an empty room expires', 3],
   ['does not save a room again', 'residence: idle on room.expired #2: drop saveRoom', 'nothing is lost', 3],

@@ -21,6 +21,7 @@ import { rosterCheck } from './roster.ts';
 import { routeCheck } from './route.ts';
 import { sessionCheck } from './session.ts';
 import { shutdownCheck } from './shutdown.ts';
+import { stallCheck } from './stall.ts';
 import { streamCheck } from './stream.ts';
 import { transportCheck } from './transport.ts';
 import { visitCheck } from './visit.ts';
@@ -29,7 +30,7 @@ import { wellFormedChecks } from './well-formed.ts';
 /** The machines that are checked alone; the order is that of the catalogue. */
 export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, visitCheck, farewellCheck, routeCheck,
-  deliveryCheck, inboxCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck,
+  deliveryCheck, inboxCheck, acknowledgedCheck, stallCheck, notificationCheck, linkCheck, peerCheck, componentCheck,
   transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, missedCheck, homeCheck, shutdownCheck,
 ];
 

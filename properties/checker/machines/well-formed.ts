@@ -158,7 +158,7 @@ const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
   notification: [10, 110, 4], visit: [292, 4780, 12],
   link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3], bosh: [8, 144, 2],
   delivery: [9, 117, 3], inbox: [34, 434, 8], room: [4, 28, 1], occupant: [4, 108, 1],
-  residence: [5, 55, 2], missed: [4, 44, 2], home: [11, 44, 5], shutdown: [6, 30, 2],
+  residence: [5, 55, 2], missed: [4, 44, 2], home: [11, 44, 5], shutdown: [6, 30, 2], stall: [4, 20, 2],
 };
 
 /** The tables of the machines. A machine's own check is made for it alone, so that another one is not

@@ -59,7 +59,8 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
   // Older records have no transitions of these machines and events, or those of an inbox without `written`.
   const namesOf = ({ machine, event }: TraceStep['transitions'][number]): string[] => [machine, event.type];
   const known = new Set(steps.flatMap((step) => step.transitions.flatMap(namesOf)));
-  const lacking = new Set(['shutdown', 'residence', 'missed', 'inbox', 'ack.delayed'].filter((name) => !known.has(name)));
+  const later = ['shutdown', 'residence', 'missed', 'inbox', 'ack.delayed', 'stall'];
+  const lacking = new Set(later.filter((name) => !known.has(name)));
   const comparable = (step: TraceStep): TraceStep => ({
     ...step,
     transitions: step.transitions.filter((each) => !namesOf(each).some((name) => lacking.has(name))),

@@ -21,23 +21,19 @@ import { admitLost } from './admission.ts';
 import { confirmWritten } from './receipts.ts';
 import { reportReturn } from './report.ts';
 import { ensureSender, isSigned } from './returned.ts';
+import { exemptNext, noteCongested, noteDrained, takeWritten } from './stall.ts';
 
 /** The socket of a client takes no more: it is full, or dead. */
 export function congest(kernel: InboxHost, resource: Resource | undefined): void {
   if (resource === undefined || resource.outbox !== undefined || resource.isDraining || resource.isCongested) return;
   advanceDelivery(kernel, resource, { type: 'socket.congested' });
-  if (resource.socket?.confirms === false) resource.socket.markBlocked();
-}
-
-/** A client doesn't take a message that was written to it. Another client may have come since that write. */
-export function noteBlocked(kernel: InboxHost, resource: Resource | undefined): void {
-  resource?.socket?.markBlocked();
-  if (resource?.isStalled === true) followSessions(kernel, resource.account);
+  noteCongested(kernel, resource);
 }
 
 /** The socket has drained; release the stanzas held for this client, in order with what was stored meanwhile. */
 export function relieve(kernel: InboxHost, resource: Resource | undefined): void {
   if (resource === undefined || !resource.isCongested) return;
+  noteDrained(kernel, resource);
   const isDue = !resource.hasOptedOut && !resource.isDraining && resource.cursor.isDue(kernel.at);
   if (isDue) releaseBeforeStored(kernel, resource);
   advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
@@ -71,17 +67,19 @@ export function forgetSocket(kernel: InboxHost, stream: StreamId): void {
   const { sockets } = kernel.inboxes;
   const resource = sockets.get(stream);
   sockets.delete(stream);
-  resource?.socket?.exemptNext();
+  exemptNext(kernel, resource);
   congest(kernel, resource);
   confirmWritten(kernel, resource, Infinity);
 }
 
 /** A stored message is still in the store, and a carbon or a result of the archive has had its own fate. */
 function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
-  const { account, socket } = resource;
-  socket?.exemptNext();
+  const { account } = resource;
+  exemptNext(kernel, resource);
   if (resource.route.value !== 'closed' && resource.outbox === undefined) kernel.missed.losing(resource);
-  const lost = socket?.take(Infinity).filter((parcel) => isCopy(parcel) || parcel.kind.source === 'live') ?? [];
+  const lost = takeWritten(kernel, resource, Infinity).filter(
+    (parcel) => isCopy(parcel) || parcel.kind.source === 'live',
+  );
   withoutReleasing(kernel, () => {
     for (const parcel of lost) reportReturn(kernel, resource, parcel);
     kernel.push?.returned(

@@ -21,8 +21,9 @@ import { decisionOf } from './decision.ts';
 import { carbonsOf, contentOf, heldOf, prepareRepeat, reachOrRefuse, store } from './deliver.ts';
 import { prepareAside, stamp } from './offline.ts';
 import { isRefusal, reachOf } from './reach.ts';
-import { askSocket, copyOf, isToBeSent, noteArrival } from './receipts.ts';
+import { askSocket, copyOf, isToBeSent } from './receipts.ts';
 import { mayBeReturn } from './returned.ts';
+import { noteArrival } from './stall.ts';
 import { awaitReceipt, readStored, removeStored, retaining, writeStored } from './stored.ts';
 import { noteLeft } from './unreceived.ts';
 
@@ -100,7 +101,7 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
     const isToKeep = reach !== undefined && isRefusal(reach) && reach.reason.code === 'no-such-session';
     return isToKeep ? () => host.deliver(message, to) : undefined;
   },
-  noteArrival,
+  noteArrival: (resource: Resource) => noteArrival(host, resource),
   askSocket: (resource: Resource) => askSocket(host, resource),
   // The next slice is due when the store has answered all before it. A timer would not do: neither a stop nor a home
   // that moves waits for one.

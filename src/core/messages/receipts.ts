@@ -4,11 +4,11 @@
 import { settleCopy } from '../../../machines/messages/copies.ts';
 import { advanceEntry } from '../../../machines/messages/entries.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { socketOf } from '../kernel/write.ts';
 import type { Notice, Parcel, Receipt } from '../state/parcel.ts';
 import type { Copy, Entry, Resource } from '../state/resources.ts';
 import { isCopy } from '../state/resources.ts';
 import { reportDelivery } from './report.ts';
+import { takeWritten } from './stall.ts';
 import { updateLater, updateNote } from './unreceived.ts';
 
 /** While a question to a socket has no answer, a message counts as gone once so many characters follow it. */
@@ -51,16 +51,6 @@ export function tracked({ push }: Resource, notice: Notice | undefined, parcel: 
   return parcel;
 }
 
-/** A client has bound a resource, or has become available. Another session is stalled if its transport is blocked
- *  with a message that is overdue now. */
-export function noteArrival(newcomer: Resource): void {
-  for (const other of newcomer.account.resources.values()) {
-    const { outbox, stream, socket } = other;
-    if (other !== newcomer) (outbox === undefined && stream.confirms ? socketOf(other) : socket)?.markOverdue();
-    newcomer.account.inbox.isOfferDue ||= other.isStalled;
-  }
-}
-
 function noteWritten(host: InboxHost, copy: Copy): void {
   const { entry, route, mark } = copy;
   if (entry.hasLeft) return;
@@ -72,7 +62,7 @@ function noteWritten(host: InboxHost, copy: Copy): void {
 
 /** The messages in the socket of a route have left the process, up to a number. */
 export function confirmWritten(host: InboxHost, route: Resource | undefined, sequence: number): void {
-  for (const parcel of route?.socket?.take(sequence) ?? []) {
+  for (const parcel of takeWritten(host, route, sequence)) {
     parcel.waiters?.splice(0).forEach((waiter) => waiter(true));
     if (!isCopy(parcel)) continue;
     const isLast = parcel.entry.copies.length === 1;

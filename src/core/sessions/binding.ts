@@ -1,7 +1,7 @@
 /** Resource binding. Spec: RFC 6120 §7. Not here: the session that begins with it (resource/), binding with the log-in (bind2.ts). @module */
 import { Element } from 'ltx';
 import { beginWait } from '../../../machines/messages/stored.ts';
-import { noteArrival } from '../messages/receipts.ts';
+import { noteArrival } from '../messages/stall.ts';
 import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { regroupAll } from '../presence/groups.ts';
@@ -132,7 +132,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   account.resources.set(resourcepart, resource);
   stream.resource = resource;
   kernel.inboxes.sockets.set(stream.id, resource);
-  noteArrival(resource);
+  noteArrival(kernel, resource);
   beginWait(kernel, resource);
   // The program around the core may have made the account without a word.
   if (account.exists === true && kernel.groups.lacks(account.jid)) regroupAll(kernel);

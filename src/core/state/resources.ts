@@ -292,7 +292,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   }
 
   get isStalled(): boolean {
-    return this.socket?.isStalled(this.isCongested) === true;
+    return this.socket?.stall.value === 'stalled';
   }
 
   /** Its transport confirms nothing by itself and is not known to be full, so what is written counts as received. */

@@ -1,5 +1,6 @@
 /** The messages that were written to a client without acknowledgements, until its transport confirms them: data.
  *  Spec: RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (messages/receipts.ts). @module */
+import { stepStall } from '../../../machines/stall.ts';
 import type { StreamId } from '../input.ts';
 import type { Parcel } from './parcel.ts';
 
@@ -9,11 +10,13 @@ export class SocketQueue {
   readonly confirms: boolean;
   /** The core has asked for the count, and has no answer yet. */
   isAsked = false;
+  /** Only messages/stall.ts advances it, and calls the methods that change what is overdue. */
+  stall = stepStall.initial;
   readonly #parcels: Parcel[] = [];
   #length = 0;
   #written = 0;
+  /** The number of the last overdue message. */
   #overdue = 0;
-  #isBlocked = false;
 
   constructor(stream: StreamId, confirms: boolean) {
     this.stream = stream;
@@ -35,12 +38,9 @@ export class SocketQueue {
     return this.#written;
   }
 
-  /** The transport can't get rid of an overdue message.
-   *  @param isCongested it takes no more, so the next message waits in the core even if none is in the socket */
-  isStalled(isCongested: boolean): boolean {
-    const oldest = this.#parcels[0]?.sequence;
-    if (oldest === undefined) return isCongested && this.#written < this.#overdue;
-    return this.#isBlocked && oldest <= this.#overdue;
+  /** Whether the oldest unconfirmed message is overdue; without one, whether the next will be. */
+  get hasOverdue(): boolean {
+    return (this.#parcels[0]?.sequence ?? this.#written + 1) <= this.#overdue;
   }
 
   /** Numbers a message that is being written. */
@@ -62,14 +62,9 @@ export class SocketQueue {
     this.#overdue = this.#written + (this.confirms ? 1 : 0);
   }
 
-  /** The next message is not overdue after all: the client has sent a stanza, or the connection is gone. */
+  /** Leaves only written messages overdue. */
   exemptNext(): void {
     this.#overdue = Math.min(this.#overdue, this.#written);
-  }
-
-  /** The client doesn't take the oldest message. That holds until the next confirmation. */
-  markBlocked(): void {
-    this.#isBlocked = this.#parcels.length > 0;
   }
 
   /** Takes out the parcels up to a number. */
@@ -77,7 +72,6 @@ export class SocketQueue {
     const end = this.#parcels.findIndex(({ sequence = 0 }) => sequence > upTo);
     const taken = this.#parcels.splice(0, end === -1 ? Infinity : end);
     for (const { xml } of taken) this.#length -= xml.length;
-    this.#isBlocked = false;
     return taken;
   }
 }

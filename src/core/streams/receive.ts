@@ -11,6 +11,7 @@ import { accept } from '../messages/accept.ts';
 import { bounce, reportRefusal } from '../messages/fate.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import { acceptAgain, isRepeating } from '../messages/repeated.ts';
+import { exemptNext } from '../messages/stall.ts';
 import { intercept } from '../routing/intercept.ts';
 import { isWrite, receiveIq } from '../routing/iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -91,7 +92,7 @@ function receiveBound(kernel: Kernel, stream: Stream, element: Element): void {
     advanceStream(kernel, stream, { type: 'stream.failed', condition: xmlns === NS.server ? 'invalid-namespace' : 'unsupported-stanza-type' }); // RFC 6120 §4.8.3, §4.9.3.24
     return;
   }
-  resource.socket?.exemptNext();
+  exemptNext(kernel, resource);
   const task = receiveStanza(kernel, stream, resource, element);
   if (task === undefined) return countHandled(kernel, resource, stream.tasks);
   const isArchived = isForArchive(kernel, element);

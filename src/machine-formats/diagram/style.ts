@@ -25,7 +25,7 @@ export const hues = {
  *  the session, presence, subscriptions, the route, rooms, requests. The name says the rest. */
 export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   stream: 'blue', link: 'blue', peer: 'blue', component: 'blue', acknowledged: 'blue', transport: 'blue',
-  bosh: 'blue',
+  bosh: 'blue', stall: 'blue',
   session: 'orange', notification: 'orange', missed: 'orange',
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',

@@ -1,0 +1,42 @@
+/** The reading of one client, alone: when its messages go to other sessions too. Spec: RFC 6121 §8.5.2.1.1, DESIGN
+ *  D11. Not here: the messages themselves, which the models of slow readers follow. @module */
+import { checkAlone, due } from './alone.ts';
+
+const statements = {
+  'stalled for two reasons':
+    'A session is stalled exactly while its transport is blocked and a message is overdue (DESIGN D11).',
+  'T3 offered to others':
+    'Its messages are offered to other sessions when an overdue one is reported as blocked, and after a client has '
+    + 'arrived beside a blocked transport; never otherwise (RFC 6121 §8.5.2.1.1).',
+} as const;
+
+/** The stall machine, alone. */
+export const stallCheck = checkAlone<'isBlocked' | 'isOverdue', keyof typeof statements>({
+  machine: 'stall',
+  about: 'A client without acknowledgements, while its socket blocks and other clients arrive in any order.',
+  statements,
+  bounds: 'one session; every event at any time',
+  pinned: [5, 21, 3],
+  memory: { isBlocked: 0, isOverdue: 0 },
+  occurrences: [
+    { label: 'the client does not take a message', event: { type: 'socket.blocked' } },
+    { label: 'the socket fills', event: { type: 'socket.congested' } },
+    { label: 'the client reads', event: { type: 'socket.unblocked' } },
+    { label: 'another client arrives', event: { type: 'client.arrived' } },
+    { label: 'the last overdue message leaves', event: { type: 'overdue.cleared' } },
+  ],
+  remember(memory, { event: { type } }) {
+    if (type.startsWith('socket.')) memory.isBlocked = Number(type !== 'socket.unblocked');
+    else memory.isOverdue = Number(type === 'client.arrived');
+  },
+  due({ event: { type } }, { isBlocked, isOverdue }) {
+    if (type === 'socket.blocked' && isOverdue === 1) return due('T3 offered to others', 'offerNow');
+    if (type === 'client.arrived' && isBlocked === 1) return due('T3 offered to others', 'offerLater');
+    return due('T3 offered to others');
+  },
+  always: {
+    'stalled for two reasons': ({ after, reads }) =>
+      (reads === 'stalled') === (after.isBlocked + after.isOverdue === 2),
+  },
+  reads: ({ value }) => (value === 'stalled' ? 'stalled' : 'not stalled'),
+});
