@@ -16,6 +16,7 @@ import { stepNotification } from './notification.ts';
 import { stepPeer } from './peer.ts';
 import { stepOccupant } from './occupant.ts';
 import { stepPresence } from './presence.ts';
+import { stepReceiver } from './receiver.ts';
 import { stepResidence } from './residence.ts';
 import { stepRoom } from './room.ts';
 import { stepRoster } from './roster.ts';
@@ -134,12 +135,21 @@ export const catalogue: readonly CatalogueEntry[] = [
   }),
   entry({
     name: 'delivery', about: 'Whether stanzas for one resource are written at once or held back.',
-    spec: 'RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17', step: stepDelivery,
+    spec: 'RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17, D19', step: stepDelivery,
     alphabet: [
       { type: 'messages.stored' }, { type: 'page.sent' }, { type: 'page.outdated' }, { type: 'page.confirmed' },
       { type: 'reading.ended' }, { type: 'socket.congested' }, { type: 'socket.drained', isBehind: false },
       { type: 'socket.drained', isBehind: true }, { type: 'route.closed' }, { type: 'ack.delayed' },
       { type: 'messages.unreceived' }, { type: 'wait.ended' }, { type: 'xstate.after.offlineWait.delivery.waiting' },
+      { type: 'request.received' }, { type: 'limit.reached' }, { type: 'xstate.after.offlineWait.delivery.postponed' },
+    ],
+  }),
+  entry({
+    name: 'receiver', about: 'Which of its user\'s earlier messages one session is to get.',
+    spec: 'RFC 6121 §8.5, XEP-0013 §2.2, DESIGN D10, D19', step: stepReceiver,
+    alphabet: [
+      { type: 'session.addressed' }, { type: 'session.chosen' }, { type: 'client.available' },
+      { type: 'fetch.requested' },
     ],
   }),
   entry({

@@ -1,6 +1,6 @@
 /** Whether stanzas for one connected resource are written at once or held back: behind its stored messages, or because
  *  its socket is full. Every way out of a state that holds back releases what was held. Stored messages go out after a
- *  wait at the latest. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17. Not here: who gets a message
+ *  wait at the latest. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8, D17, D19. Not here: who gets a message
  *  (whether.ts, which.ts), acknowledgements (acknowledged.ts), the held stanzas and the position in the store, which
  *  the core keeps. @module */
 import { assign, setup } from 'xstate';
@@ -13,7 +13,7 @@ export type DeliveryEvent =
   | { readonly type: 'messages.stored' }
   /** A page of stored messages was written, and the store has more. */
   | { readonly type: 'page.sent' }
-  /** The last page was written, but more messages were stored while it was read. */
+  /** Another read is due at once: more was stored while the page was read, or the page had nothing for the resource. */
   | { readonly type: 'page.outdated' }
   /** The client has acknowledged the page; if it doesn't acknowledge, the page has left the process. */
   | { readonly type: 'page.confirmed' }
@@ -30,10 +30,14 @@ export type AnyDeliveryEvent =
   | DeliveryEvent
   /** The client has unacknowledged stanzas, and would be asked for them only after the usual delay. */
   | { readonly type: 'ack.delayed' }
-  /** The resource takes messages, and its account has an earlier one that no client has received. */
+  /** The resource takes messages, and its account has an earlier one that it may be owed. */
   | { readonly type: 'messages.unreceived' }
   /** Nothing is left to wait for: the resource has been offered these messages, or has opted out. */
-  | { readonly type: 'wait.ended' };
+  | { readonly type: 'wait.ended' }
+  /** The client has sent a request other than a ping. */
+  | { readonly type: 'request.received' }
+  /** The timer of `startLimit` has run out. */
+  | { readonly type: 'limit.reached' };
 
 /** What is kept while stored messages go out. */
 export interface DeliveryContext {
@@ -46,6 +50,7 @@ const stored = { spec: ['XEP-0160 §2', 'DESIGN D8'] } as const;
 const slow = { spec: ['RFC 6120 §13.12', 'DESIGN D7'] } as const;
 const fate = { spec: 'DESIGN D7' } as const;
 const wait = { spec: 'DESIGN D17' } as const;
+const quiet = { spec: 'DESIGN D19' } as const;
 
 /** The transitions that `live` and `waiting` share. */
 const whileWritten = {
@@ -84,6 +89,10 @@ export const deliveryMachine = setup({
     requestAck: () => {},
     /** Send the resource what is stored, and then what else no client has received, as before a live message. */
     deliverUnreceived: () => {},
+    /** Start a timer of nine times `offlineWait`, so that a busy client can't postpone its messages for ever. */
+    startLimit: () => {},
+    /** Forget that timer. */
+    cancelLimit: () => {},
     noteCongested: assign({ isCongested: true }),
     noteDrained: assign({ isCongested: false }),
   },
@@ -105,8 +114,25 @@ export const deliveryMachine = setup({
     waiting: {
       description: 'Earlier messages wait while the client logs in, opts out or leaves. Nothing is held back.',
       meta: wait,
-      on: { ...whileWritten, 'wait.ended': { target: 'live', meta: wait } },
+      on: {
+        ...whileWritten,
+        'wait.ended': { target: 'live', meta: wait },
+        'request.received': { target: 'postponed', meta: quiet, actions: 'startLimit' },
+      },
       after: { offlineWait: { target: 'live', meta: wait, actions: 'deliverUnreceived' } },
+    },
+    postponed: {
+      description: 'The client sends requests, and each starts the wait anew, up to a limit. Nothing is held back.',
+      meta: quiet,
+      on: {
+        'messages.stored': { target: 'reading', meta: stored, actions: ['cancelLimit', 'readPage'] },
+        'socket.congested': { target: 'congested', meta: slow, actions: 'cancelLimit' },
+        'route.closed': { target: 'closed', meta: { spec: 'DESIGN D1' }, actions: 'cancelLimit' },
+        'wait.ended': { target: 'live', meta: wait, actions: 'cancelLimit' },
+        'request.received': { target: 'postponed', reenter: true, meta: quiet },
+        'limit.reached': { target: 'live', meta: quiet, actions: 'deliverUnreceived' },
+      },
+      after: { offlineWait: { target: 'live', meta: quiet, actions: ['cancelLimit', 'deliverUnreceived'] } },
     },
     reading: {
       description: 'The store is asked for a page of messages; newer stanzas are held back.',

@@ -3,7 +3,8 @@
  *  (`waystate/core`). @module waystate/machines */
 export { initialAccount, stepAccount } from './account/step.ts';
 export type {
-  AccountEffect, AccountEvent, AccountSession, AccountSettings, AccountState, AccountStep, AccountStoredMessage,
+  AccountEffect, AccountEvent, AccountOptions, AccountSession, AccountSettings, AccountState, AccountStep,
+  AccountStoredMessage,
 } from './account/api.ts';
 export { initialResource, stepResource } from './resource/step.ts';
 export { hearsPresence, isAvailable, recipientsOf } from './resource/recipients.ts';
@@ -35,6 +36,9 @@ export { inboxMachine, stepInbox } from './inbox.ts';
 export type { AnyInboxEvent, InboxContext, InboxEvent } from './inbox.ts';
 export { deliveryMachine, stepDelivery } from './delivery.ts';
 export type { AnyDeliveryEvent, DeliveryContext, DeliveryEvent } from './delivery.ts';
+export { receiverMachine, stepReceiver } from './receiver.ts';
+export type { ReceiverEvent } from './receiver.ts';
+export type { SequenceRange } from './messages/ranges.ts';
 export { directedPresenceMachine, stepDirectedPresence } from './directed-presence.ts';
 export type { DirectedPresenceEvent } from './directed-presence.ts';
 export { farewellMachine, stepFarewell } from './farewell.ts';

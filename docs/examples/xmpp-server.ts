@@ -23,7 +23,7 @@ type Message = { readonly xml: string; readonly acceptedAt: number };
 type Effect = AccountEffect<Message>;
 interface User {
   state: AccountState<Message>;
-  stored: AccountStoredMessage<Message>[];
+  stored: (AccountStoredMessage<Message> & { expiresAt: number })[];
   lastSequence: number;
   readonly sessions: Map<string, Session>;
   readonly timers: Map<string, ReturnType<typeof setTimeout>>;
@@ -49,7 +49,7 @@ type StreamError = readonly [condition: string, text: string];
 
 const users = new Map<string, User>();
 for (const name of ['juliet', 'romeo', 'nurse']) {
-  const state = initialAccount<Message>();
+  const state = initialAccount<Message>({ storeRanges: true });
   users.set(`${name}@localhost`, { state, stored: [], lastSequence: 0, sessions: new Map(), timers: new Map() });
 }
 
@@ -145,20 +145,25 @@ function performFor(session: Session, effect: Extract<Effect, { session: string 
 /** Carries out a request as a database would, and returns the answer. */
 function askStore(user: User, effect: Extract<Effect, { request: number }>): AccountEvent<Message> {
   const { type, request } = effect;
-  const stored = user.stored.filter(({ had, message }) => !had || Date.now() - message.acceptedAt < limits.asideMs);
+  const stored = user.stored.filter(({ expiresAt }) => Date.now() < expiresAt);
   if (type === 'load') {
     const rest = stored.filter(({ sequence }) => sequence > effect.after);
     return { type: 'store.loaded', request, messages: rest.slice(0, effect.limit), more: rest.length > effect.limit };
   }
   if (type === 'store') {
     const { message, had } = effect;
-    if (stored.filter((each) => !each.had === !had).length >= limits.stored) return { type: 'store.failed', request };
-    user.stored = [...stored, { sequence: (user.lastSequence += 1), message, had }];
-  } else if (type === 'delete') user.stored = stored.filter(({ sequence }) => sequence > effect.upTo);
-  else {
-    const withResource = (had: readonly string[] = []) => [...new Set([...had, effect.resource])];
-    user.stored = stored.map((each) => (each.sequence > effect.upTo ? each : { ...each, had: withResource(each.had) }));
+    if (!had && stored.filter((each) => !each.had).length >= limits.stored) return { type: 'store.failed', request };
+    const expiresAt = had ? Date.now() + limits.asideMs : Infinity;
+    user.stored = [...stored, { sequence: (user.lastSequence += 1), message, had, expiresAt }];
+  } else {
+    const { ranges = [{ after: 0, upTo: effect.upTo }] } = effect;
+    user.stored = stored.flatMap((each) => {
+      if (!ranges.some(({ after, upTo }) => after < each.sequence && each.sequence <= upTo)) return each;
+      return type === 'delete' ? [] : { ...each, had: [...new Set([...(each.had ?? []), effect.resource])] };
+    });
   }
+  const surplus = new Set(user.stored.filter(({ had }) => had).slice(0, -limits.stored));
+  user.stored = user.stored.filter((each) => !surplus.has(each));
   return { type: 'store.done', request };
 }
 
@@ -169,6 +174,8 @@ function receive(session: Session, stanza: Element): unknown {
   const { to, type } = stanza.attrs;
   if (stanza.is('message')) return isRoom(to) ? setTimeout(hostRoom, ROOM_DELAY_MS, stanza) : routeMessage(stanza);
   if (stanza.is('iq')) {
+    const isRequest = (type === 'get' || type === 'set') && !stanza.getChild('ping', 'urn:xmpp:ping');
+    if (isRequest) advance(user, { type: 'request.received', session: id });
     const command = stanza.getChild('invisible', INVISIBLE) ?? stanza.getChild('visible', INVISIBLE);
     if (command === undefined || type !== 'set') return bounce(stanza);
     const probe = ['true', '1'].includes(command.attrs.probe ?? '');

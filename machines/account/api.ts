@@ -1,4 +1,5 @@
 /** What goes into `stepAccount` and what comes out: its state, events and effects, all plain data. @module */
+import type { SequenceRange } from '../messages/ranges.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../resource/api.ts';
 
 /** The times and limits of an account. */
@@ -7,12 +8,20 @@ export interface AccountSettings {
   readonly drainTimeout: number;
   /** How long a session waits for a client that has lost its stream: 10 minutes. */
   readonly resumptionTimeout: number;
-  /** How long stored messages wait after a login, unless presence or a live message comes first: 3 seconds. */
+  /** How long stored messages wait after a login or a `request.received`, unless presence or a live message comes
+   *  first: 3 seconds. */
   readonly offlineWait: number;
   /** How many stored messages are loaded at a time: 100. */
   readonly pageSize: number;
   /** How many messages may wait for one session before it is ended: 1,000. A step takes time for each. */
   readonly queueLimit: number;
+}
+
+/** What your server can do for an account. */
+export interface AccountOptions {
+  /** Your store follows the `ranges` of `delete` and `setAside`. Only then does a client without presence get each
+   *  message once under changing names. False unless given. */
+  readonly storeRanges?: boolean | undefined;
 }
 
 /** One login of the user. */
@@ -30,7 +39,7 @@ export interface AccountSession {
 export interface AccountState<Message = unknown> {
   /** The format: 1. */
   readonly version: number;
-  readonly settings: AccountSettings;
+  readonly settings: AccountSettings & AccountOptions;
   readonly sessions: readonly AccountSession[];
   /** The timers that run. Start them anew if you restore a state in another process. */
   readonly timers: readonly { readonly timer: string; readonly delayMs: number }[];
@@ -77,6 +86,9 @@ export type AccountEvent<Message = unknown> =
       /** False for one that is of no use later, such as a chat state. Only `chat` and `normal` are ever stored. */
       readonly isStorable?: boolean | undefined;
     }
+  /** A client has sent an `iq` of the type `get` or `set`, other than a ping. It may still be logging in, so its wait
+   *  for stored messages starts anew, up to ten times `offlineWait` in all. */
+  | { readonly type: 'request.received'; readonly session: string }
   /** A client has acknowledged the messages that were written to it, up to the `number` of a `write`. */
   | { readonly type: 'messages.received'; readonly session: string; readonly upTo: number }
   /** The answer to `load`. `more`: the store has further messages. */
@@ -116,10 +128,22 @@ export type AccountEffect<Message = unknown> =
   | { readonly type: 'store'; readonly request: number; readonly message: Message; readonly had?: readonly string[] }
   /** Read the oldest `limit` stored messages whose `sequence` is above `after`. */
   | { readonly type: 'load'; readonly request: number; readonly after: number; readonly limit: number }
-  /** Delete the stored messages up to and including a `sequence`. */
-  | { readonly type: 'delete'; readonly request: number; readonly upTo: number }
-  /** Add a resource to `had` of the stored messages up to and including a `sequence`. */
-  | { readonly type: 'setAside'; readonly request: number; readonly upTo: number; readonly resource: string }
+  /** Delete the stored messages up to and including a `sequence`. With `ranges`, which come only with the setting
+   *  `storeRanges`, delete only those within a range. */
+  | {
+      readonly type: 'delete';
+      readonly request: number;
+      readonly upTo: number;
+      readonly ranges?: readonly SequenceRange[];
+    }
+  /** Add a resource to `had` of the stored messages that `upTo` and `ranges` name, as for `delete`. */
+  | {
+      readonly type: 'setAside';
+      readonly request: number;
+      readonly upTo: number;
+      readonly ranges?: readonly SequenceRange[];
+      readonly resource: string;
+    }
   /** Answer the sender with the error `service-unavailable`. */
   | { readonly type: 'return'; readonly message: Message }
   /** Nothing is to be done with the message, as the named rule says. */

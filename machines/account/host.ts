@@ -1,12 +1,12 @@
 /** `stepAccount` as a host of the rules of delivery: what they ask for becomes an effect. Not here: the rules
  *  (machines/messages/), which event calls which (step.ts). @module */
 import { settleCopy } from '../messages/copies.ts';
-import { STORE_RETRY_MS } from '../messages/cursor.ts';
 import type { StoredMessage } from '../messages/cursor.ts';
 import { advanceEntry, noteRefused } from '../messages/entries.ts';
 import { Schedule } from '../messages/host.ts';
 import type { Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
-import { takeReceipt } from '../messages/stored.ts';
+import { settleStored, takeReceipt } from '../messages/removals.ts';
+import { delayOf } from '../messages/stored.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
 import type { AccountEffect, AccountState } from './api.ts';
 import { timerOf } from './records.ts';
@@ -67,10 +67,10 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
     return { message };
   }
 
-  repeat(entry: MessageEntry): unknown {
-    const { message, traits } = entry;
+  repeat(entry: MessageEntry, isOutdated: boolean): unknown {
+    const { message } = entry;
     entry.isDelayed = true;
-    if (!traits.isForTheMoment) return message;
+    if (!isOutdated) return message;
     this.effects.push({ type: 'drop', message, rule: 'XEP-0198 §5: it was for the moment, and for who has gone' });
     return undefined;
   }
@@ -102,8 +102,10 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
     else settleCopy(this, copy, true);
   }
 
-  writeStored(session: SessionRecord, { message }: StoredMessage & { readonly message: unknown }): void {
-    this.#write(session, message, true);
+  writeStored(session: SessionRecord, stored: StoredMessage & { readonly message: unknown }, mark: number): 'written' {
+    const number = this.#write(session, stored.message, true);
+    if (session.acknowledges) session.queue.push({ number, stored: { sequence: stored.sequence, mark } });
+    return 'written';
   }
 
   #write(session: SessionRecord, message: unknown, isDelayed: boolean): number {
@@ -135,7 +137,7 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
   awaitReceipt(session: SessionRecord, removal: Removal): void {
     if (session.received === session.written) takeReceipt(this, session, removal, true);
     else session.queue.push({ number: session.written, removal });
-    // Each write brings at most a copy or a page, but a client can have empty pages read without end.
+    // Each write brings at most a copy and a page, but a client can have empty pages read without end.
     if (session.queue.length > 2 * this.account.settings.queueLimit) this.dismiss(session);
   }
 
@@ -143,17 +145,18 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
   conclude(session: SessionRecord, upTo: number, isReceived: boolean): void {
     const concluded = session.queue.filter(({ number }) => number <= upTo);
     session.queue = session.queue.slice(concluded.length);
-    for (const { copy, removal } of concluded) {
-      if (copy === undefined) takeReceipt(this, session, removal, isReceived);
-      else settleCopy(this, copy, isReceived);
+    for (const each of concluded) {
+      if ('copy' in each) settleCopy(this, each.copy, isReceived);
+      else if ('stored' in each) settleStored(this, session, each.stored, isReceived);
+      else takeReceipt(this, session, each.removal, isReceived);
     }
   }
 
   removeStored(session: SessionRecord, removal: Removal): void {
-    const { upTo, isAside = false } = removal;
+    const { upTo, ranges, isAside = false } = removal;
     const request = this.#ask({ type: 'remove', session, removal });
-    const { resourcepart: resource } = session;
-    this.effects.push(isAside ? { type: 'setAside', request, upTo, resource } : { type: 'delete', request, upTo });
+    const [named, resource] = [{ request, upTo, ...(ranges && { ranges }) }, session.resourcepart];
+    this.effects.push(isAside ? { type: 'setAside', ...named, resource } : { type: 'delete', ...named });
   }
 
   asideOf({ message }: MessageEntry): ReturnType<Ports['asideOf']> {
@@ -172,7 +175,9 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
   startTimer(session: SessionRecord, kind: TimerKind): void {
     const { settings, timers } = this.account;
     const timer = timerOf(session, kind);
-    const delayMs = kind === 'storeRetry' ? STORE_RETRY_MS : settings[kind === 'formerTimeout' ? 'drainTimeout' : kind];
+    const name = kind === 'formerTimeout' ? 'drainTimeout' : kind;
+    const delayMs =
+      name === 'drainTimeout' || name === 'resumptionTimeout' ? settings[name] : delayOf(name, this.limits);
     timers.set(timer, delayMs);
     this.effects.push({ type: 'startTimer', timer, delayMs });
   }

@@ -4,12 +4,23 @@ import { stepDelivery } from '../delivery.ts';
 import { StoreCursor } from '../messages/cursor.ts';
 import { EntryOf } from '../messages/entry.ts';
 import type { Arrival } from '../messages/entry.ts';
-import type { Account, Copy, HeldMessage, HeldStanza, Read, Removal, Session } from '../messages/host.ts';
+import type {
+  Account,
+  Copy,
+  HeldMessage,
+  HeldStanza,
+  Read,
+  Removal,
+  Session,
+  SessionTimer,
+  StoredCopy,
+} from '../messages/host.ts';
 import { InboxOf } from '../messages/inbox.ts';
 import { holdsBack } from '../messages/stored.ts';
+import { stepReceiver } from '../receiver.ts';
 import type { ResourceState } from '../resource/api.ts';
 import { viewOf } from '../view.ts';
-import type { AccountSettings } from './api.ts';
+import type { AccountState } from './api.ts';
 
 export class MessageEntry extends EntryOf<MessageCopy> {
   readonly account: AccountRecord;
@@ -35,8 +46,7 @@ export interface MessageCopy extends Copy {
 
 /** What waits for the acknowledgement of the `write` with a number. */
 export type Unacknowledged = { readonly number: number } & (
-  | { readonly copy: MessageCopy; readonly removal?: undefined }
-  | { readonly removal: Removal; readonly copy?: undefined }
+  { readonly copy: MessageCopy } | { readonly stored: StoredCopy } | { readonly removal: Removal }
 );
 
 export class SessionRecord implements Session {
@@ -48,6 +58,7 @@ export class SessionRecord implements Session {
   readonly presumesReceipt = false;
   state: ResourceState;
   delivery = stepDelivery.initial;
+  receiver = stepReceiver.initial;
   /** The numbers of the last `write`, and of the last that is received. */
   written = 0;
   received = 0;
@@ -112,7 +123,8 @@ export type Request =
 export class AccountRecord implements Account {
   readonly jid = 'account';
   readonly canSetAside = true;
-  readonly settings: AccountSettings;
+  readonly hasRanges: boolean;
+  readonly settings: AccountState['settings'];
   readonly inbox = new InboxOf<MessageEntry, HeldMessage, HeldStanza>();
   /** By id, the oldest first; closed ones included. */
   readonly sessions = new Map<string, SessionRecord>();
@@ -124,12 +136,13 @@ export class AccountRecord implements Account {
   /** A step has no clock. This is a time in milliseconds that has surely passed, for the pauses after a failure. */
   at = 0;
 
-  constructor(settings: AccountSettings) {
+  constructor(settings: AccountState['settings']) {
+    this.hasRanges = settings.storeRanges === true;
     this.settings = settings;
   }
 }
 
 /** `formerTimeout` is how long the rooms' late answers to a closed route are awaited. */
-export type TimerKind = 'drainTimeout' | 'resumptionTimeout' | 'offlineWait' | 'storeRetry' | 'formerTimeout';
+export type TimerKind = 'drainTimeout' | 'resumptionTimeout' | 'formerTimeout' | SessionTimer;
 
 export const timerOf = ({ id }: SessionRecord, kind: TimerKind): string => `${kind} ${id}`;

@@ -4,8 +4,10 @@ import { stepDelivery } from '../delivery.ts';
 import { stepInbox } from '../inbox.ts';
 import type { CursorState } from '../messages/cursor.ts';
 import type { MessageTraits } from '../messages/entry.ts';
-import type { HeldMessage, HeldStanza, Read, Removal } from '../messages/host.ts';
+import type { HeldMessage, HeldStanza, Read, Removal, StoredCopy } from '../messages/host.ts';
 import type { InboxCounts } from '../messages/inbox.ts';
+import { formerStateOf } from '../messages/receiver.ts';
+import { stepReceiver } from '../receiver.ts';
 import { plain, resolve } from '../resource/draft.ts';
 import type { AnyPlainState } from '../resource/draft.ts';
 import type { AccountSession, AccountState } from './api.ts';
@@ -23,10 +25,13 @@ interface SavedCopy {
 
 interface SavedSession extends AccountSession {
   readonly delivery: AnyPlainState;
+  readonly receiver?: SessionRecord['receiver']['value'];
   readonly cursor: CursorState;
   readonly written: number;
   readonly received: number;
-  readonly queue: readonly ({ readonly number: number } & (SavedCopy | { readonly removal: Removal }))[];
+  readonly queue: readonly ({ readonly number: number } & (
+    SavedCopy | { readonly stored: StoredCopy } | { readonly removal: Removal }
+  ))[];
   /** The copies that wait for their turn. */
   readonly held: readonly (SavedCopy & { readonly precedesStored?: boolean | undefined })[];
 }
@@ -99,12 +104,13 @@ function saveSession(session: SessionRecord): SavedSession {
     resource: resourcepart,
     state,
     delivery: plain(delivery),
+    receiver: session.receiver.value,
     cursor: cursor.state,
     written,
     received,
-    queue: queue.flatMap(({ number, copy, removal }): SavedSession['queue'] => {
-      if (copy === undefined) return [{ number, removal }];
-      return copy.entry.hasLeft ? [] : [{ number, ...saveCopy(copy) }];
+    queue: queue.flatMap((each): SavedSession['queue'] => {
+      if (!('copy' in each)) return [each];
+      return each.copy.entry.hasLeft ? [] : [{ number: each.number, ...saveCopy(each.copy) }];
     }),
     held: account.inbox.waiting
       .stanzasFor(session)
@@ -176,9 +182,13 @@ function loadSession(
     return copy;
   };
   session.delivery = resolve(stepDelivery, saved.delivery);
+  const receiver = saved.receiver ?? formerStateOf(saved.cursor.since, saved.cursor.takeovers > 0);
+  session.receiver = resolve(stepReceiver, { value: receiver, context: {} });
   session.cursor.state = saved.cursor;
   [session.written, session.received] = [saved.written, saved.received];
-  session.queue = saved.queue.map((each) => ('removal' in each ? each : { number: each.number, copy: loadCopy(each) }));
+  session.queue = saved.queue.map((each) =>
+    'position' in each ? { number: each.number, copy: loadCopy(each) } : each,
+  );
   for (const held of saved.held) {
     const { position, precedesStored = false } = held;
     const stanza: HeldStanza = {

@@ -5,14 +5,16 @@ import { STORE_RETRY_MS } from '../messages/cursor.ts';
 import { decide } from '../messages/decide.ts';
 import { advanceEntry, noteRefused } from '../messages/entries.ts';
 import { sendersOf } from '../messages/entry.ts';
+import { takePage } from '../messages/pages.ts';
+import { endRemoval } from '../messages/removals.ts';
 import { followRank, followSessions, noteClosed, releaseCopies, takeOver } from '../messages/sessions.ts';
-import { beginWait, endRemoval, expire, takePage } from '../messages/stored.ts';
+import { beginWait, expire, postponeWait } from '../messages/stored.ts';
 import { takeTurns } from '../messages/turns.ts';
 import type { ResourceEffect, ResourceEvent, ResourceObserver } from '../resource/api.ts';
 import { MAX_DELAY_MS } from '../resource/clock.ts';
 import { messageTypeOf } from '../resource/recipients.ts';
 import { awaitsFormer, initialResource, stepResource } from '../resource/step.ts';
-import type { AccountEvent, AccountSettings, AccountState, AccountStep } from './api.ts';
+import type { AccountEvent, AccountOptions, AccountSettings, AccountState, AccountStep } from './api.ts';
 import { AccountHost } from './host.ts';
 import { AccountRecord, MessageEntry, SessionRecord } from './records.ts';
 import type { TimerKind } from './records.ts';
@@ -30,11 +32,13 @@ const defaults: AccountSettings = {
 /** The state of a user who has no session. Your store may have messages for her.
  *  @typeParam Message your messages, which the step never looks into
  *  @param settings those that are to differ from the defaults
- *  @throws RangeError for a setting that is not a whole number from 0 to 2³¹ - 1, or for a `pageSize` that is not
- *  from 1 to `queueLimit`
+ *  @throws RangeError for a setting that is not a whole number from 0 to 2³¹ - 1, for a `pageSize` that is not
+ *  from 1 to `queueLimit`, or for a `storeRanges` that is not true or false
  *  @example
  *  initialAccount<string>({ offlineWait: 1_000 }).sessions; // [] */
-export function initialAccount<Message = unknown>(settings: Partial<AccountSettings> = {}): AccountState<Message> {
+export function initialAccount<Message = unknown>(
+  settings: Partial<AccountSettings> & AccountOptions = {},
+): AccountState<Message> {
   const all = { ...defaults };
   for (const name of Object.keys(defaults) as (keyof AccountSettings)[]) {
     const value = (all[name] = settings[name] ?? defaults[name]);
@@ -42,7 +46,9 @@ export function initialAccount<Message = unknown>(settings: Partial<AccountSetti
       throw new RangeError(`${name} must be a whole number from 0 to ${MAX_DELAY_MS}.`);
   }
   if (all.pageSize < 1 || all.pageSize > all.queueLimit) throw new RangeError('pageSize must be from 1 to queueLimit.');
-  const account = new AccountRecord(all);
+  const { storeRanges = false } = settings;
+  if (typeof storeRanges !== 'boolean') throw new RangeError('storeRanges must be true or false.');
+  const account = new AccountRecord({ ...all, ...(storeRanges && { storeRanges }) });
   account.inbox.noteStored('unreceived');
   return save(account) as AccountState<Message>;
 }
@@ -95,6 +101,10 @@ export class AccountDraft extends AccountHost {
         return this.#accept(event);
       case 'messages.received':
         return this.#receive(event);
+      case 'request.received': {
+        const session = account.sessions.get(event.session);
+        return session !== undefined && postponeWait(this, session);
+      }
       case 'store.loaded':
       case 'store.done':
       case 'store.failed':
@@ -191,7 +201,7 @@ export class AccountDraft extends AccountHost {
     const session = account.sessions.get(timer.slice(kind.length + 1));
     if (!account.timers.delete(timer) || session === undefined) return false;
     if (kind === 'storeRetry') account.at += STORE_RETRY_MS;
-    if (kind === 'storeRetry' || kind === 'offlineWait') expire(this, session, kind);
+    if (kind === 'storeRetry' || kind === 'offlineWait' || kind === 'offlineWaitLimit') expire(this, session, kind);
     else if (kind !== 'formerTimeout') this.#advance(session, { type: 'timer.expired', timer: kind });
     // A session that has ended has the whole time of its own drain.
     else if (!session.isDraining) this.#advance(session, { type: 'timer.expired', timer: 'drainTimeout' });

@@ -41,6 +41,7 @@ const fields: Readonly<Record<AccountEvent['type'], Readonly<Record<string, Fiel
   'acks.enabled': ofClient,
   'resumption.enabled': ofClient,
   'session.resumed': ofClient,
+  'request.received': ofClient,
   'room.entered': ofRoom,
   'room.refused': ofRoom,
   'room.left': ofRoom,

@@ -1,9 +1,10 @@
 /** Which further sessions get a message of an inbox when the sessions change. It only asks, and changes nothing.
  *  Spec: RFC 6121 §8.5.2.1.1, XEP-0198 §5; decisions 0036, 0045. Not here: whether any session does (whether.ts), the
  *  ranks of presence (which.ts). @module */
-import { whetherToBare } from '../whether.ts';
+import { whetherToBare, whetherToFull } from '../whether.ts';
 import { chosenIn } from '../which.ts';
 import type { Entry, Host, Session } from './host.ts';
+import { passesOver } from './receiver.ts';
 
 /** Whether a message waits for a chosen session. One that is away may stay held back for days, and is waited for only
  *  while no other client could go on. */
@@ -28,7 +29,22 @@ export function takersOf(host: Host, entry: Entry): readonly Session[] {
   const isStranded = copies.every(({ route }) => route.isAway || route.isHeldBack || route.isDraining);
   const isInTime = ({ cursor }: Session): boolean =>
     isStranded || neededBy !== 'any-client' || (position > account.inbox.lastStored && !cursor.hasPassed(position));
-  return candidatesFor(host, entry).filter((route) => !route.isDetached && isInTime(route) && lacks(route, entry));
+  return candidatesFor(host, entry).filter(
+    (route) => !route.isDetached && isInTime(route) && lacks(route, entry) && !passesOver(route, entry),
+  );
+}
+
+/** Whether a message whose copies are all lost ends here: it is for the moment, and there is no other session to
+ *  choose. If there is, the presence that chose the first ones must not decide that nobody gets it (DESIGN D20). */
+export function isOutdated({ ports }: Host, entry: Entry): boolean {
+  const { account, resource, traits } = entry;
+  if (!traits.isForTheMoment) return false;
+  const [type, admits] = [traits.routingType, ports.filterOf?.(entry)];
+  const routes = [...account.resources.values()].filter((route) => admits?.(route) !== false);
+  const reach =
+    resource === undefined ? whetherToBare(type, routes) : whetherToFull(type, account.resources.get(resource), routes);
+  // An overflowed session would give its copy back at once, and be chosen again without end.
+  return reach.reach !== 'eligible' || chosenIn(type, reach).every((route) => ports.isOverflowed?.(route) === true);
 }
 
 /** The sessions that the address of a message leads to now. */

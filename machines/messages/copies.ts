@@ -5,6 +5,7 @@ import { isWithoutPresence, markAvailability } from './entry.ts';
 import { put } from './held.ts';
 import type { Copy, Entry, Host, Session } from './host.ts';
 import { invariant } from './invariant.ts';
+import { isBehindStore } from './stored.ts';
 
 /** Gives a session a copy, which is still to be written. Add all copies of a message before the first is written: one
  *  that is lost at once must not pass for the last.
@@ -25,7 +26,7 @@ export const isForAside = (host: Host, entry: Entry, message: unknown): boolean 
  *  @param isLate other sessions have had copies before */
 export function sendCopies(host: Host, copies: readonly Copy[], isLate = false): void {
   for (const { entry, route } of copies) {
-    const isInOrder = !route.cursor.isDue(host.at) || route.isHeldBack || route.hasOptedOut || route.isDraining;
+    const isInOrder = !isBehindStore(host, route) || route.isHeldBack || route.hasOptedOut || route.isDraining;
     invariant(isInOrder || isUrgent(entry), 'a session gets the stored messages first');
   }
   for (const copy of copies) if (host.ports.sending?.(copy, isLate) !== false) put(host, copy.route, copy);

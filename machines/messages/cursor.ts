@@ -1,5 +1,7 @@
-/** How far one session has come in its account's inbox. Spec: XEP-0160 §2, DESIGN D8, D10. Not here: the reading
- *  (stored.ts). @module */
+/** How far one session has come in its account's inbox. Spec: XEP-0160 §2, DESIGN D8, D10, D19. Not here: the
+ *  reading (pages.ts), the session's states (machines/receiver.ts). @module */
+import { hasGap, includes, lastOf, NO_RANGES, prefix, prefixEndOf, union, without } from './ranges.ts';
+import type { Ranges, SequenceRange } from './ranges.ts';
 
 /** How long a store that has failed is left alone, in milliseconds. */
 export const STORE_RETRY_MS = 10_000;
@@ -19,9 +21,11 @@ export interface CursorState {
   readonly upTo: number;
   readonly takeovers: number;
   readonly retryAt: number;
-  /** -1 stands for -Infinity. */
   readonly since?: number | undefined;
   readonly lastSent: number;
+  /** Absent where the session has had all up to `seen`. */
+  readonly had?: Ranges | undefined;
+  readonly lastHad?: number | undefined;
 }
 
 /** The stored part of an inbox. */
@@ -33,15 +37,16 @@ export interface Stored {
 export class StoreCursor {
   readonly #stored: Stored;
   #seen = 0;
+  #had = NO_RANGES;
+  #lastHad = 0;
   #seenAvailable = 0;
   /** The version of the stored part when all of it had been sent. */
   #upTo = 0;
   #takeovers = 0;
   /** Until when the store is not asked again; in milliseconds since the epoch. */
   #retryAt = 0;
-  /** The last position of the inbox when the session became available, or got its first message for the bare JID;
-   *  -Infinity after one for its full JID only. */
-  #since: number | undefined;
+  /** The last position of the inbox when the session became available, or got its first message for the bare JID. */
+  #since = 0;
   /** The position of the last message of a person that it was sent beside other sessions. */
   #lastSent = 0;
 
@@ -49,12 +54,22 @@ export class StoreCursor {
     this.#stored = stored;
   }
 
-  /** The number of the last stored message that was sent to the session. */
+  /** The number of the last stored message that was read for the session. */
   get seen(): number {
     return this.#seen;
   }
 
-  /** That of the last one that it has had while it was available, or before it became so. These are not set aside. */
+  /** The stored messages that were written to the session, or that it needs no more. Only these can have its receipt. */
+  get had(): Ranges {
+    return this.#had;
+  }
+
+  /** The last kept message that its name is known to have had; 0 if there is none. */
+  get lastHad(): number {
+    return this.#lastHad;
+  }
+
+  /** The last one that it has had while it was available, or before it became so. These are not set aside. */
   get seenAvailable(): number {
     return this.#seenAvailable;
   }
@@ -77,17 +92,12 @@ export class StoreCursor {
 
   /** Whether the session has had a stored message. */
   hasHad({ sequence }: StoredMessage): boolean {
-    return sequence <= this.#seen;
-  }
-
-  /** Whether the session has been offered what the inbox has for the user. */
-  get hasJoined(): boolean {
-    return this.#since !== undefined && this.#since !== -Infinity;
+    return includes(this.#had, sequence);
   }
 
   /** Whether the session takes the user's messages, and began to after the one at a position was accepted. */
   hasJoinedAfter(position: number): boolean {
-    return position <= (this.#since ?? -Infinity);
+    return position <= this.#since;
   }
 
   /** Whether it was sent the message at a position, or a later one. */
@@ -95,10 +105,30 @@ export class StoreCursor {
     return position <= this.#lastSent;
   }
 
-  /** Stored messages up to a number were sent. */
-  notePage(upTo: number, wasAvailable: boolean): void {
+  /** Stored messages up to a number were read, and the session has had some. */
+  notePage(upTo: number, had: readonly SequenceRange[], wasAvailable: boolean): void {
     this.#seen = Math.max(this.#seen, upTo);
-    if (wasAvailable) this.#seenAvailable = this.#seen;
+    if (had.length > 0) this.#had = union([...this.#had, ...had]);
+    if (wasAvailable) this.#seenAvailable = lastOf(this.#had);
+  }
+
+  noteLastHad(sequence: number): void {
+    this.#lastHad = Math.max(this.#lastHad, sequence);
+  }
+
+  /** A stored message that was written will not reach the client. */
+  noteLost(sequence: number): void {
+    this.#had = without(this.#had, sequence);
+  }
+
+  /** Goes back to the first stored message that the session has not had.
+   *  @returns whether there may be one */
+  rewind(): boolean {
+    const end = prefixEndOf(this.#had);
+    if (end >= this.#seen) return false;
+    this.#seen = end;
+    this.invalidate();
+    return true;
   }
 
   /** The session has had all that was stored at a version. */
@@ -116,20 +146,15 @@ export class StoreCursor {
     this.#retryAt = until;
   }
 
-  /** The session has become available: what it has had is its own now, and it joins anew. */
+  /** The session has become available: what it has had is its own now. */
   noteAvailable(): void {
     this.#takeovers += 1;
-    this.#seenAvailable = this.#seen;
-    this.#since = undefined;
+    this.#seenAvailable = lastOf(this.#had);
   }
 
-  /** The session is about to get a message.
-   *  @param position the last of the inbox; -Infinity for a message to its full JID
-   *  @returns whether that is its first one of the kind */
-  join(position: number): boolean {
-    if (this.#since !== undefined && (this.#since !== -Infinity || position === -Infinity)) return false;
+  /** @param position the last of the inbox */
+  noteJoined(position: number): void {
     this.#since = position;
-    return true;
   }
 
   noteSent(position: number): void {
@@ -137,25 +162,29 @@ export class StoreCursor {
   }
 
   get state(): CursorState {
-    const since = this.#since;
+    const had = this.#had;
     return {
       seen: this.#seen,
       seenAvailable: this.#seenAvailable,
       upTo: this.#upTo,
       takeovers: this.#takeovers,
       retryAt: this.#retryAt,
-      ...(since !== undefined && { since: Math.max(-1, since) }),
+      since: this.#since,
       lastSent: this.#lastSent,
+      ...((hasGap(had) || lastOf(had) !== this.#seen) && { had }),
+      ...(this.#lastHad !== 0 && { lastHad: this.#lastHad }),
     };
   }
 
-  set state({ seen, seenAvailable, upTo, takeovers, retryAt, since, lastSent }: CursorState) {
+  set state({ seen, seenAvailable, upTo, takeovers, retryAt, since = 0, lastSent, had, lastHad = 0 }: CursorState) {
     this.#seen = seen;
+    this.#had = had ?? prefix(seen);
+    this.#lastHad = lastHad;
     this.#seenAvailable = seenAvailable;
     this.#upTo = upTo;
     this.#takeovers = takeovers;
     this.#retryAt = retryAt;
-    this.#since = since === -1 ? -Infinity : since;
+    this.#since = Math.max(0, since);
     this.#lastSent = lastSent;
   }
 }

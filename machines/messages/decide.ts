@@ -1,7 +1,7 @@
 /** Decides where a message of an inbox goes, or has it wait for its turn. Spec: RFC 6121 §8, RFC 6120 §10.1, DESIGN D3,
  *  D7. Not here: the tables (whether.ts, which.ts), what waits (held.ts). @module */
 import { chosenIn } from '../which.ts';
-import { isWaitedFor } from './choose.ts';
+import { isOutdated, isWaitedFor } from './choose.ts';
 import { addCopy, isForAside, isUrgent, sendCopies } from './copies.ts';
 import { advanceEntry, noteRefused } from './entries.ts';
 import { hold, schedule, withoutReleasing } from './held.ts';
@@ -60,7 +60,7 @@ function deliverTo(
 
 /** Decides once more about a message whose copies are all lost. */
 export function decideAgain<Work>(host: Host<Work>, entry: Entry): Work | undefined {
-  const message = host.ports.repeat(entry);
+  const message = host.ports.repeat(entry, isOutdated(host, entry));
   return message === undefined ? noteRefused(host, entry) : decide(host, entry, message);
 }
 

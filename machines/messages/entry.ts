@@ -58,7 +58,7 @@ export type Need =
 export interface MessageTraits {
   /** It would wait for a user who is away. */
   readonly isStorable: boolean;
-  /** It goes to no other session when its own ends (XEP-0198 §5). */
+  /** It is dropped with its last copy, unless its address leads to other sessions then (XEP-0198 §5, DESIGN D20). */
   readonly isForTheMoment: boolean;
   readonly routingType: MessageType;
 }

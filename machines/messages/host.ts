@@ -3,6 +3,7 @@
  *  answers by a later call. Spec: DESIGN D8, D10, D11, D17, D18. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { stepDelivery } from '../delivery.ts';
+import type { stepReceiver } from '../receiver.ts';
 import type { Step, Stepper, TimerEvent } from '../step.ts';
 import type { Eligibility, Reach } from '../whether.ts';
 import type { PresenceView } from '../which.ts';
@@ -10,6 +11,7 @@ import type { HeldMessageOf, HeldStanzaOf } from './backlog.ts';
 import type { StoreCursor, StoredMessage } from './cursor.ts';
 import type { CopyOf, EntryOf, Parcel, Recipient } from './entry.ts';
 import type { InboxOf } from './inbox.ts';
+import type { Ranges, SequenceRange } from './ranges.ts';
 
 /** A resource, from its binding on. */
 export interface Session extends Recipient, Eligibility, PresenceView {
@@ -18,6 +20,7 @@ export interface Session extends Recipient, Eligibility, PresenceView {
   readonly account: Account;
   readonly cursor: StoreCursor;
   delivery: typeof stepDelivery.initial;
+  receiver: typeof stepReceiver.initial;
   /** Its delivery machine holds stanzas back. */
   readonly isHeldBack: boolean;
   readonly isDetached: boolean;
@@ -35,6 +38,8 @@ export interface Account {
   readonly resources: ReadonlyMap<string, Session>;
   /** Whether the store sets aside what only resources without available presence have had. */
   readonly canSetAside: boolean;
+  /** Whether the store can delete or set aside ranges of messages, and not only all up to a number. */
+  readonly hasRanges: boolean;
 }
 
 export interface Entry extends EntryOf<Copy> {
@@ -48,8 +53,9 @@ export interface Copy extends CopyOf<Session> {
 export type HeldMessage = HeldMessageOf<Entry, unknown, object>;
 export type HeldStanza = HeldStanzaOf<Session, Parcel>;
 
-/** `offlineWait` is the wait of DESIGN D17, and `storeRetry` the pause after a failure of the store. */
-export type SessionTimer = 'offlineWait' | 'storeRetry';
+/** `offlineWait` is the wait of DESIGN D17, `offlineWaitLimit` ends it where requests keep postponing it, and
+ *  `storeRetry` is the pause after a failure of the store. */
+export type SessionTimer = 'offlineWait' | 'offlineWaitLimit' | 'storeRetry';
 
 /** A request for the stored messages that a session has not read. */
 export interface Read {
@@ -57,16 +63,30 @@ export interface Read {
   readonly version: number;
   /** The session's availability then (`markAvailability`). */
   readonly mark: number;
+  /** The last message that the session had read then; a saved state may lack it. */
+  readonly after?: number;
+  /** The store may leave out the kept messages up to the last that the session's name has had; all if it has had none. */
+  readonly maySkip?: true;
+}
+
+/** A stored message on its way to a session. */
+export interface StoredCopy {
+  readonly sequence: number;
+  readonly mark: number;
 }
 
 /** Stored messages that were written to a session, and that the store is to give up once they are received. */
 export interface Removal {
   readonly upTo: number;
-  /** The version of the stored part when these were all there were; absent when another page follows. */
+  /** Present where not all up to that number are meant. */
+  readonly ranges?: Ranges;
+  /** The version of the stored part when these were all there were, or else 0; absent when another page follows. */
   readonly all?: number | undefined;
   readonly mark: number;
   /** Set at the receipt: they are set aside, and not deleted. */
   readonly isAside?: boolean;
+  /** They are only a part of their page, whose own receipt is still to come. */
+  readonly isPartial?: true;
 }
 
 /** Sizes are in the host's unit, such as characters. */
@@ -105,8 +125,9 @@ export interface Ports<Work = unknown> {
   /** A message has to wait.
    *  @returns the form in which it does, and what is to be called after its turn */
   keep(entry: Entry, message: unknown): { readonly message: unknown; readonly onTurn?: (() => void) | undefined };
-  /** A message whose copies are all lost, stamped with its time; undefined if the host has ended it instead. */
-  repeat(entry: Entry): unknown;
+  /** A message whose copies are all lost, stamped with its time; undefined if the host has ended it instead.
+   *  @param isOutdated the host is to drop it */
+  repeat(entry: Entry, isOutdated: boolean): unknown;
   /** A message is about to go to sessions for the first time.
    *  @returns what their copies consist of */
   contentOf(entry: Entry, message: unknown, holders: readonly Session[], isForAnybody: boolean): unknown;
@@ -122,7 +143,9 @@ export interface Ports<Work = unknown> {
 
   /** Answered by `takePage`. */
   readStored(session: Session, read: Read): void;
-  writeStored(session: Session, message: StoredMessage): void;
+  /** Answered by `settleStored`, where the client acknowledges.
+   *  @returns `withheld` if this session's filter denies the message, and `dropped` if no session is to get it */
+  writeStored(session: Session, message: StoredMessage, mark: number): 'written' | 'withheld' | 'dropped';
   /** Answered by `takeReceipt`, once all that was written to the session so far is received or lost. */
   awaitReceipt(session: Session, removal: Removal): void;
   /** Answered by `endRemoval`. */
@@ -153,6 +176,8 @@ export interface Ports<Work = unknown> {
   mayKeep?(entry: Entry, message: unknown): boolean;
   /** The sessions that a message may go to, where the user has a filter. */
   filterOf?(entry: Entry): ((session: Session) => boolean) | undefined;
+  /** Whether a session's queue is too long to take what is for the moment. */
+  isOverflowed?(session: Session): boolean;
   /** A copy is about to be put on its route.
    *  @returns false if the host has seen to its receipt in another way */
   sending?(copy: Copy, isLate: boolean): boolean;
@@ -178,6 +203,8 @@ export class Schedule<A = Account, S = Session> {
   readonly toAsk = new Set<S>();
   /** The sessions whose wait for earlier messages is over. */
   readonly toCatchUp = new Set<S>();
+  /** The stored messages that clients have acknowledged in this step, and that the store has not been told of. */
+  readonly toRemove = new Map<S, { readonly ranges: SequenceRange[]; readonly mark: number }>();
   /** `releasing`: a backlog is being gone through. `paused`: that has to wait until some work is done. */
   phase: 'idle' | 'releasing' | 'paused' = 'idle';
   /** How many messages and stanzas are held back for all accounts together, and their size. */

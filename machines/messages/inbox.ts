@@ -35,12 +35,15 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   asideLength = 0;
   /** The request to the store is pending whose reply begins the next slice of repeated messages. */
   awaitsSlice = false;
-  /** A binding has stalled a session. Its messages are offered with the next one, since the new client may opt out. */
+  /** Further sessions may be chosen for the entries. After a binding that waits for the next message, since the new
+   *  client may opt out. */
   isOfferDue = false;
   readonly #backlog = new BacklogOf<M, S>();
   #newest: E | undefined;
   /** The entries of which an ended session has had a copy, and whether later ones wait for them to be stored. */
   #leftBehind: Map<E, boolean> | undefined;
+  /** By resourcepart, the position of the newest entry that it has seen. */
+  #lastSeen: Map<string, number> | undefined;
   #size = 0;
   #last = 0;
   #lastStored = 0;
@@ -98,7 +101,21 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     entry.previous = this.#newest;
     if (this.#newest !== undefined) this.#newest.next = entry;
     this.#newest = entry;
+    this.#noteReceivers(entry);
     return entry;
+  }
+
+  /** The position of the newest message in memory that a client without presence has received under a name. */
+  lastSeenBy(resourcepart: string): number | undefined {
+    return this.#lastSeen?.get(resourcepart);
+  }
+
+  #noteReceivers(entry: E): void {
+    for (const name of entry.receivers) {
+      const last = this.lastSeenBy(name) ?? 0;
+      if (!entry.hasLeft) (this.#lastSeen ??= new Map()).set(name, Math.max(last, entry.position));
+      else if (last === entry.position) this.#lastSeen?.delete(name);
+    }
   }
 
   /** Applies a step of an entry's machine. This is the only way out of the inbox.
@@ -107,6 +124,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     invariant(!entry.hasLeft, 'a message leaves its inbox once');
     if (event.type === 'store.asked' || event.type === 'copy.sent') this.#assertInTurn(entry, event.type);
     entry.follow(event, step, copy);
+    this.#noteReceivers(entry);
     if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
     if (step.state.status !== 'done') return;
     this.#size -= 1;

@@ -6,16 +6,19 @@ import { addCopy, isForAside, sendCopies } from './copies.ts';
 import { advanceEntry } from './entries.ts';
 import { schedule } from './held.ts';
 import type { Account, Entry, Host, Session } from './host.ts';
+import { advanceReceiver, hasJoined } from './receiver.ts';
 import { endWait, flush } from './stored.ts';
 
 /** A resource is about to get a message, and gets first what the inbox has had for longer.
  *  @param isForUser it is for the bare JID; until then the resource gets nothing that names another session */
 export function catchUp(host: Host, resource: Session, isForUser: boolean): void {
-  const { account, cursor, hasOptedOut } = resource;
+  const { account, hasOptedOut } = resource;
   if (!hasOptedOut) flush(host, resource);
   if (isForUser) endWait(host, resource);
-  const isFirst = cursor.join(isForUser && !hasOptedOut ? account.inbox.lastPosition : -Infinity);
-  if (isFirst || account.inbox.isOfferDue) offerUnreceived(host, account);
+  // The machine would ignore all later messages, so they take no step.
+  if (isForUser && !hasOptedOut && !hasJoined(resource)) advanceReceiver(host, resource, { type: 'session.chosen' });
+  else if (resource.receiver.value === 'bound') advanceReceiver(host, resource, { type: 'session.addressed' });
+  if (account.inbox.isOfferDue) offerUnreceived(host, account);
 }
 
 /** The sessions of an account have changed. What waits is looked at again, and each message that one more of

@@ -4,22 +4,41 @@ import { advanceEntry } from './entries.ts';
 import { withoutReleasing } from './held.ts';
 import type { Account, Host, Session } from './host.ts';
 import { catchUp, noteTakers, offerUnreceived } from './offer.ts';
-import { advanceDelivery, beginWait, endWait } from './stored.ts';
+import { advanceReceiver } from './receiver.ts';
+import { advanceDelivery, beginWait, canFlush, endWait, offerStored } from './stored.ts';
 import { takeTurns } from './turns.ts';
 
 /** The sessions of an account have changed, and what nobody has received follows them. */
 export function followSessions(host: Host, account: Account): void {
+  for (const session of account.resources.values()) if (session.isAway) endFetching(host, session);
   offerUnreceived(host, account);
   takeTurns(host);
+}
+
+/** A client fetches the stored messages itself (XEP-0013 §2.2). Those in memory it gets as any other client does. */
+export function beginFetching(host: Host, session: Session): void {
+  if (session.receiver.value === 'fetching') return;
+  advanceReceiver(host, session, { type: 'fetch.requested' });
+  catchUp(host, session, true);
+}
+
+/** A session is away or has ended. If it has fetched the stored messages, the others now get what it has left. */
+function endFetching(host: Host, { receiver, account }: Session): void {
+  if (receiver.value !== 'fetching' || host.ports.isStopping?.() === true) return;
+  for (const other of account.resources.values()) if (canFlush(other)) offerStored(host, other);
+}
+
+/** The filter of a session has changed, and may admit the stored messages that it has withheld (DESIGN D20). */
+export function followFilter(host: Host, session: Session): void {
+  if (session.account.hasRanges && session.cursor.rewind()) offerStored(host, session);
 }
 
 /** A resource has become available: it gets what is stored, and then what nobody has received. What it has had before
  *  is its own now (DESIGN D10). */
 export function takeOver(host: Host, session: Session): void {
-  const { account, cursor, resourcepart } = session;
+  const { account, resourcepart } = session;
   host.ports.noteArrival?.(session);
-  cursor.noteAvailable();
-  if (account.canSetAside) cursor.invalidate();
+  advanceReceiver(host, session, { type: 'client.available' });
   for (const entry of account.inbox.entries()) {
     const isSeen = entry.state.value === 'seen' && entry.receivers.includes(resourcepart);
     if (isSeen) advanceEntry(host, entry, { type: 'client.available' });
@@ -57,6 +76,7 @@ export function releaseCopies(host: Host, { account }: Session, conclude: () => 
 /** A route has left the routing table, and what was held back for it goes elsewhere. */
 export function noteClosed(host: Host, session: Session): void {
   advanceDelivery(host, session, { type: 'route.closed' });
+  endFetching(host, session);
   takeTurns(host);
   followSessions(host, session.account);
 }

@@ -6,6 +6,7 @@ import { advanceEntry, noteRefused } from './entries.ts';
 import { schedule, unhold, writeHeld } from './held.ts';
 import type { Account, HeldMessage, HeldStanza, Host } from './host.ts';
 import { catchUp, offer } from './offer.ts';
+import { removeAcknowledged } from './removals.ts';
 import { canFlush } from './stored.ts';
 
 /** Each accepts a message anew that the host has taken out of the inbox. */
@@ -15,6 +16,7 @@ type Returns = (() => void)[];
  *  overtake the messages. Within a turn it does nothing, so turns never nest. */
 export function takeTurns(host: Host): void {
   const { inboxes } = host;
+  if (inboxes.toRemove.size > 0) for (const resource of inboxes.toRemove.keys()) removeAcknowledged(host, resource);
   if (inboxes.phase !== 'idle' || inboxes.due.size + inboxes.toAsk.size + inboxes.toCatchUp.size === 0) return;
   for (const resource of inboxes.toCatchUp)
     if (inboxes.toCatchUp.delete(resource) && canFlush(resource)) catchUp(host, resource, true);

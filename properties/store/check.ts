@@ -1,6 +1,7 @@
 /** Checks any store: random requests, several at once, and each reply compared with what all that was asked before it says.
  *  Not here: that a store keeps what it has answered for when its machine fails. @module */
 import fc from 'fast-check';
+import { hasCapability } from '../../src/core/store/capabilities.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import type { Store, StoreRequest } from '../../src/core/store/store.ts';
@@ -9,7 +10,7 @@ import type { History } from './history.ts';
 import { rejected, replyTo, withRequest } from './model.ts';
 import type { Reply } from './model.ts';
 import { Numbers } from './numbers.ts';
-import { groupsFor } from './requests.ts';
+import { groupsFor, withRanges } from './requests.ts';
 
 /** How long, and from which seed, to look.
  *  @public */
@@ -39,7 +40,7 @@ export interface StoreVerdict {
 
 /** Checks that a store replies as its whole history says, in the order of the requests of each account, and that after
  *  `close` it refuses everything. One that doesn't say how many messages are set aside is not asked to set any aside. Archives and nodes are checked where the
- *  store says that it keeps them (`keepsArchives`, `keepsNodes`).
+ *  store says that it keeps them (`keepsArchives`, `keepsNodes`), and so are removals by ranges (`offlineRanges`).
  *  @param open gives a fresh and empty store for each run, and one before; it is closed at the end of the run
  *  @returns with the smallest requests that were found when it fails
  *  @throws (rejects) when a store can't be opened or closed
@@ -54,7 +55,10 @@ export interface StoreVerdict {
  *  failure?.fault.startsWith('{"op":"offline.append"'); // true
  *  @public */
 export async function checkStore(open: () => Store | Promise<Store>, { runs, seed }: StoreCheckOptions): Promise<StoreVerdict> {
-  const outcome = await fc.check(fc.asyncProperty(groupsFor(await kindsOf(open)), async (requests) => (await faultOf(await open(), requests)) === undefined), { numRuns: runs, seed });
+  const kinds = await kindsOf(open);
+  const groups = kinds.ranges ? withRanges(groupsFor(kinds)) : groupsFor(kinds);
+  const holds = fc.asyncProperty(groups, async (requests) => (await faultOf(await open(), requests)) === undefined);
+  const outcome = await fc.check(holds, { numRuns: runs, seed });
   if (!outcome.failed) return { runs: outcome.numRuns, failure: undefined };
   const [requests = []] = outcome.counterexample ?? [];
   // What breaks the store itself, and not its rules, is told by whoever broke it.
@@ -63,10 +67,11 @@ export async function checkStore(open: () => Store | Promise<Store>, { runs, see
 }
 
 /** What it says that it keeps beside what every store does. */
-async function kindsOf(open: () => Store | Promise<Store>): Promise<{ readonly archives: boolean; readonly nodes: boolean }> {
+async function kindsOf(open: () => Store | Promise<Store>): Promise<Record<'archives' | 'nodes' | 'ranges', boolean>> {
   const store: Partial<Pick<FullStore, 'keepsArchives' | 'keepsNodes'>> & Store = await open();
   await store.close();
-  return { archives: store.keepsArchives === true, nodes: store.keepsNodes === true };
+  const ranges = hasCapability(store, 'offlineRanges');
+  return { archives: store.keepsArchives === true, nodes: store.keepsNodes === true, ranges };
 }
 
 async function faultOf(store: Store, groups: readonly (readonly AnyRequest[])[]): Promise<string | undefined> {

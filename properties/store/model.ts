@@ -152,9 +152,12 @@ function queue(history: History, account: BareJid): OfflineMessage[] {
   for (const [index, request] of past.entries()) {
     if (request.op === 'offline.append' && !isRefused(past.slice(0, index), request) && (request.aside !== undefined || messages.filter(isWaiting).length < request.limit)) {
       messages.push({ sequence: ++sequence, at: request.at, xml: request.xml, ...(request.archived !== undefined && { archived: request.archived }) });
-      if (request.aside !== undefined) messages = setAside(messages, sequence, sequence, request.aside);
+      if (request.aside !== undefined) messages = setAside(messages, (each) => each === sequence, request.aside);
     }
-    if (request.op === 'offline.remove') messages = request.aside === undefined ? messages.filter((message) => message.sequence > request.upTo) : setAside(messages, 0, request.upTo, request.aside);
+    if (request.op !== 'offline.remove') continue;
+    const { aside, ranges = [{ after: 0, upTo: request.upTo }] } = request;
+    const isMeant = (each: number): boolean => ranges.some(({ after, upTo }) => after < each && each <= upTo);
+    messages = aside ? setAside(messages, isMeant, aside) : messages.filter((each) => !isMeant(each.sequence));
   }
   return messages;
 }
@@ -165,9 +168,11 @@ const withText = (history: History) => ({ archived, ...message }: OfflineMessage
   return found === undefined ? message : { ...message, xml: found.xml, ...(!found.isGone && { archived: found.id }) };
 };
 
-/** The same messages, those between two numbers set aside, without what is too old then, and without the oldest that are too many. */
-function setAside(messages: readonly OfflineMessage[], from: number, upTo: number, { had, at, since, limit }: Aside): OfflineMessage[] {
-  const all = messages.map((message): OfflineMessage => (message.sequence < from || message.sequence > upTo
+/** The same messages, some of them set aside, without what is too old then, and without the oldest that are too many. */
+function setAside(
+  messages: readonly OfflineMessage[], isMeant: (sequence: number) => boolean, { had, at, since, limit }: Aside,
+): OfflineMessage[] {
+  const all = messages.map((message): OfflineMessage => (!isMeant(message.sequence)
     ? message : { ...message, aside: { had: [...new Set([...(message.aside?.had ?? []), ...had])], at: message.aside?.at ?? at } }));
   const young = all.filter((message) => isWaiting(message) || (message.aside?.at ?? 0) >= since);
   return young.filter((message, index) => isWaiting(message) || young.slice(index + 1).filter((later) => !isWaiting(later)).length < limit);

@@ -1,5 +1,6 @@
 /** The numbers that a store gives: versions of rosters and sequences of messages. Which ones is its own affair; they grow, and none comes
  *  again for the same address, also when its account was removed and made anew (RFC 6121 §2.6). @module */
+import { union } from '../../machines/messages/ranges.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { AnyRequest } from '../../src/core/store/operations.ts';
 import type { OfflineMessage } from '../../src/core/store/store.ts';
@@ -20,7 +21,11 @@ export class Numbers {
   ask(request: AnyRequest): { readonly model: AnyRequest; readonly store: AnyRequest } {
     if (request.op === 'offline.remove') {
       const [mine, theirs] = this.#read(request.account, request.upTo);
-      return { model: { ...request, upTo: mine }, store: { ...request, upTo: theirs } };
+      const read = (upTo: number, side: 0 | 1): number => this.#read(request.account, upTo)[side];
+      const ranges = (side: 0 | 1) => request.ranges && {
+        ranges: union(request.ranges.map(({ after, upTo }) => ({ after: read(after, side), upTo: read(upTo, side) }))),
+      };
+      return { model: { ...request, upTo: mine, ...ranges(0) }, store: { ...request, upTo: theirs, ...ranges(1) } };
     }
     if (request.op !== 'offline.read' || request.after === undefined) return { model: request, store: request };
     const [mine, theirs] = this.#read(request.account, request.after);

@@ -130,3 +130,21 @@ export function groupsFor({ archives, nodes }: { readonly archives: boolean; rea
   if (archives && nodes) return fc.oneof(archivingGroups, nodeGroups);
   return archives ? archivingGroups : nodes ? nodeGroups : requestGroups;
 }
+
+type Groups = readonly (readonly AnyRequest[])[];
+
+/** Ends each history with a removal by ranges, of messages that were read, and with what shows its result. */
+export function withRanges(groups: fc.Arbitrary<Groups>): fc.Arbitrary<Groups> {
+  const [of, sequences] = [{ account: jid('ranges@d.example') }, [1, 2, 3, 4]];
+  const read = { op: 'offline.read', ...of, maxBytes: 100, after: 0 } as const;
+  const removal = fc.record({ meant: fc.subarray(sequences, { minLength: 1 }), aside }, { requiredKeys: ['meant'] });
+  const last = removal.map(({ meant, ...rest }): Groups => {
+    const ranges = meant.map((upTo) => ({ after: upTo - 1, upTo }));
+    return [
+      [{ op: 'account.create', ...of, credentials: credentials('p') }],
+      [...sequences.map((at) => ({ op: 'offline.append', ...of, at, xml: 'm', limit: 4 }) as const), read],
+      [{ op: 'offline.remove', ...of, upTo: Math.max(...meant), ranges, ...rest }, read, { op: 'account.read', ...of }],
+    ];
+  });
+  return fc.tuple(groups, fc.option(last)).map(([first, rest]) => [...first, ...(rest ?? [])]);
+}

@@ -116,6 +116,9 @@ export function combine(sources: readonly ConfigSource[], warn: Warn = () => {})
     // An operator who has chosen a time for logins gets no other unasked.
     ...(sources.every(({ value }) => value['unauthenticatedTimeoutMs'] === undefined)
       && { slowLoginTimeoutMs: config.slowLoginTimeoutMs ?? 120_000 }),
+    // An operator who has chosen how long messages are kept means all of them.
+    ...(isObject(given['offline']) && 'asideDays' in given['offline']
+      && { offline: { expireStored: true, ...config.offline } }),
     registration: config.registration || config.openRegistration,
     inspector,
     ...consoleOf(writtenConsole as WrittenConsole, config, hasConsoleByDefault, sources),

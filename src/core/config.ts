@@ -146,6 +146,11 @@ export interface CoreConfig extends AccountLimits {
   /** Milliseconds for which a message is kept for the first available resource when only others have had it, and as many messages as `offlineLimit` says
    *  (decision 0022). Without it, or with 0, none is. */
   readonly asideTime?: number;
+  /** Whether a message that was stored for an absent user outlasts `asideTime` (DESIGN D19); false unless given. */
+  readonly keepsStored?: boolean;
+  /** Whether the store has `offlineRanges`, as the package's own stores do. Only then does a client without presence
+   *  get each message once under changing names (DESIGN D19). False unless given. */
+  readonly offlineRanges?: boolean;
   /** Milliseconds after which a resource that takes messages gets the stored ones, if no presence or live message has
    *  brought them sooner (DESIGN D17); 3,000 in `defaultConfig`. Without it they wait for one of these. */
   readonly offlineWait?: number | undefined;

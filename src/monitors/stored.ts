@@ -35,8 +35,8 @@ export class StoredArrive implements Watch {
     this.#sessions.moved(transition);
     const { machine, of, from, to } = transition;
     if (from === to || (machine !== 'delivery' && machine !== 'presence')) return;
-    if (to === 'waiting') this.#waiting.add(of);
-    else if (from === 'waiting') this.#waiting.delete(of);
+    if (to === 'waiting' || to === 'postponed') this.#waiting.add(of);
+    else if (machine === 'delivery') this.#waiting.delete(of);
     this.#review(bareOf(of));
   }
 

@@ -17,6 +17,7 @@ const outOfReach: Readonly<Record<string, readonly string[]>> = {
     'delivery reading/socket.congested/0',
     'delivery reading/socket.drained/0',
     'delivery reading/reading.ended/0',
+    'delivery postponed/socket.congested/0',
     'delivery confirming/socket.congested/0',
     'delivery confirming/socket.drained/0',
     'delivery confirming/reading.ended/0',
@@ -65,6 +66,7 @@ const events: Record<AccountEvent['type'], true> = {
   'session.resumed': true,
   'message.accepted': true,
   'messages.received': true,
+  'request.received': true,
   'store.loaded': true,
   'store.done': true,
   'store.failed': true,
@@ -98,7 +100,7 @@ const effects: Record<AccountEffect['type'], true> = {
 };
 
 describe('export: the vectors of an account', () => {
-  const text = accountVectors();
+  const text = accountVectors(true);
   const [header, ...lines] = text
     .trimEnd()
     .split('\n')
@@ -130,7 +132,7 @@ describe('export: the vectors of an account', () => {
   });
 
   test('long random histories take nothing that is listed as out of reach', () => {
-    const missed = missedBy(randomAccountTraces({ count: 20, length: 150, seed: 1 }));
+    const missed = missedBy(randomAccountTraces({ count: 20, length: 150, seed: 1 }, true));
     expect(missed).toEqual(expect.arrayContaining(Object.values(outOfReach).flat()));
   });
 
@@ -153,8 +155,13 @@ describe('export: the vectors of an account', () => {
     }
   });
 
+  test('the vectors without ranges have nothing that a port of 0.5.0 does not know', () => {
+    expect(text).toContain('"ranges"');
+    expect(accountVectors()).not.toMatch(/ranges|request\.received|offlineWaitLimit/i);
+  });
+
   test('the same build writes the same vectors, and they are small', () => {
-    expect(accountVectors()).toBe(text);
+    expect(accountVectors(true)).toBe(text);
     expect(text.length).toBeLessThan(300_000);
   });
 });

@@ -136,6 +136,34 @@ export function asideContract(perform: Perform): void {
     return [offline, beside];
   };
 
+  test('ranges: a removal touches only the messages within them, and counts only those that waited', async () => {
+    await create(perform);
+    for (const [xml, by] of [['1'], ['2', 'a'], ['3'], ['4', 'a']] as const) await append(xml, by && aside(by, 1));
+    const sequences = (await read(0)).map(({ sequence }) => sequence);
+    const only = (...places: number[]) => {
+      const ranges = sequences.flatMap((upTo, at) => (places.includes(at + 1) ? { after: upTo - 1, upTo } : []));
+      return { op: 'offline.remove', account: juliet, upTo: ranges.at(-1)?.upTo ?? 0, ranges } as const;
+    };
+    const left = async () => (await read(0)).map((each) => each.xml + (each.aside?.had.join('') ?? ''));
+    await perform({ ...only(1, 4), aside: aside('b', Date.UTC(9999, 11, 31)) });
+    expect([await left(), await counts()]).toEqual([['1b', '2a', '3', '4ab'], [1, 3]]);
+    await perform(only(1, 3));
+    expect([await left(), await counts()]).toEqual([['2a', '4ab'], [0, 2]]);
+  });
+
+  test.each([
+    ['a', '2345', '1'], ['b"é', '345', '2'], ['c', '45', '3'], ['d', '45', '5'], ['new', '45', ''], [',', '45', ''],
+  ])('ranges: a read for the resource %s skips no message that it is to get', async (resource, expected, last) => {
+    await create(perform);
+    for (const [index, by] of ['a', 'b"é', 'c', undefined, 'd'].entries())
+      await append(`${index + 1}`, by === undefined ? by : aside(by, 1, { had: ['x', by] }));
+    const all = await read(0);
+    const textOf = (sequence?: number) => all.find((each) => each.sequence === sequence)?.xml ?? '';
+    const page = await perform({ op: 'offline.read', account: juliet, maxBytes: 99, after: 0, resource });
+    expect([page.messages.map(({ xml }) => xml).join(''), textOf(page.lastHad)]).toEqual([expected, last]);
+    expect(textOf(page.start)).toBe(`${5 - expected.length}`);
+  });
+
   test('aside: what is set aside makes room, and comes to who asks for it only', async () => {
     await create(perform);
     for (const xml of ['1', '2']) await append(xml);

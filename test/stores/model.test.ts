@@ -26,6 +26,7 @@ function inThisThread(): FullStore {
   return {
     keepsArchives: true,
     keepsNodes: true,
+    offlineRanges: true,
     async perform(each) {
       const [outcome] = run([each as unknown as AnyRequest]);
       if (outcome === undefined || !('reply' in outcome)) throw new Error('rejected', { cause: outcome });
@@ -231,4 +232,13 @@ describe('a store with a fault is found out, by few requests', () => {
     expect(failure?.requests.flat().length).toBeLessThan(6);
     expect(failure?.fault).toContain(words);
   });
+});
+
+test('a store that claims ranges and ignores them is refuted', async () => {
+  const ignoring = (): FullStore => {
+    const store = memoryStore();
+    return { ...store, offlineRanges: true, perform: (each) => store.perform({ ...each, ranges: undefined }) };
+  };
+  const { failure } = await checkStore(ignoring, { runs: 20, seed: 1 });
+  expect(failure?.requests.flat().some((request) => 'ranges' in request)).toBe(true);
 });

@@ -84,7 +84,9 @@ export class InProcess implements World {
     this.domain = options.config?.domain ?? DOMAIN;
     this.domains = { here: this.domain };
     this.#header = `<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="${this.domain}" version="1.0">`;
-    const core = createCore({ ...(options.config?.domain === undefined ? worldConfig : defaultConfig), domain: DOMAIN, ...options.config }, options.features ?? standardFeatures);
+    const defaults = options.config?.domain === undefined ? worldConfig : defaultConfig;
+    const config = { ...defaults, domain: DOMAIN, offlineRanges: options.store === undefined, ...options.config };
+    const core = createCore(config, options.features ?? standardFeatures);
     this.core = options.around?.(core) ?? core;
     this.store = options.store ?? memoryStore();
   }

@@ -6,15 +6,18 @@ import { checkAlone, nothing, timesOut } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
 /** `isAsked`: the store owes a page. `isUnconfirmed`: a page is on its way. `isFull`: the socket takes no more.
- *  `isLacking`: the resource lacks a message that nobody has received, and nothing else will bring it. */
-type Field = 'isAsked' | 'isUnconfirmed' | 'isFull' | 'isClosed' | 'isLacking' | 'offlineWait';
+ *  `isLacking`: the resource lacks a message that nobody has received, and nothing else will bring it.
+ *  `isLimited`: the timer runs that limits a postponed wait. */
+type Field = 'isAsked' | 'isUnconfirmed' | 'isFull' | 'isClosed' | 'isLacking' | 'isLimited' | 'offlineWait';
 
 const WAIT_OVER = 'xstate.after.offlineWait.delivery.waiting';
+const QUIET = 'xstate.after.offlineWait.delivery.postponed';
+const endings = [WAIT_OVER, QUIET, 'limit.reached'];
 
 const statements = {
   'T1.e bounded wait':
-    'A timer runs exactly while a resource lacks a message that nobody has received. It never begins anew, and at its '
-    + 'end the message is delivered (DESIGN D17).',
+    'A timer runs exactly while a resource lacks a message that nobody has received. Only a request begins it anew, '
+    + 'and then a limit runs that never begins anew. At the end of either the message is delivered (DESIGN D17, D19).',
   'T4 stored first':
     'Stored messages are read as soon as they are due and the socket takes them, before anything that '
     + 'was held back (RFC 6120 §10.1, DESIGN D8).',
@@ -47,7 +50,7 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
   statements,
   bounds: 'one resource; the store answers only when asked, and only a page that was sent is confirmed',
   pinned: [10, 89, 4],
-  memory: { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 0, isLacking: 0, offlineWait: 0 },
+  memory: { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 0, isLacking: 0, isLimited: 0, offlineWait: 0 },
   occurrences: [
     occurs('stored messages are due', { type: 'messages.stored' }),
     occurs('a page is sent, and more follow', { type: 'page.sent' }, ({ isAsked }) => isAsked === 1),
@@ -61,7 +64,10 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
     occurs('the route closes', { type: 'route.closed' }),
     occurs('an earlier message is unreceived', { type: 'messages.unreceived' }),
     occurs('nothing is left to wait for', { type: 'wait.ended' }),
-    timesOut(WAIT_OVER),
+    occurs('the client sends a request', { type: 'request.received' }),
+    occurs('the wait reaches its limit', { type: 'limit.reached' }, ({ isLimited }) => isLimited === 1),
+    { ...timesOut(WAIT_OVER), may: ({ offlineWait, isLimited }) => offlineWait > isLimited },
+    { ...timesOut(QUIET), label: 'the client has been quiet', may: ({ isLimited }) => isLimited === 1 },
   ],
   remember(memory, { event: { type } }, orders) {
     if (memory.isClosed === 1) return;
@@ -72,18 +78,27 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
     if (orders.includes('readPage')) memory.isAsked = 1;
     if (type === 'route.closed') Object.assign(memory, { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 1 });
     if (type === 'messages.unreceived') memory.isLacking = 1;
-    if (isPending(memory) || ['wait.ended', WAIT_OVER, 'route.closed'].includes(type)) memory.isLacking = 0;
+    if (isPending(memory) || ['wait.ended', ...endings, 'route.closed'].includes(type)) memory.isLacking = 0;
+    if (orders.includes('startLimit')) memory.isLimited = 1;
+    if (orders.includes('cancelLimit') || type === 'limit.reached') memory.isLimited = 0;
   },
   due(occurrence, before) {
     if (before.isClosed === 1) return { statement: 'delivery closes once', oneOf: nothing };
-    if (occurrence.event.type === WAIT_OVER) return { statement: 'T1.e bounded wait', oneOf: [['deliverUnreceived']] };
+    const cancel = before.isLimited === 1 ? ['cancelLimit'] : [];
+    if (occurrence.event.type === WAIT_OVER || occurrence.event.type === QUIET)
+      return { statement: 'T1.e bounded wait', oneOf: [[...cancel, 'deliverUnreceived']] };
     const event = occurrence.event as AnyDeliveryEvent;
     switch (event.type) {
       case 'messages.unreceived':
-      case 'wait.ended':
         return { statement: 'T1.e bounded wait', oneOf: nothing };
+      case 'wait.ended':
+        return { statement: 'T1.e bounded wait', oneOf: [cancel] };
+      case 'request.received':
+        return { statement: 'T1.e bounded wait', oneOf: [before.isLacking > before.isLimited ? ['startLimit'] : []] };
+      case 'limit.reached':
+        return { statement: 'T1.e bounded wait', oneOf: [['deliverUnreceived']] };
       case 'messages.stored':
-        return { statement: 'T4 stored first', oneOf: isPending(before) ? nothing : read };
+        return { statement: 'T4 stored first', oneOf: isPending(before) ? nothing : [[...cancel, 'readPage']] };
       case 'page.outdated':
       case 'page.confirmed':
         return { statement: 'one page at a time', oneOf: read };
@@ -94,9 +109,9 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
       case 'reading.ended':
         return { statement: 'T3 released', oneOf: isReading(before) ? release : nothing };
       case 'route.closed':
-        return { statement: 'T3 released', oneOf: isPending(before) ? release : nothing };
+        return { statement: 'T3 released', oneOf: isPending(before) ? release : [cancel] };
       case 'socket.congested':
-        return { statement: 'T3 released', oneOf: nothing };
+        return { statement: 'T3 released', oneOf: [cancel] };
       case 'socket.drained':
         if (before.isFull === 0 || isReading(before)) return { statement: 'T4 stored first', oneOf: nothing };
         if (event.isBehind) return { statement: 'T4 stored first', oneOf: read };
@@ -104,9 +119,12 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
     }
   },
   always: {
-    'T1.e bounded wait': ({ before, after, started }) =>
-      after.offlineWait === after.isLacking && started.includes('offlineWait') === after.isLacking > before.isLacking,
+    'T1.e bounded wait': ({ before, after, started, occurrence }) =>
+      after.offlineWait === after.isLacking
+      && started.includes('offlineWait')
+        === after.isLacking > (occurrence.event.type === 'request.received' ? 0 : before.isLacking),
     'T3 nothing stranded': ({ after, reads }) => reads === (isPending(after) ? 'holds back' : 'holds nothing'),
   },
-  reads: ({ value }) => (['live', 'waiting', 'closed'].includes(value as string) ? 'holds nothing' : 'holds back'),
+  reads: ({ value }) =>
+    ['live', 'waiting', 'postponed', 'closed'].includes(value as string) ? 'holds nothing' : 'holds back',
 });

@@ -26,6 +26,7 @@ export function* acquire(kernel: Kernel, jid: BareJid): Task<Account> {
       if (guarded === true) yield* loadPrivacy(account);
       account.exists ??= exists;
       account.canSetAside = exists && aside !== undefined && kernel.config.offlineLimit > 0 && (kernel.config.asideTime ?? 0) > 0;
+      account.hasRanges = aside !== undefined && kernel.config.offlineRanges === true;
       if (offline + (aside ?? 0) > 0) account.inbox.noteStored(offline > 0 ? 'unreceived' : 'aside');
     } catch (failure) {
       release(kernel, account);

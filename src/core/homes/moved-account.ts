@@ -4,7 +4,8 @@
 import { parse } from 'ltx';
 import { wait } from '../../../machines/messages/decide.ts';
 import { hold, schedule } from '../../../machines/messages/held.ts';
-import { awaitStored, beginWait } from '../../../machines/messages/stored.ts';
+import { awaitStored } from '../../../machines/messages/removals.ts';
+import { beginWait } from '../../../machines/messages/stored.ts';
 import { takeTurns } from '../../../machines/messages/turns.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
@@ -45,7 +46,7 @@ export interface MovedAccount {
     Entries<{ readonly at: number; readonly resources: readonly string[]; readonly number?: number }> | undefined;
 }
 
-type FromStore = 'exists' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended' | 'lastSeen';
+type FromStore = 'exists' | 'canSetAside' | 'hasRanges' | 'privacy' | 'nodes' | 'photo' | 'ended' | 'lastSeen';
 type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening';
 type NothingAtRest = 'isLeaving' | 'users';
 /** The next core checks all contacts anew. */

@@ -5,6 +5,8 @@ import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
 import { stepIq } from '../../../machines/iq.ts';
+import { formerStateOf } from '../../../machines/messages/receiver.ts';
+import { stepReceiver } from '../../../machines/receiver.ts';
 import { stepRoster } from '../../../machines/roster.ts';
 import { stepStream } from '../../../machines/stream.ts';
 import type { FullJid } from '../../../machines/vocabulary.ts';
@@ -61,6 +63,7 @@ export interface MovedSession extends Plain, SavedCursor, SavedMachines {
   readonly neighbours: Entries<boolean> | undefined;
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
+  readonly receiver?: Resource['receiver']['value'];
 }
 
 type WorkedOut =
@@ -130,7 +133,8 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     parted: parted && [...parted],
     neighbours: neighbours && [...neighbours],
     flush: resource.flush,
-    ...resource.cursor.save(resource.account.inbox, resource.isHeldBack, (position) => stanzas.packPosition(position)),
+    receiver: resource.receiver.value,
+    ...resource.cursor.save(resource, (position) => stanzas.packPosition(position)),
   };
 }
 
@@ -144,6 +148,8 @@ export function unpackSession(
 ): { readonly resource: Resource; readonly admit: () => void } {
   const resource = resourceOf(kernel, account, moved);
   const visits = restoreMachines(resource, moved);
+  const receiver = moved.receiver ?? formerStateOf(moved.since, resource.isAvailable);
+  resource.receiver = unpackState(stepReceiver, { value: receiver, context: {} });
   const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
   const {
     expiresAt,

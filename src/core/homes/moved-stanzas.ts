@@ -5,12 +5,13 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { addCopy } from '../../../machines/messages/copies.ts';
 import { advanceEntry } from '../../../machines/messages/entries.ts';
-import { isWithoutPresence } from '../../../machines/messages/entry.ts';
+import { isWithoutPresence, markAvailability } from '../../../machines/messages/entry.ts';
 import { returnError } from '../kernel/destination.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { admit } from '../messages/entries.ts';
 import { aboutOf } from '../messages/fate.ts';
+import { awaitAcknowledgement } from '../messages/stored.ts';
 import { packJid, unpackJid } from '../kernel/moved.ts';
 import { restoredKindOf } from '../stanzas/kind.ts';
 import type { OwedMessage, Parcel, Receipt } from '../state/parcel.ts';
@@ -21,6 +22,8 @@ export interface MovedStanza {
   readonly isRead?: true;
   /** The index, in the account's messages, of the message that this stanza is or copies. */
   readonly message?: number;
+  /** Of a stored message, its number in the store. */
+  readonly stored?: number;
 }
 
 export interface MovedMessage {
@@ -65,9 +68,14 @@ export class StanzaPacker {
     return this.#positions.findLastIndex((each) => each <= position) + 1;
   }
 
-  pack({ xml, entry, isRead }: Parcel): MovedStanza {
+  pack({ xml, entry, isRead, stored }: Parcel): MovedStanza {
     const message = this.#places.get(entry);
-    return { xml, ...(isRead && { isRead }), ...(message !== undefined && { message }) };
+    return {
+      xml,
+      ...(isRead && { isRead }),
+      ...(message !== undefined && { message }),
+      ...(stored !== undefined && { stored }),
+    };
   }
 }
 
@@ -83,7 +91,7 @@ export class StanzaUnpacker {
   }
 
   /** Restores an unacknowledged stanza. One of a message becomes a copy only in {@link finish}. */
-  unpack(resource: Resource, { xml, isRead, message }: MovedStanza): Parcel {
+  unpack(resource: Resource, { xml, isRead, message, stored }: MovedStanza): Parcel {
     const stanza = parse(xml);
     const unacknowledged = {
       xml,
@@ -91,6 +99,11 @@ export class StanzaUnpacker {
       receipt: stanza.name === 'iq' ? this.#refusalOf(resource, stanza) : undefined,
       ...(isRead && { isRead }),
     };
+    if (stored !== undefined)
+      awaitAcknowledgement(this.#kernel, resource, unacknowledged, {
+        sequence: stored,
+        mark: markAvailability(resource),
+      });
     if (message === undefined) return unacknowledged;
     const known = this.#messages[message];
     invariant(known !== undefined, 'a message moves with its copies');

@@ -86,7 +86,7 @@ export function admitLost(kernel: Kernel, message: Element, to: Jid, at: number)
     return takeTurns(kernel);
   }
   const task =
-    prepareRepeat(kernel, message, { to, at, traits: traitsOf(message), notice: undefined })
+    prepareRepeat(kernel, message, { to, at, notice: undefined }, traitsOf(message).isForTheMoment)
     && deliverToAbsent(kernel, message, to);
   if (task) kernel.run(task);
 }

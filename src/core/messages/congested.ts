@@ -7,7 +7,7 @@ import type { Element } from 'ltx';
 import { settleCopy } from '../../../machines/messages/copies.ts';
 import { releaseBeforeStored, withoutReleasing } from '../../../machines/messages/held.ts';
 import { followSessions } from '../../../machines/messages/sessions.ts';
-import { advanceDelivery, beginWait } from '../../../machines/messages/stored.ts';
+import { advanceDelivery, beginWait, isBehindStore } from '../../../machines/messages/stored.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
@@ -34,7 +34,7 @@ export function congest(kernel: InboxHost, resource: Resource | undefined): void
 export function relieve(kernel: InboxHost, resource: Resource | undefined): void {
   if (resource === undefined || !resource.isCongested) return;
   noteDrained(kernel, resource);
-  const isDue = !resource.hasOptedOut && !resource.isDraining && resource.cursor.isDue(kernel.at);
+  const isDue = !resource.hasOptedOut && !resource.isDraining && isBehindStore(kernel, resource);
   if (isDue) releaseBeforeStored(kernel, resource);
   advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
   beginWait(kernel, resource);

@@ -87,17 +87,18 @@ export function contentOf(
 }
 
 /** Has a message that nobody has received say since when it has been on its way (XEP-0203).
- *  @returns false if it ends here instead: it was for the moment, or is an error that goes to the archive */
+ *  @returns false if it ends here instead: it is outdated, or is an error that goes to the archive */
 export function prepareRepeat(
   host: InboxHost,
   message: Element,
-  { to, at, traits, notice }: Pick<Entry, 'to' | 'at' | 'traits' | 'notice'>,
+  { to, at, notice }: Pick<Entry, 'to' | 'at' | 'notice'>,
+  isOutdated: boolean,
 ): boolean {
   if (mayBeReturn(host, message, to)) {
     host.deliver(message, to);
     return false;
   }
-  if (traits.isForTheMoment && !isKeptError(message, to)) {
+  if (isOutdated && !isKeptError(message, to)) {
     const session = host.accounts.get(to.bare)?.resources.get(to.resource ?? '');
     settle(host, message, to, lostOn(host, session, message));
     return false;

@@ -6,7 +6,7 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { numberIn } from '../archive/marked.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { beginWait, flush } from '../../../machines/messages/stored.ts';
+import { offerStored as offerTo } from '../../../machines/messages/stored.ts';
 import { asideOf } from './stored.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
@@ -66,9 +66,7 @@ export function noteKept(host: InboxHost, account: BareJid): void {
 
 /** Messages were stored late: the resources of their account may have read the store already. */
 export function offerStored(host: InboxHost, account: BareJid): void {
-  for (const resource of host.accounts.get(account)?.resources.values() ?? [])
-    if (resource.isAvailable && !resource.hasOptedOut) flush(host, resource);
-    else beginWait(host, resource);
+  for (const resource of host.accounts.get(account)?.resources.values() ?? []) offerTo(host, resource);
 }
 
 function stamped(host: InboxHost, message: Element, at = host.at): string {

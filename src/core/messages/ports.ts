@@ -1,9 +1,8 @@
 /** Makes the core a host of the rules of delivery (machines/messages/host.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { STORE_RETRY_MS } from '../../../machines/messages/cursor.ts';
 import type { Limits, Ports, SessionTimer } from '../../../machines/messages/host.ts';
-import { expire } from '../../../machines/messages/stored.ts';
+import { delayOf, expire } from '../../../machines/messages/stored.ts';
 import { nextSlice } from '../../../machines/messages/turns.ts';
 import type { Reach } from '../../../machines/whether.ts';
 import { letGo } from '../accounts/account.ts';
@@ -38,8 +37,9 @@ const limitsOf = (host: InboxHost): Limits => ({
   },
 });
 
-const timerOf = ({ generation }: Resource, timer: SessionTimer): string =>
-  `${timer === 'offlineWait' ? 'wait' : 'stored'} ${generation}`;
+const timerNames = { offlineWait: 'wait', offlineWaitLimit: 'wait-limit', storeRetry: 'stored' } as const;
+
+const timerOf = ({ generation }: Resource, timer: SessionTimer): string => `${timerNames[timer]} ${generation}`;
 
 export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
   limits: limitsOf(host),
@@ -48,9 +48,9 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
   store: (entry: Entry, message: Element) => store(host, message, entry.to, entry),
   run: (task) => host.run(task),
   keep: (entry: Entry, message: Element) => heldOf(host, entry, message),
-  repeat(entry: Entry) {
+  repeat(entry: Entry, isOutdated) {
     const message = parse(entry.xml);
-    return prepareRepeat(host, message, entry) ? message : undefined;
+    return prepareRepeat(host, message, entry, isOutdated) ? message : undefined;
   },
   contentOf: (entry: Entry, message: Element, holders: readonly Resource[], isForAnybody) =>
     contentOf(host, entry, message, holders, isForAnybody),
@@ -67,13 +67,13 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
     host.dismiss(resource, { condition: 'resource-constraint', text: 'Too much waits to be read' }),
 
   readStored: (resource: Resource, read) => readStored(host, resource, read),
-  writeStored: (resource: Resource, message: OfflineMessage) => writeStored(host, resource, message),
+  writeStored: (resource: Resource, message: OfflineMessage, mark) => writeStored(host, resource, message, mark),
   awaitReceipt: (resource: Resource, removal) => awaitReceipt(host, resource, removal),
   removeStored: (resource: Resource, removal) => removeStored(host, resource, removal),
   asideOf: (entry: Entry) => prepareAside(host, entry),
 
   startTimer(resource: Resource, timer) {
-    const delayMs = timer === 'offlineWait' ? host.config.offlineWait : STORE_RETRY_MS;
+    const delayMs = delayOf(timer, host.ports.limits);
     host.startTimer(timerOf(resource, timer), timer, () => expire(host, resource, timer), delayMs);
   },
   cancelTimer: (resource: Resource, timer) => host.cancelTimer(timerOf(resource, timer)),
@@ -94,6 +94,7 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
     const message = account.privacy && parse(xml);
     return message && ((session) => admits(host, session as Resource, message));
   },
+  isOverflowed: ({ push }: Resource) => push?.state.context.isOverflowed === true,
   sending: isToBeSent,
   // An error whose session has ended while it was held back goes to the archive (returned.ts).
   takeBack({ to }: Entry, message: Element) {

@@ -1,20 +1,26 @@
 /** Carries out what the reading of stored messages asks of the store, the archive and a client. Spec: XEP-0160.
  *  Not here: when each is due (machines/messages/stored.ts), storing (offline.ts). @module */
 import { parse } from 'ltx';
-import type { Read, Removal } from '../../../machines/messages/host.ts';
-import { advanceDelivery, endRemoval, takePage, takeReceipt } from '../../../machines/messages/stored.ts';
+import type { Ports, Read, Removal, StoredCopy } from '../../../machines/messages/host.ts';
+import { readsBehindCursor, takePage } from '../../../machines/messages/pages.ts';
+import { endRemoval, settleStored, takeReceipt } from '../../../machines/messages/removals.ts';
+import { advanceDelivery } from '../../../machines/messages/stored.ts';
 import { release } from '../accounts/account.ts';
 import type { Fetched } from '../archive/fetched.ts';
 import { textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { whenReceived, write } from '../kernel/write.ts';
-import { itemAgainst } from '../privacy/filter.ts';
+import { admits, itemAgainst } from '../privacy/filter.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
+import type { Parcel } from '../state/parcel.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../store/store.ts';
 import { followUp } from './report.ts';
+
+/** What is set aside at this time doesn't expire. It is the last day that a store's column of dates can hold. */
+const NEVER = Date.UTC(9999, 11, 31);
 
 /** Keeps an account in memory until a callback has run. */
 export function retaining<Args extends unknown[]>(
@@ -35,7 +41,11 @@ export function readStored(host: InboxHost, resource: Resource, read: Read): voi
     takePage(host, resource, read, page);
     if (resource.delivery.value === 'confirming') reportAckDelay(host, resource);
   });
-  const range = { maxBytes: pageLengthOf(host.config), ...(account.canSetAside && { after: cursor.seen }) };
+  const range = {
+    maxBytes: pageLengthOf(host.config),
+    ...(readsBehindCursor(resource) && { after: cursor.seen }),
+    ...(read.maySkip && { resource: resource.resourcepart }),
+  };
   host.ask({ op: 'offline.read', account: account.jid, ...range }, replied, () => replied());
 }
 
@@ -45,15 +55,34 @@ export function reportAckDelay(host: InboxHost, resource: Resource): void {
     advanceDelivery(host, resource, { type: 'ack.delayed' });
 }
 
-/** Sends a stored message, unless it is out of date or its sender has been blocked since (XEP-0191 §3.3). */
-export function writeStored(host: InboxHost, resource: Resource, message: OfflineMessage): void {
+/** Sends a stored message, unless it is out of date or its sender has been blocked since (XEP-0191 §3.3). An active
+ *  list speaks for its session only (XEP-0016 §2.2). */
+export function writeStored(
+  host: InboxHost,
+  resource: Resource,
+  message: OfflineMessage,
+  mark: number,
+): ReturnType<Ports['writeStored']> {
   const { account, jid: session } = resource;
-  if (message.aside !== undefined && message.aside.at < oldest(host)) return;
-  const item = account.privacy && itemAgainst(host, resource, parse(message.xml));
-  if (item) return followUp(host, message.xml, account.jid, { code: 'blocked-in-store', session, item });
+  if (message.aside !== undefined && message.aside.at < oldest(host)) return 'dropped';
+  const stanza = account.privacy && parse(message.xml);
+  const item = stanza && itemAgainst(host, resource, stanza);
+  if (stanza && item) {
+    followUp(host, message.xml, account.jid, { code: 'blocked-in-store', session, item });
+    return admits(host, account, stanza) ? 'withheld' : 'dropped';
+  }
   const xml = textOf(host, account.jid, message);
   followUp(host, xml, account.jid, { code: 'sent-from-store', session });
-  write(host, resource, parcelAs(kinds.stored, xml));
+  const parcel = parcelAs(kinds.stored, xml);
+  if (resource.outbox !== undefined) awaitAcknowledgement(host, resource, parcel, { sequence: message.sequence, mark });
+  write(host, resource, parcel);
+  return 'written';
+}
+
+/** Has the acknowledgement of a parcel settle the stored message that it carries. */
+export function awaitAcknowledgement(host: InboxHost, resource: Resource, parcel: Parcel, copy: StoredCopy): void {
+  parcel.stored = copy.sequence;
+  parcel.waiters = [(isReceived) => settleStored(host, resource, copy, isReceived)];
 }
 
 /** A client that acknowledges has a page when it says so; of others no more is known than that it was written. */
@@ -65,9 +94,17 @@ export function awaitReceipt(host: InboxHost, resource: Resource, removal: Remov
 export function removeStored(host: InboxHost, resource: Resource, removal: Removal): void {
   const { account, resourcepart, outbox, stream } = resource;
   const replied = retaining(host, account, (isDone: boolean) => endRemoval(host, resource, removal, isDone));
-  host.missed.chats.receivedStored(account.jid);
-  const aside = removal.isAside === true ? asideOf(host, [resourcepart]) : undefined;
-  const request = { op: 'offline.remove', account: account.jid, upTo: removal.upTo, ...(aside && { aside }) } as const;
+  const { upTo, ranges, isAside = false, isPartial = false } = removal;
+  if (!isPartial) host.missed.chats.receivedStored(account.jid);
+  // A message that is set aside already keeps its time, so this one reaches only those that have waited (DESIGN D19).
+  const aside = isAside && { ...asideOf(host, [resourcepart]), ...(host.config.keepsStored === true && { at: NEVER }) };
+  const request = {
+    op: 'offline.remove',
+    account: account.jid,
+    upTo,
+    ...(ranges && { ranges }),
+    ...(aside && { aside }),
+  } as const;
   // Without acknowledgements, the request waits until the page has left the process.
   host.ask(
     request,

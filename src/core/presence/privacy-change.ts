@@ -2,6 +2,7 @@
  *  shown it; the user is told likewise of others. Nobody remembers who was told what: it follows from subscriptions,
  *  directed presence and the filter, and is looked at before the change and after it (THEOREMS T6). Spec: XEP-0016
  *  §2.10, §2.11, XEP-0191 §3.3, §3.4. Not here: which changes there are (features/). @module */
+import { followFilter } from '../../../machines/messages/sessions.ts';
 import { put } from '../../../machines/messages/held.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
@@ -46,6 +47,7 @@ export function changePrivacy(kernel: Kernel, account: Account, change: () => vo
     tellOthers(kernel, view, after);
     tellUser(kernel, view, after);
     noteShown(kernel, view.resource);
+    followFilter(kernel, view.resource);
   }
   const isSeen = countSeers(kernel, account) > 0;
   if (isSeen || seers > 0) noteSeen(kernel, account, isSeen, seers, subscribers);

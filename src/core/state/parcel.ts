@@ -67,6 +67,8 @@ export interface Parcel {
   readonly entry?: OwedMessage;
   /** Its number in the socket's queue, from its write until it is confirmed or lost. */
   sequence?: number | undefined;
+  /** Of a stored message in an outbox, its number in the store. */
+  stored?: number;
   /** Those who wait for the acknowledgement of all that was written up to it. */
   waiters?: Receipt[];
   /** The client has answered a ping that came behind it. */

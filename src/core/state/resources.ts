@@ -10,6 +10,7 @@ import type { SharedMessageOf } from '../../../machines/messages/entry.ts';
 import { InboxOf } from '../../../machines/messages/inbox.ts';
 import { holdsBack } from '../../../machines/messages/stored.ts';
 import { initialStates } from '../../../machines/resource/composition.ts';
+import { stepReceiver } from '../../../machines/receiver.ts';
 import { stepRoster } from '../../../machines/roster.ts';
 import { stepStream } from '../../../machines/stream.ts';
 import { isHearing, viewOf } from '../../../machines/view.ts';
@@ -147,6 +148,8 @@ export class Account {
   readonly inbox: InboxOf<Entry, HeldMessage, HeldStanza> = new InboxOf();
   /** Whether the store sets aside what only resources without available presence have had (decision 0022). */
   canSetAside = false;
+  /** Whether the store removes ranges of messages (`offlineRanges`). */
+  hasRanges = false;
   /** The stored time at which the user was last seen; null if there is none, undefined until it is read or written. */
   lastSeen: number | null | undefined;
   /** Absent when there are no privacy lists: then nothing is asked of them. The roster is at hand where they are. */
@@ -223,6 +226,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   route = initialStates.route;
   roster = stepRoster.initial;
   delivery = stepDelivery.initial;
+  receiver = stepReceiver.initial;
   /** Only the inbox's own modules use it (messages/). */
   readonly cursor: SessionCursor;
   /** What the server has asked the client, by the request's `id`. */

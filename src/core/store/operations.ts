@@ -22,6 +22,8 @@ export interface FullStore extends ArchivingStore, NodeStore {
   /** True if the store also counts rooms, lists a part of them, and finds those of a user. A wrapper doesn't
    *  inherit this: it sets the flag itself, or is asked for `room.list` and `room.read`. */
   readonly indexesRooms?: true;
+  /** True if the store follows the `ranges` of `offline.remove`. */
+  readonly offlineRanges?: true;
   /** True if the store also answers `origin.read`, which tells the defaults that it was created with. */
   readonly keepsOrigin?: true;
   /** The package's own stores also keep the notes from which a server recovers its messages after a restart. */

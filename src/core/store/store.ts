@@ -1,6 +1,7 @@
 /** What the core asks of a store, and what a store answers: data only, so that a request can cross
  *  a thread or a network. A store carries out the requests of one account, or of one room, in the order in which
  *  they were made, and answers a write only when it is durable. @module */
+import type { SequenceRange } from '../../../machines/messages/ranges.ts';
 import type { Affiliation, BareJid, SubscriptionState } from '../../../machines/vocabulary.ts';
 
 /** The salted keys of one SCRAM mechanism (RFC 5802 §3); `salt` and keys are base64. */
@@ -70,6 +71,11 @@ export interface Aside {
 export interface OfflinePage {
   readonly messages: readonly OfflineMessage[];
   readonly more: boolean;
+  /** For a read with `resource`: the last message behind `after` that is set aside, and that this resource has had. */
+  readonly lastHad?: number;
+  /** For such a read: the store has left out the messages up to this one. All of them are set aside, and none is
+   *  behind `lastHad`. */
+  readonly start?: number;
 }
 
 /** What lasts between a user and a room (XEP-0045 §5.2, §7.10). */
@@ -172,10 +178,23 @@ export interface StoreOperations {
    *  its text is there. A number that this archive does not have is refused: the promise rejects. */
   'offline.append': { request: { readonly account: BareJid; readonly at: number; readonly xml: string; readonly limit: number; readonly screened?: boolean; readonly aside?: Aside; readonly archived?: number }; reply: 'stored' | 'full' | 'no-account' | 'guarded' };
   /** The messages that wait, oldest first: as many as have `maxBytes` together (UTF-16 code units will
-   *  do for bytes), and at least one if there is one. With `after` those behind this number, and what is set aside among them. */
-  'offline.read': { request: { readonly account: BareJid; readonly maxBytes: number; readonly after?: number }; reply: OfflinePage };
-  /** Forgets the messages up to and including this one, also what is set aside; with `aside` it sets them aside instead. */
-  'offline.remove': { request: { readonly account: BareJid; readonly upTo: number; readonly aside?: Aside }; reply: null };
+   *  do for bytes), and at least one if there is one. With `after` those behind this number, and what is set aside among them.
+   *  Only a store with `offlineRanges` is given `resource`, and may ignore it; see {@link OfflinePage}. */
+  'offline.read': {
+    request: {
+      readonly account: BareJid; readonly maxBytes: number; readonly after?: number; readonly resource?: string;
+    };
+    reply: OfflinePage;
+  };
+  /** Forgets the messages up to and including this one, also what is set aside; with `aside` it sets them aside instead.
+   *  Only a store with `offlineRanges` is given `ranges`; then only the messages within them are meant. */
+  'offline.remove': {
+    request: {
+      readonly account: BareJid; readonly upTo: number; readonly ranges?: readonly SequenceRange[];
+      readonly aside?: Aside;
+    };
+    reply: null;
+  };
   /** A document that is kept for the account; `space` and `key` name it: `vcard-temp` and an empty key its vCard (XEP-0054),
    *  `jabber:iq:private` and the element's namespace and name, with a blank between, a private one (XEP-0049). Null when there is none. */
   'document.read': { request: { readonly account: BareJid; readonly space: string; readonly key: string }; reply: string | null };

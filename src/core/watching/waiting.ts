@@ -49,7 +49,10 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
     const read = (): Element => parse(parcel.entry?.xml ?? parcel.xml);
     const to = type === 'error' ? entryOf(parcel)?.to : undefined;
     const isKept = to !== undefined && (isKeptError(read(), to) || mayBeReturn(kernel, read(), to));
-    const isDropped = !isKept && (entryOf(parcel)?.traits ?? traitsOf(read())).isForTheMoment;
+    const entry = entryOf(parcel);
+    const { isForTheMoment, routingType } = entry?.traits ?? traitsOf(read());
+    const isForAny = entry !== undefined && (entry.resource === undefined || routingType === 'chat');
+    const isDropped = !isKept && isForTheMoment && !(isForAny && entry.account.resources.size > 1);
     const otherwise = isDropped ? 'dropped' : 'decided-again';
     return { code: 'resumption', session, detachedAt: outbox.detachedAt, expiresAt, otherwise, hasPush: !!push };
   };

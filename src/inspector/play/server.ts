@@ -61,6 +61,7 @@ interface SimulatedClient {
 const configOf = ({ domain, network }: Site): CoreConfig => ({
   domain,
   ...defaultConfig,
+  offlineRanges: true,
   rooms: { domain: `rooms.${domain}` },
   secret: 'a sandbox on a page has nothing to hide',
   ...(network && { federation: defaultFederation }),

@@ -1,6 +1,7 @@
 /** What happens to a user with three devices and a store, in words. An action becomes the event of `stepAccount` that
  *  it is in the present state, so any list of actions is a history. Not here: the vectors (account.ts). @module */
 import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../../machines/account/api.ts';
+import { includes, prefix } from '../../../machines/messages/ranges.ts';
 
 type Request = Extract<AccountEffect<string>, { request: number }>;
 
@@ -32,6 +33,7 @@ const ofSession = {
   'is lost': { type: 'stream.lost' },
   'is replaced': { type: 'resource.replaced' },
   resumes: { type: 'session.resumed' },
+  asks: { type: 'request.received' },
 } as const;
 const ofRoom = { 'is welcomed': 'room.entered', 'is refused': 'room.refused', 'is let go': 'room.left' } as const;
 const messages = {
@@ -43,7 +45,14 @@ const messages = {
   headline: { messageType: 'headline' },
   groupchat: { messageType: 'groupchat' },
 } as const;
-const timers = ['offlineWait', 'storeRetry', 'drainTimeout', 'resumptionTimeout', 'formerTimeout'] as const;
+const timers = [
+  'offlineWait',
+  'storeRetry',
+  'drainTimeout',
+  'resumptionTimeout',
+  'formerTimeout',
+  'offlineWaitLimit',
+] as const;
 const devices = ['phone', 'desk', 'tablet'] as const;
 
 type OfDevice = keyof typeof ofSession | keyof typeof ofRoom | 'binds' | 'acks' | 'acks all but one';
@@ -89,7 +98,7 @@ const answer: EventOf = ({ requests: [oldest], stored }) => {
 const expiry =
   (kind: string): EventOf =>
   ({ account }) => {
-    const running = account.timers.find(({ timer }) => timer.startsWith(kind));
+    const running = account.timers.find(({ timer }) => timer.startsWith(`${kind} `));
     return running && { type: 'timer.expired', timer: running.timer };
   };
 
@@ -106,6 +115,9 @@ export const actions = new Map<string, EventOf>([
   ['store fails', ({ requests: [oldest] }) => oldest && { type: 'store.failed', request: oldest.request }],
 ]) as ReadonlyMap<Action, EventOf>;
 
+const isNamed = ({ upTo, ranges }: Extract<Request, { upTo: number }>, { sequence }: AccountStoredMessage): boolean =>
+  includes(ranges ?? prefix(upTo), sequence);
+
 /** The store after it has carried out its oldest request. */
 function storeAfter({ requests: [request], stored, sequence }: World): Pick<World, 'stored' | 'sequence'> {
   switch (request?.type) {
@@ -114,10 +126,10 @@ function storeAfter({ requests: [request], stored, sequence }: World): Pick<Worl
       return { stored: [...stored, { sequence: sequence + 1, message, ...(had && { had }) }], sequence: sequence + 1 };
     }
     case 'delete':
-      return { stored: stored.filter((each) => each.sequence > request.upTo), sequence };
+      return { stored: stored.filter((each) => !isNamed(request, each)), sequence };
     case 'setAside': {
       const marked = (each: AccountStoredMessage<string>) =>
-        each.sequence > request.upTo ? each : { ...each, had: [...new Set([...(each.had ?? []), request.resource])] };
+        !isNamed(request, each) ? each : { ...each, had: [...new Set([...(each.had ?? []), request.resource])] };
       return { stored: stored.map(marked), sequence };
     }
     default:

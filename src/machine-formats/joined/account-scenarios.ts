@@ -87,3 +87,20 @@ export const scenarios: Readonly<Record<string, readonly Action[]>> = {
     'formerTimeout ends',
   ],
 };
+
+const postponed: Action[] = [...stored(1), 'phone binds', 'phone asks', 'phone asks'];
+const visit = (device: 'phone' | 'desk'): Action[] => [`${device} binds`, 'offlineWait ends', answer, answer];
+const kept: Action[] = [...stored(1), ...visit('phone'), 'phone closes', ...stored(1)];
+
+/** Those that need `storeRanges` or `request.received`. */
+export const rangeScenarios: Readonly<Record<string, readonly Action[]>> = {
+  'a new name passes over what is kept, until it is available': [...kept, ...visit('desk'), 'desk is available'],
+  'a name goes on behind what it has had': [...kept, ...visit('desk'), 'desk closes', ...visit('phone')],
+  'a part of a page is acknowledged': [...stored(2), ...phoneOnline, 'phone acks all but one', 'phone closes'],
+  'a headline is lost with the chosen device': [...phoneOnline, 'desk binds', 'headline', 'phone binds'],
+  'requests postpone the wait': [...postponed, 'offlineWait ends'],
+  'a postponed wait reaches its limit': [...postponed, 'offlineWaitLimit ends'],
+  'presence ends a postponed wait': [...postponed, 'phone is available'],
+  'a device opts out of a postponed wait': [...postponed, 'phone opts out'],
+  'a device leaves a postponed wait': [...postponed, 'phone closes'],
+};

@@ -5,7 +5,7 @@ import type { AccountEffect, AccountEvent } from '../../../machines/account/api.
 import { initialAccount, stepAccount } from '../../../machines/account/step.ts';
 import { actions, worldAfter } from './account-actions.ts';
 import type { Action, World } from './account-actions.ts';
-import { scenarios } from './account-scenarios.ts';
+import { rangeScenarios, scenarios } from './account-scenarios.ts';
 import { SEED, randomHistories, vectorText } from './histories.ts';
 import type { System } from './histories.ts';
 
@@ -22,8 +22,10 @@ export interface AccountTrace {
 }
 
 /** Its limits are small, so that short histories reach them. */
-const account = initialAccount<string>({ pageSize: 2, queueLimit: 4 });
-const initial: World = { account, stored: [], requests: [], written: {}, count: 0, sequence: 0 };
+function initialWorld(storeRanges: boolean): World {
+  const account = initialAccount<string>({ pageSize: 2, queueLimit: 4, storeRanges });
+  return { account, stored: [], requests: [], written: {}, count: 0, sequence: 0 };
+}
 
 function take(world: World, action: Action): { readonly world: World; readonly vector: AccountVector } | undefined {
   const event = actions.get(action)?.(world);
@@ -37,8 +39,8 @@ function take(world: World, action: Action): { readonly world: World; readonly v
 /** A history ends with the end of all sessions. Only then do effects show which messages the account still held. */
 const ending: readonly Action[] = ['store answers', 'phone is replaced', 'desk is replaced', 'tablet is replaced'];
 
-function traceOf(trace: string, history: readonly Action[]): AccountTrace {
-  let world = initial;
+function traceOf(trace: string, history: readonly Action[], storeRanges: boolean): AccountTrace {
+  let world = initialWorld(storeRanges);
   const steps = history.map((action, index) => {
     const taken = take(world, action);
     if (taken === undefined) throw new Error(`${trace}: '${action}' can't happen at step ${index + 1}`);
@@ -53,8 +55,7 @@ function traceOf(trace: string, history: readonly Action[]): AccountTrace {
   }
 }
 
-const system: System<World, Action> = {
-  initial,
+const system: Omit<System<World, Action>, 'initial'> = {
   step(world, action) {
     const taken = take(world, action);
     return taken && { state: taken.world, marks: [] };
@@ -68,12 +69,22 @@ const often: readonly Action[] = [
   ...Array.from({ length: 2 }, () => ['chat', 'phone acks', 'desk acks', 'phone enables acks'] as const).flat(),
 ];
 
-export const randomAccountTraces = (size: Parameters<typeof randomHistories>[2]): readonly AccountTrace[] =>
-  randomHistories(system, () => often, size).map((history, index) => traceOf(`random ${index + 1}`, history));
+/** A port that knows neither ranges nor requests can play the vectors without ranges. */
+const basic = often.filter((action) => !action.endsWith(' asks') && action !== 'offlineWaitLimit ends');
 
-/** What `account.golden.jsonl` holds. */
-export const accountVectors = (): string =>
-  vectorText({ of: 'stepAccount', seed: SEED, settings: account.settings }, [
-    ...Object.entries(scenarios).map(([name, history]) => traceOf(name, history)),
-    ...randomAccountTraces({ count: 12, length: 80 }),
+export const randomAccountTraces = (
+  size: Parameters<typeof randomHistories>[2],
+  storeRanges = false,
+): readonly AccountTrace[] =>
+  randomHistories({ ...system, initial: initialWorld(storeRanges) }, () => (storeRanges ? often : basic), size).map(
+    (history, index) => traceOf(`random ${index + 1}`, history, storeRanges),
+  );
+
+/** What `account.golden.jsonl` holds, or with `storeRanges` what `account-ranges.golden.jsonl` does. */
+export const accountVectors = (storeRanges = false): string =>
+  vectorText({ of: 'stepAccount', seed: SEED, settings: initialWorld(storeRanges).account.settings }, [
+    ...Object.entries({ ...scenarios, ...(storeRanges && rangeScenarios) }).map(([name, history]) =>
+      traceOf(name, history, storeRanges),
+    ),
+    ...randomAccountTraces({ count: 12, length: 80 }, storeRanges),
   ]);

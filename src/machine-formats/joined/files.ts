@@ -9,6 +9,7 @@ export const joinedFiles: Readonly<Partial<Record<string, Readonly<Record<string
   golden: {
     'resource.golden.jsonl': resourceVectors,
     'recipients.golden.jsonl': recipientVectors,
-    'account.golden.jsonl': accountVectors,
+    'account.golden.jsonl': () => accountVectors(),
+    'account-ranges.golden.jsonl': () => accountVectors(true),
   },
 };

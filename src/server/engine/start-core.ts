@@ -61,6 +61,8 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     delays,
     offlineLimit: offline.limit,
     asideTime: offline.asideDays * 86_400_000,
+    // A program may have changed the days in a configuration that was already read.
+    keepsStored: !(offline.expireStored ?? offline.asideDays * 86_400_000 !== defaultConfig.asideTime),
     ...(offline.waitMs !== undefined && { offlineWait: offline.waitMs === false ? undefined : offline.waitMs }),
     ...(archive !== undefined && {
       archive: { accounts: archive.accounts, rooms: archive.rooms, time: retentionMs(archive.days) },

@@ -1,5 +1,6 @@
 /** A store that keeps everything in memory and forgets it at the end of the process: for tests, for
  *  embedding and for `--memory`. Not here: its archives (memory-archive.ts) and nodes (memory-nodes.ts), durability (sqlite.ts). @module */
+import { includes, prefix, union } from '../../../machines/messages/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { builtIn } from '../../core/store/capabilities.ts';
 import type { ReaderStanding } from '../../core/store/node-operations.ts';
@@ -174,20 +175,31 @@ function offlineOperations(memory: Memory): OperationsOf<'offline'> {
       if (archived !== undefined && kept === undefined) throw notArchived(account, archived);
       return append(memory.accounts.get(account), message, kept);
     },
-    'offline.read': ({ account, maxBytes, after }) => {
+    'offline.read': ({ account, maxBytes, after, resource }) => {
       const { offline } = memory.accounts.get(account) ?? { offline: [] };
-      return pageOf(offline.filter(({ sequence, aside }) => (after === undefined ? aside === undefined : sequence > after)).map(read), maxBytes);
+      const all = offline.filter(({ sequence, aside }) => (after === undefined ? !aside : sequence > after));
+      const skipped = resource === undefined ? {} : skippedIn(all, resource);
+      const rest = all.filter(({ sequence }) => sequence > (skipped.start ?? 0));
+      return { ...pageOf(rest.map(read), maxBytes), ...skipped };
     },
-    'offline.remove': ({ account, upTo, aside }) => {
+    'offline.remove': ({ account, upTo, ranges = prefix(upTo), aside }) => {
       const found = memory.accounts.get(account);
       if (found === undefined) return null;
+      const meant = union(ranges);
       found.offline = aside === undefined
-        ? found.offline.filter(({ sequence }) => sequence > upTo)
-        : found.offline.map((message) => (message.sequence > upTo ? message : setAside(message, aside)));
+        ? found.offline.filter(({ sequence }) => !includes(meant, sequence))
+        : found.offline.map((message) => (includes(meant, message.sequence) ? setAside(message, aside) : message));
       tidy(found, aside);
       return null;
     },
   };
+}
+
+function skippedIn(messages: readonly Waiting[], resource: string): { start?: number; lastHad?: number } {
+  const lastHad = messages.findLast(({ aside }) => aside?.had.includes(resource))?.sequence;
+  const first = messages.findIndex(({ sequence, aside }) => aside === undefined || sequence > (lastHad ?? Infinity));
+  const start = messages[(first === -1 ? messages.length : first) - 1]?.sequence;
+  return { ...(start !== undefined && { start }), ...(lastHad !== undefined && { lastHad }) };
 }
 
 type Appended = Omit<Parameters<Operations['offline.append']>[0], 'account' | 'archived'>;

@@ -1,6 +1,6 @@
 /** The messages that wait for an account, and those that are set aside, in PL/pgSQL. Not here: how that is written
  *  (procedure.ts). @module */
-import type { OfflineMessage } from '../../core/store/store.ts';
+import type { OfflinePage } from '../../core/store/store.ts';
 import { notArchived, pageOf } from '../operations.ts';
 import type { Reply } from '../operations.ts';
 import { accountId, define, paging, refuse } from './procedure.ts';
@@ -17,7 +17,7 @@ export const offlineFunctions = [
       RETURN to_json(_names[cardinality(_names) - greatest(20, jsonb_array_length(_more)) + 1:])::text;
     END`,
   ),
-  // Sets messages aside, and forgets what is too old or too much of it; answers how many of them had waited.
+  // Sets messages aside; answers how many of them had waited.
   define(
     'set_aside(_account bigint, _from bigint, _to bigint, r jsonb) RETURNS bigint',
     `
@@ -27,10 +27,17 @@ export const offlineFunctions = [
       INSERT INTO aside (account, sequence, at, had)
       SELECT account, sequence, (r->'at')::bigint, r->>'had' FROM offline WHERE account = _account AND sequence BETWEEN _from AND _to ON CONFLICT DO NOTHING;
       GET DIAGNOSTICS _count = ROW_COUNT;
+      RETURN _count;
+    END`,
+  ),
+  // Forgets what is too old or too much of them.
+  define(
+    'expire_aside(_account bigint, r jsonb) RETURNS void',
+    `
+    BEGIN
       DELETE FROM offline WHERE account = _account AND sequence = ANY (ARRAY(
         SELECT sequence FROM aside WHERE account = _account AND at < (r->'since')::bigint
         UNION ALL (SELECT sequence FROM aside WHERE account = _account AND at >= (r->'since')::bigint ORDER BY sequence DESC OFFSET (r->'limit')::bigint)));
-      RETURN _count;
     END`,
   ),
   // Answers as `offline.append` does; `r` has its `limit`, `screened` and `aside`.
@@ -45,7 +52,10 @@ export const offlineFunctions = [
         RETURN coalesce((SELECT CASE WHEN guarded > _screened THEN 'guarded' ELSE 'full' END FROM account WHERE jid = _jid), 'no-account');
       END IF;
       INSERT INTO offline (account, sequence, at, xml, archived) VALUES (_account, _sequence, _at, _xml, _archived);
-      IF _aside THEN PERFORM set_aside(_account, _sequence, _sequence, r->'aside'); END IF;
+      IF _aside THEN
+        PERFORM set_aside(_account, _sequence, _sequence, r->'aside');
+        PERFORM expire_aside(_account, r->'aside');
+      END IF;
       RETURN 'stored';
     END`,
   ),
@@ -71,25 +81,47 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
   'offline.read': {
     send: ({ maxBytes }) => ({ limit: Infinity, maxLength: maxBytes }),
     sql: `
-      DECLARE _page jsonb[] := '{}';
+      DECLARE _page jsonb[] := '{}'; _account bigint := ${accountId};
+        _after bigint := coalesce((r->'after')::bigint, 0); _had bigint; _waiting bigint; _start bigint;
       BEGIN
+        IF r ? 'resource' AND r ? 'after' THEN
+          -- The search in the text is the quick one, and may also match across two names.
+          SELECT sequence INTO _had FROM aside WHERE account = _account AND sequence > _after
+            AND CASE WHEN strpos(had, (r->'resource')::text) > 0 THEN had::jsonb @> (r->'resource') END
+          ORDER BY sequence DESC LIMIT 1;
+          SELECT min(sequence) INTO _waiting FROM (
+            SELECT sequence FROM offline WHERE account = _account AND sequence > _after
+            EXCEPT SELECT sequence FROM aside WHERE account = _account AND sequence > _after) AS waiting;
+          SELECT max(sequence) INTO _start FROM aside WHERE account = _account AND sequence > _after
+            AND sequence <= least(_had, _waiting, ${Number.MAX_SAFE_INTEGER});
+        END IF;
         ${paging(`
           SELECT sequence, at, coalesce((SELECT archive.xml FROM archive WHERE id = archived), xml) AS xml, archived,
             (SELECT former_id FROM archive WHERE id = archived) AS "formerId", ${itsAside} AS aside FROM offline
-          WHERE account = ${accountId} AND sequence > coalesce((r->'after')::bigint, 0) AND (r ? 'after' OR ${itsAside} IS NULL) ORDER BY sequence`)}
-        RETURN to_jsonb(_page);
+          WHERE account = _account AND sequence > coalesce(_start, _after)
+            AND (r ? 'after' OR ${itsAside} IS NULL) ORDER BY sequence`)}
+        RETURN jsonb_build_object('messages', to_jsonb(_page))
+          || jsonb_strip_nulls(jsonb_build_object('start', _start, 'lastHad', _had));
       END`,
-    reply: (messages: OfflineMessage[], { maxBytes }) => pageOf(messages, maxBytes),
+    reply: (page: Omit<OfflinePage, 'more'>, { maxBytes }) => ({ ...page, ...pageOf(page.messages, maxBytes) }),
   },
   'offline.remove': {
+    send: ({ upTo, ranges = [{ after: 0, upTo }] }) => ({ ranges }),
     sql: `
-      DECLARE _account bigint := ${accountId}; _to bigint := (r->'upTo')::bigint; _waited bigint;
+      DECLARE _account bigint := ${accountId}; _from bigint; _to bigint; _waited bigint := 0;
       BEGIN
-        IF r ? 'aside' THEN _waited := set_aside(_account, 0, _to, r->'aside');
-        ELSE
-          WITH gone AS (DELETE FROM offline WHERE account = _account AND sequence <= _to RETURNING 1)
-          SELECT count(*) - (SELECT count(*) FROM aside WHERE account = _account AND sequence <= _to) INTO _waited FROM gone;
-        END IF;
+        FOR _from, _to IN
+          SELECT (value->'after')::bigint + 1, (value->'upTo')::bigint FROM jsonb_array_elements(r->'ranges')
+        LOOP
+          IF r ? 'aside' THEN _waited := _waited + set_aside(_account, _from, _to, r->'aside');
+          ELSE
+            WITH gone AS (DELETE FROM offline WHERE account = _account AND sequence BETWEEN _from AND _to RETURNING 1)
+            SELECT _waited + count(*)
+              - (SELECT count(*) FROM aside WHERE account = _account AND sequence BETWEEN _from AND _to)
+            INTO _waited FROM gone;
+          END IF;
+        END LOOP;
+        IF r ? 'aside' THEN PERFORM expire_aside(_account, r->'aside'); END IF;
         UPDATE account SET offline_waiting = offline_waiting - _waited WHERE id = _account AND _waited > 0;
         RETURN NULL;
       END`,

@@ -1,7 +1,8 @@
 /** The messages that wait for an account, and those that are set aside, as SQL statements. Not here: what else there is
  *  (sqlite-operations.ts), the tables (schema.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
-import type { Aside, OfflineMessage } from '../../core/store/store.ts';
+import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Aside, OfflineMessage, OfflinePage } from '../../core/store/store.ts';
 import { namesOf, notArchived, pageOf } from '../operations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
 
@@ -41,7 +42,7 @@ export function offlineQueue(database: DatabaseSync): OfflineQueue {
     },
     fill: ({ id, sequence }, { at, xml, aside, archived }) => {
       append.run(id, sequence, at, xml, archived ?? null);
-      if (aside !== undefined) setAside(id, sequence, sequence, aside);
+      if (aside !== undefined) setAside(id, [{ after: sequence - 1, upTo: sequence }], aside);
     },
   };
 }
@@ -63,10 +64,19 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
       aside.at AS since, had
     FROM offline LEFT JOIN aside USING (account, sequence) LEFT JOIN archive ON archive.id = archived
     WHERE account = (SELECT id FROM account WHERE jid = ?) AND sequence > ? ORDER BY sequence`);
-  const countAside = database.prepare('SELECT count(*) AS count FROM aside WHERE account = ? AND sequence <= ?');
-  const remove = database.prepare('DELETE FROM offline WHERE account = ? AND sequence <= ?');
+  const countAside = database.prepare(
+    'SELECT count(*) AS count FROM aside WHERE account = ? AND sequence > ? AND sequence <= ?',
+  );
+  const remove = database.prepare('DELETE FROM offline WHERE account = ? AND sequence > ? AND sequence <= ?');
   const release = database.prepare('UPDATE account SET offline_waiting = offline_waiting - ? WHERE id = ?');
   const setAside = asideOperation(database);
+  const skippedFor = skipOperation(database);
+  /** @returns how many of the messages had waited */
+  const forget = (id: number, ranges: Ranges): number =>
+    ranges.reduce((waited, { after, upTo }) => {
+      const { count } = countAside.get(id, after, upTo) as { count: number };
+      return waited + Number(remove.run(id, after, upTo).changes) - count;
+    }, 0);
   return {
     'offline.append': (message) => {
       const { account, archived } = message;
@@ -77,24 +87,47 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
       queue.fill(place, message);
       return 'stored';
     },
-    'offline.read': ({ account, maxBytes, after }) =>
-      pageOf(after === undefined ? rowsOf(read.iterate(account)) : rowsOf(readAll.iterate(account, after)), maxBytes),
-    'offline.remove': ({ account, upTo, aside }) => {
+    'offline.read': ({ account, maxBytes, after, resource }) => {
+      if (after === undefined) return pageOf(rowsOf(read.iterate(account)), maxBytes);
+      const { id } = ((resource !== undefined && find.get(account)) || {}) as { id?: number };
+      const skipped = id === undefined || resource === undefined ? {} : skippedFor(id, after, resource);
+      return { ...pageOf(rowsOf(readAll.iterate(account, skipped.start ?? after)), maxBytes), ...skipped };
+    },
+    'offline.remove': ({ account, upTo, ranges = [{ after: 0, upTo }], aside }) => {
       const { id } = (find.get(account) ?? {}) as { id?: number };
       if (id === undefined) return null;
-      const { count } = countAside.get(id, upTo) as { count: number };
-      const waiting = aside === undefined ? Number(remove.run(id, upTo).changes) - count : setAside(id, 0, upTo, aside);
+      const waiting = aside === undefined ? forget(id, ranges) : setAside(id, ranges, aside);
       if (waiting !== 0) release.run(waiting, id);
       return null;
     },
   };
 }
 
+/** Finds the messages that a read for a resource leaves out. It reads no message's text. */
+function skipOperation(database: DatabaseSync) {
+  // The search in the text is the quick one, and may also match across two names.
+  const findHad = database.prepare(`
+    SELECT sequence FROM aside WHERE account = :id AND sequence > :after AND instr(had, json_quote(:resource))
+      AND EXISTS (SELECT 1 FROM json_each(had) WHERE value = :resource)
+    ORDER BY sequence DESC LIMIT 1`);
+  const findStart = database.prepare(`
+    SELECT max(sequence) AS start FROM aside WHERE account = :id AND sequence > :after AND sequence <= coalesce((
+      SELECT sequence FROM offline WHERE account = :id AND sequence > :after AND sequence <= :upTo
+        AND NOT EXISTS (SELECT 1 FROM aside WHERE account = :id AND sequence = offline.sequence)
+      ORDER BY sequence LIMIT 1), :upTo)`);
+  return (id: number, after: number, resource: string): Pick<OfflinePage, 'start' | 'lastHad'> => {
+    const lastHad = (findHad.get({ id, after, resource }) as { sequence: number } | undefined)?.sequence;
+    const upTo = lastHad ?? Number.MAX_SAFE_INTEGER;
+    const { start } = findStart.get({ id, after, upTo }) as { start: number | null };
+    return { ...(start !== null && { start }), ...(lastHad !== undefined && { lastHad }) };
+  };
+}
+
 /** Sets messages aside, and forgets what is too old or too much of it; answers how many of them had waited. */
-function asideOperation(database: DatabaseSync): (account: number, from: number, upTo: number, aside: Aside) => number {
+function asideOperation(database: DatabaseSync): (account: number, ranges: Ranges, aside: Aside) => number {
   const read = database.prepare(`
     SELECT sequence, aside.at, had FROM offline LEFT JOIN aside USING (account, sequence)
-    WHERE account = ? AND sequence BETWEEN ? AND ?`);
+    WHERE account = ? AND sequence > ? AND sequence <= ?`);
   const write = database.prepare(
     'INSERT INTO aside (account, sequence, at, had) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET had = excluded.had',
   );
@@ -102,8 +135,8 @@ function asideOperation(database: DatabaseSync): (account: number, from: number,
     DELETE FROM offline WHERE account = :account AND sequence IN (
       SELECT sequence FROM aside WHERE account = :account AND at < :since
       UNION SELECT * FROM (SELECT sequence FROM aside WHERE account = :account AND at >= :since ORDER BY sequence DESC LIMIT -1 OFFSET :limit))`);
-  return (account, from, upTo, { had, at, since, limit }) => {
-    const rows = read.all(account, from, upTo) as unknown as readonly {
+  return (account, ranges, { had, at, since, limit }) => {
+    const rows = ranges.flatMap(({ after, upTo }) => read.all(account, after, upTo)) as unknown as readonly {
       readonly sequence: number;
       readonly at: number | null;
       readonly had: string | null;

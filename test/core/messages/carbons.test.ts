@@ -215,7 +215,7 @@ describe.each([
 
   test('a copy comes behind what is stored of the same sender (RFC 6120 §10.1)', async () => {
     phone.send('</stream:stream>');
-    laptop.send('<presence type="unavailable"/>');
+    laptop.send('<presence><priority>-1</priority></presence>');
     await world.settle();
     romeo.send(`<message id="1" to="juliet@localhost" type="chat">${body}</message>`);
     await world.settle();

@@ -53,18 +53,37 @@ test('a client without presence gets stored messages after three seconds, in ord
 test.each([
   ['stays connected', false],
   ['has left, so that the account is read again', true],
-])('what a script has had is kept for the phone, and starts no wait, if the script %s', async (_what, leaves) => {
+])(
+  'what a script has had is kept for the phone, which gets it only with presence, if the script %s',
+  async (_what, leaves) => {
+    await begin();
+    await say('1');
+    const script = await logIn('script');
+    await passWaits();
+    expect(await heard(script)).toEqual(['1']);
+    if (leaves) script.send('</stream:stream>');
+    await world.settle();
+    const phone = await logIn('phone');
+    await passWaits();
+    expect(await heard(phone)).toEqual([]);
+    phone.send('<presence/>');
+    expect(await heard(phone)).toEqual(['1']);
+  },
+);
+
+test.each([
+  ['a request', '<iq type="get" id="q"><vCard xmlns="vcard-temp"/></iq>', [3_000, 27_000, 3_000, 3_000]],
+  ['a ping', '<iq type="get" id="q" to="localhost"><ping xmlns="urn:xmpp:ping"/></iq>', [3_000]],
+  ['an answer', '<iq type="result" id="q"/>', [3_000]],
+  ['a message', '<message to="romeo@localhost"/>', [3_000]],
+])('only requests start the wait anew, and its limit starts once: %s', async (_what, xml, delays) => {
   await begin();
   await say('1');
-  const script = await logIn('script');
-  await passWaits();
-  expect(await heard(script)).toEqual(['1']);
-  if (leaves) script.send('</stream:stream>');
-  await world.settle();
-  const phone = await logIn('phone');
-  expect(waits()).toEqual([]);
-  phone.send('<presence/>');
-  expect(await heard(phone)).toEqual(['1']);
+  const app = await logIn('app', xml, xml);
+  const started = world.effects.flatMap((each) => (each.type === 'startTimer' && /^wait/.test(each.timer) ? each : []));
+  expect([await heard(app), started.map(({ delayMs }) => delayMs)]).toEqual([[], delays]);
+  world.fire(started[1]?.timer ?? started[0]?.timer ?? '');
+  expect([await heard(app), [...world.timers.keys()].filter((timer) => /^wait/.test(timer))]).toEqual([['1'], []]);
 });
 
 test.each([

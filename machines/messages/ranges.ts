@@ -1,0 +1,60 @@
+/** Sets of sequence numbers, as ranges. A session mostly has had one unbroken run of stored messages. @module */
+
+/** The stored messages whose `sequence` is above `after`, and at most `upTo`. */
+export interface SequenceRange {
+  readonly after: number;
+  readonly upTo: number;
+}
+
+/** In ascending order; none is empty, and no two touch. */
+export type Ranges = readonly SequenceRange[];
+
+export const NO_RANGES: Ranges = [];
+
+/** All numbers up to one. */
+export const prefix = (upTo: number): Ranges => (upTo > 0 ? [{ after: 0, upTo }] : NO_RANGES);
+
+/** The number up to which a set lacks none. */
+export const prefixEndOf = ([first]: Ranges): number => (first?.after === 0 ? first.upTo : 0);
+
+/** The highest number of a set; 0 for an empty one. */
+export const lastOf = (ranges: Ranges): number => ranges.at(-1)?.upTo ?? 0;
+
+/** Whether a set lacks a number below its highest. */
+export const hasGap = (ranges: Ranges): boolean => prefixEndOf(ranges) < lastOf(ranges);
+
+export function includes(ranges: Ranges, sequence: number): boolean {
+  let [low, high] = [0, ranges.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((ranges[middle]?.upTo ?? 0) < sequence) low = middle + 1;
+    else high = middle;
+  }
+  return (ranges[low]?.after ?? sequence) < sequence;
+}
+
+/** The set of the numbers in some ranges, which may be in any order, overlap or be empty. */
+export function union(ranges: readonly SequenceRange[]): Ranges {
+  const merged: { after: number; upTo: number }[] = [];
+  for (const { after, upTo } of ranges.toSorted((a, b) => a.after - b.after)) {
+    const last = merged.at(-1);
+    if (last !== undefined && after <= last.upTo) last.upTo = Math.max(last.upTo, upTo);
+    else if (after < upTo) merged.push({ after, upTo });
+  }
+  return merged;
+}
+
+export function intersection(first: Ranges, second: Ranges): Ranges {
+  const common = [];
+  for (let [i, j] = [0, 0]; ;) {
+    const [a, b] = [first[i], second[j]];
+    if (a === undefined || b === undefined) return common;
+    const [after, upTo] = [Math.max(a.after, b.after), Math.min(a.upTo, b.upTo)];
+    if (after < upTo) common.push({ after, upTo });
+    if (a.upTo < b.upTo) i += 1;
+    else j += 1;
+  }
+}
+
+export const without = (ranges: Ranges, sequence: number): Ranges =>
+  intersection(ranges, [...prefix(sequence - 1), { after: sequence, upTo: Infinity }]);
