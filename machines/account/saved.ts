@@ -45,6 +45,7 @@ interface SavedMessage {
   readonly state: AnyPlainState;
   readonly receivers: readonly string[];
   readonly isDelayed?: true;
+  readonly isRedirected?: true;
   /** How it waits for a turn, if it does. */
   readonly waits?: 'queued' | 'repeated';
 }
@@ -129,6 +130,7 @@ function saveMessage(entry: MessageEntry, waits: HeldMessage['type'] | undefined
     state: plain(state),
     receivers,
     ...(isDelayed && { isDelayed }),
+    ...(entry.isRedirected && { isRedirected: true }),
     ...((waits === 'queued' || waits === 'repeated') && { waits }),
   };
 }
@@ -160,6 +162,7 @@ function loadMessage(account: AccountRecord, saved: SavedMessage): MessageEntry 
   const { message, position, resource, senders, traits, receivers, waits } = saved;
   const entry = new MessageEntry(account, position, message, { resource, senders, traits, receivers });
   entry.isDelayed = saved.isDelayed === true;
+  entry.isRedirected = saved.isRedirected === true;
   entry.restore(resolve(stepInbox, saved.state), []);
   if (!entry.hasLeft) account.inbox.add(entry);
   const place = { position, length: entry.size, senders, entry };

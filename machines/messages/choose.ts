@@ -1,7 +1,7 @@
 /** Which further sessions get a message of an inbox when the sessions change. It only asks, and changes nothing.
  *  Spec: RFC 6121 §8.5.2.1.1, XEP-0198 §5; decisions 0036, 0045. Not here: whether any session does (whether.ts), the
  *  ranks of presence (which.ts). @module */
-import { whetherToBare, whetherToFull } from '../whether.ts';
+import { whetherToBare } from '../whether.ts';
 import { chosenIn } from '../which.ts';
 import type { Entry, Host, Session } from './host.ts';
 import { passesOver } from './receiver.ts';
@@ -37,12 +37,11 @@ export function takersOf(host: Host, entry: Entry): readonly Session[] {
 /** Whether a message whose copies are all lost ends here: it is for the moment, and there is no other session to
  *  choose. If there is, the presence that chose the first ones must not decide that nobody gets it (DESIGN D20). */
 export function isOutdated({ ports }: Host, entry: Entry): boolean {
-  const { account, resource, traits } = entry;
-  if (!traits.isForTheMoment) return false;
+  const { account, traits, isForOneSession } = entry;
+  if (!traits.isForTheMoment || isForOneSession) return isForOneSession;
   const [type, admits] = [traits.routingType, ports.filterOf?.(entry)];
   const routes = [...account.resources.values()].filter((route) => admits?.(route) !== false);
-  const reach =
-    resource === undefined ? whetherToBare(type, routes) : whetherToFull(type, account.resources.get(resource), routes);
+  const reach = whetherToBare(type, routes);
   // An overflowed session would give its copy back at once, and be chosen again without end.
   return reach.reach !== 'eligible' || chosenIn(type, reach).every((route) => ports.isOverflowed?.(route) === true);
 }

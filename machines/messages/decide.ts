@@ -45,6 +45,7 @@ function deliverTo(
   const { account, senders, position } = entry;
   if (!isUrgent(entry)) for (const each of routes) catchUp(host, each, isForAnybody);
   if (account.inbox.isBehind(senders, position) || routes.every(isWaitedFor)) return wait(host, entry, message);
+  if (isForAnybody && entry.isForOneSession) entry.isRedirected = true;
   const carbons = host.ports.carbonsOf?.(entry, message, routes, isForAnybody, text) ?? NONE;
   for (const carbon of carbons) catchUp(host, carbon.route, isForAnybody);
   const holders = carbons.length === 0 ? routes : [...routes, ...carbons.map((carbon) => carbon.route)];

@@ -58,7 +58,7 @@ export type Need =
 export interface MessageTraits {
   /** It would wait for a user who is away. */
   readonly isStorable: boolean;
-  /** It is dropped with its last copy, unless its address leads to other sessions then (XEP-0198 §5, DESIGN D20). */
+  /** It is dropped with its last copy, unless presence has chosen the sessions for it (XEP-0198 §5, DESIGN D20). */
   readonly isForTheMoment: boolean;
   readonly routingType: MessageType;
 }
@@ -111,6 +111,8 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
   readonly traits: MessageTraits;
   /** What observers call its machine. */
   name: string | undefined;
+  /** It is for the moment, and has gone to chosen sessions because its full JID had no route. */
+  isRedirected = false;
   protected readonly shared: SharedMessageOf<this> | undefined;
   /** Its neighbours, which only the inbox sets. A `Set` would keep entries alive in its outgrown tables. */
   previous: this | undefined;
@@ -147,6 +149,11 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
   restore(state: InboxStep['state'], copies: readonly C[]): void {
     this.#state = state;
     this.#copies = copies;
+  }
+
+  /** Whether no other session may get it when its copies are lost. */
+  get isForOneSession(): boolean {
+    return this.traits.isForTheMoment && this.resource !== undefined && !this.isRedirected;
   }
 
   get hasLeft(): boolean {

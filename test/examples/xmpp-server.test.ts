@@ -53,16 +53,17 @@ test('a stored message comes before a live one, and only it says since when it h
 });
 
 test.for([
-  [29, '1'],
-  [31, ''],
-] as const)('what a script without presence has read is kept for 30 days: after %i', ([days, bodies]) => {
+  [29, '12'],
+  [31, '1'],
+] as const)('of what a script has read, only a live message expires after 30 days: after %i', ([days, bodies]) => {
   const { advance, juliet, write } = start();
   write(1);
   const script = juliet('script');
   advance(3_000);
+  write(2);
   script.send('<close/>');
   advance(days * DAY_MS);
-  expect([script.bodies(), juliet('phone', '<presence/>').bodies()]).toEqual(['1', bodies]);
+  expect([script.bodies(), juliet('phone', '<presence/>').bodies()]).toEqual(['12', bodies]);
 });
 
 test('what a negative priority has held back comes before the next message, without more presence', () => {

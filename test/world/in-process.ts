@@ -33,7 +33,10 @@ export interface OtherEnd {
 }
 
 /** The configuration of the core, unless it is told otherwise. */
-export const worldConfig: CoreConfig = { domain: DOMAIN, ...defaultConfig, rooms: { domain: `rooms.${DOMAIN}` }, secret: 'what nobody outside this test knows' };
+export const worldConfig: CoreConfig = {
+  domain: DOMAIN, ...defaultConfig, rooms: { domain: `rooms.${DOMAIN}` }, secret: 'what nobody outside this test knows',
+  offlineRanges: true,
+};
 
 interface Peer {
   readonly other?: OtherEnd;
@@ -85,7 +88,7 @@ export class InProcess implements World {
     this.domains = { here: this.domain };
     this.#header = `<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="${this.domain}" version="1.0">`;
     const defaults = options.config?.domain === undefined ? worldConfig : defaultConfig;
-    const config = { ...defaults, domain: DOMAIN, offlineRanges: options.store === undefined, ...options.config };
+    const config = { ...defaults, domain: DOMAIN, ...(options.store && { offlineRanges: false }), ...options.config };
     const core = createCore(config, options.features ?? standardFeatures);
     this.core = options.around?.(core) ?? core;
     this.store = options.store ?? memoryStore();

@@ -31,6 +31,7 @@ export interface MovedMessage {
   readonly to: string;
   readonly at: number;
   readonly isForAside: boolean;
+  readonly isRedirected?: true;
   /** The resourceparts of the clients without available presence that have received it. */
   readonly seenBy?: readonly string[];
   /** The index of the first message, where several are one shared message. */
@@ -50,13 +51,14 @@ export class StanzaPacker {
     const entries = inbox.entries().filter(({ copies, neededBy }) => neededBy !== 'nobody' && copies.some(isQueued));
     const places = (this.#places = new Map(entries.map((entry, place) => [entry, place])));
     this.#positions = entries.map(({ position }) => position);
-    this.messages = entries.map(({ xml, to, at, copies, receivers, siblings }) => {
+    this.messages = entries.map(({ xml, to, at, copies, receivers, siblings, isRedirected }) => {
       const [sharedWith] = siblings.flatMap((sibling) => places.get(sibling) ?? []);
       return {
         xml,
         to: packJid(to),
         at,
         isForAside: copies.some(isWithoutPresence),
+        ...(isRedirected && { isRedirected }),
         ...(receivers.length > 0 && { seenBy: receivers }),
         ...(sharedWith !== undefined && { sharedWith }),
       };
@@ -124,6 +126,7 @@ export class StanzaUnpacker {
       const entry = admit(kernel, element, to, { at, shared: shared.get(sharedWith), receivers: seenBy });
       invariant(entry !== undefined, 'an account is loaded before its sessions');
       entry.xml = xml;
+      entry.isRedirected = message.isRedirected === true;
       entry.about = aboutOf(kernel, element, to);
       for (const [resource, parcel] of copies) {
         const copy = addCopy(kernel, entry, resource, parcel, isForAside) as Copy;

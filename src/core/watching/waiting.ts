@@ -50,9 +50,8 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
     const to = type === 'error' ? entryOf(parcel)?.to : undefined;
     const isKept = to !== undefined && (isKeptError(read(), to) || mayBeReturn(kernel, read(), to));
     const entry = entryOf(parcel);
-    const { isForTheMoment, routingType } = entry?.traits ?? traitsOf(read());
-    const isForAny = entry !== undefined && (entry.resource === undefined || routingType === 'chat');
-    const isDropped = !isKept && isForTheMoment && !(isForAny && entry.account.resources.size > 1);
+    const hasOthers = entry?.isForOneSession === false && entry.account.resources.size > 1;
+    const isDropped = !isKept && !hasOthers && (entry?.traits ?? traitsOf(read())).isForTheMoment;
     const otherwise = isDropped ? 'dropped' : 'decided-again';
     return { code: 'resumption', session, detachedAt: outbox.detachedAt, expiresAt, otherwise, hasPush: !!push };
   };

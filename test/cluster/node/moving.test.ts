@@ -219,6 +219,26 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     expect(messages(script)).toEqual(ids(1));
   });
 
+  test('still gets with its presence what it has passed over at the former home (DESIGN D19)', async () => {
+    const { town, he } = await verona({ offlineRanges: true });
+    const endWaits = async (): Promise<void> => {
+      for (const timer of [...town.timers.keys()]) if (timer.includes(' wait ')) town.fire(timer);
+      await town.rest();
+    };
+    await town.does(he, chat(nurse, '0'));
+    const script = await town.come(nurse, 'script');
+    await endWaits();
+    script.acknowledge();
+    await town.does(script, '<presence><priority>-1</priority></presence>');
+    await town.does(he, chat(nurse, '1'));
+    const phone = await town.come(nurse, 'phone');
+    phone.ignoresRequests = true;
+    await endWaits();
+    await town.moveOn(0);
+    await town.does(phone, '<presence/>');
+    expect([messages(script), messages(phone)]).toEqual([['0'], ['1', '0']]);
+  });
+
   test('leaves messages aside if it has opted out since it had them (decision 0022)', async () => {
     const { town, he } = await verona({ asideTime: 86_400_000 });
     await town.does(he, chat(nurse, '0'));

@@ -84,6 +84,17 @@ test('whoever is away is woken once for each message, and nobody reads it on the
   expect(String(push)).not.toMatch(/secret<\/body>|My secret|romeo/);
 });
 
+test('a headline that the full queue of a sleeping phone gives back is not offered to it without end', async () => {
+  const fates: string[] = [];
+  world.core.observe({ onFate: ({ fate }) => void fates.push(fate) });
+  phone.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/>');
+  await world.settle();
+  phone.drop();
+  for (let count = 0; count < 8; count += 1)
+    await say(`<body>${'x'.repeat(50_000)}</body>`, 'type="headline" to="juliet@localhost"');
+  expect(fates).toEqual(Array(8).fill('dropped'));
+});
+
 test.each([
   ['a chat state', 0, '<composing xmlns="http://jabber.org/protocol/chatstates"/>'],
   ['a receipt', 0, '<received xmlns="urn:xmpp:receipts" id="1"/>'],

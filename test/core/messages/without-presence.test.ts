@@ -10,6 +10,7 @@ import type { Client } from '../../world/world.ts';
 
 const DAY_MS = 86_400_000;
 const ACKS = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+const STATE = '<gone xmlns="http://jabber.org/protocol/chatstates"/>';
 const ack = (h: number): string => `<a xmlns="urn:xmpp:sm:3" h="${h}"/>`;
 const privacy = (xml: string): string => `<iq type="set" id="p"><query xmlns="jabber:iq:privacy">${xml}</query></iq>`;
 const listAgainst = (name: string): string =>
@@ -199,9 +200,11 @@ test.each([
 
 test.each([
   ['a headline', 'to="juliet@localhost" type="headline"><body>wet</body>', ['m']],
-  ['a chat state', 'to="juliet@localhost" type="chat"><gone xmlns="http://jabber.org/protocol/chatstates"/>', ['m']],
+  ['a chat state', `to="juliet@localhost" type="chat">${STATE}`, ['m']],
+  ['a chat state for a former session', `to="juliet@localhost/old" type="chat">${STATE}`, ['m']],
+  ['a chat state for that session', `to="juliet@localhost/phone" type="chat">${STATE}`, []],
   ['a headline for that session', 'to="juliet@localhost/phone" type="headline"><body>wet</body>', []],
-])('when the last copy of %s is lost, its address decides again', async (_what, xml, expected) => {
+])('when the last copy of %s is lost, only a choice is made again', async (_what, xml, expected) => {
   await begin();
   const [display, phone] = [await logIn('display'), await logIn('phone', ACKS, '<presence/>')];
   romeo.send(`<message id="m" ${xml}</message>`);
