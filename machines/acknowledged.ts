@@ -11,7 +11,8 @@ export type AcknowledgedEvent =
   /** Both ends have agreed to count, from here on: up to `modulus` - 1, which is followed by 0 (2^32 in XEP-0198 §4).
    *  When `window` stanzas are not acknowledged, the other end is asked at once. */
   | { readonly type: 'counting.begun'; readonly modulus: number; readonly window: number }
-  | { readonly type: 'stanza.written' }
+  /** `hasMore`: it belongs to a batch, which a request at the end of the window would cut in two. */
+  | { readonly type: 'stanza.written'; readonly hasMore?: boolean }
   /** This end answers for a stanza that has come: it need not be sent again. */
   | { readonly type: 'stanza.handled' }
   /** `<r/>` */
@@ -26,6 +27,13 @@ export type AcknowledgedEvent =
   /** Nobody will acknowledge anything any more. */
   | { readonly type: 'queue.released' };
 
+/** Every event of the machine. A host that sends only an {@link AcknowledgedEvent} asks after `ackDelay`. */
+export type AnyAcknowledgedEvent =
+  | AcknowledgedEvent
+  /** What was written last comes again unless it is acknowledged before the stream ends. The other end is asked at
+   *  once, or as soon as it has answered the open request. */
+  | { readonly type: 'receipt.awaited' };
+
 /** The counts. All of them begin at 0. */
 export interface AcknowledgedContext {
   readonly range: { readonly modulus: number; readonly window: number } | null;
@@ -37,6 +45,8 @@ export interface AcknowledgedContext {
   readonly asked: number;
   /** Stanzas of the other end that were handled here. */
   readonly handled: number;
+  /** A receipt is awaited for something that was written behind the open request. */
+  readonly isAwaited?: boolean;
 }
 
 /** Whether the other end can have handled `h` stanzas: no more than were written, and a count ends before the modulus
@@ -64,7 +74,7 @@ const forgotten = ({
   event,
 }: {
   readonly context: AcknowledgedContext;
-  readonly event: AcknowledgedEvent;
+  readonly event: AnyAcknowledgedEvent;
 }): { count: number } => ({ count: after(context, 'h' in event ? event.h : context.acked) });
 
 /** The statechart; {@link stepAcknowledged} advances it.
@@ -78,7 +88,7 @@ const forgotten = ({
  *  counts.send({ type: 'ack.received', h: 1 });
  *  counts.getSnapshot().value; // 'counting' */
 export const acknowledgedMachine = setup({
-  types: { context: {} as AcknowledgedContext, events: {} as AcknowledgedEvent, meta: {} as Cite },
+  types: { context: {} as AcknowledgedContext, events: {} as AnyAcknowledgedEvent, meta: {} as Cite },
   actions: {
     /** Send `<r/>`. */
     requestAck: () => {},
@@ -98,20 +108,23 @@ export const acknowledgedMachine = setup({
     }),
     noteWritten: assign({ sent: ({ context }) => following(context, context.sent) }),
     noteHandled: assign({ handled: ({ context }) => following(context, context.handled) }),
-    noteAcked: assign({ acked: ({ context, event }) => ('h' in event ? event.h : context.acked) }),
+    noteAcked: assign({ acked: ({ context, event }) => ('h' in event ? event.h : context.acked), isAwaited: false }),
+    noteAwaited: assign({ isAwaited: true }),
     noteAsked: assign({ asked: ({ context }) => context.sent }),
   },
   guards: {
     isTooHigh: ({ context, event }) => event.type === 'ack.received' && !isWithin(context, event.h),
-    isLong: ({ context }) => after(context, context.sent) + 1 >= (context.range?.window ?? 0),
+    isLong: ({ context, event }) =>
+      !('hasMore' in event && event.hasMore) && after(context, context.sent) + 1 >= (context.range?.window ?? 0),
     /** Nothing was written behind the question, or that has arrived too. */
     isAnswered: ({ context, event }) => context.sent === context.asked || ('h' in event && event.h === context.sent),
+    isAwaited: ({ context }) => context.isAwaited === true,
     isAll: ({ context, event }) => 'h' in event && event.h === context.sent,
   },
   delays: { ackDelay: 0 },
 }).createMachine({
   id: 'acknowledged',
-  context: { range: null, sent: 0, acked: 0, asked: 0, handled: 0 },
+  context: { range: null, sent: 0, acked: 0, asked: 0, handled: 0, isAwaited: false },
   initial: 'off',
   states: {
     off: {
@@ -176,6 +189,7 @@ export const acknowledgedMachine = setup({
           { meta: { spec: 'XEP-0198 §4' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked'] },
         ],
         'ack.wanted': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
+        'receipt.awaited': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
         'stream.lost': { target: 'waiting', meta: { spec: 'XEP-0198 §5' } },
         'queue.released': { target: 'released', meta: { spec: 'XEP-0198 §5' }, actions: 'dealOut' },
       },
@@ -203,12 +217,19 @@ export const acknowledgedMachine = setup({
             meta: { spec: 'XEP-0198 §4' },
             actions: [{ type: 'forget', params: forgotten }, 'noteAcked'],
           },
+          // The request goes first, because a receipt may make the host write more, or close the stream.
+          {
+            guard: 'isAwaited',
+            meta: { spec: 'XEP-0198 §4' },
+            actions: ['requestAck', 'noteAsked', { type: 'forget', params: forgotten }, 'noteAcked'],
+          },
           {
             target: 'due',
             meta: { spec: 'XEP-0198 §4' },
             actions: [{ type: 'forget', params: forgotten }, 'noteAcked'],
           },
         ],
+        'receipt.awaited': { meta: { spec: 'XEP-0198 §4' }, actions: 'noteAwaited' },
         'stream.lost': { target: 'waiting', meta: { spec: 'XEP-0198 §5' } },
         'queue.released': { target: 'released', meta: { spec: 'XEP-0198 §5' }, actions: 'dealOut' },
       },

@@ -168,6 +168,7 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'counting.begun', modulus: 3, window: 2 }, { type: 'stanza.written' }, { type: 'stanza.handled' }, { type: 'ack.requested' }, { type: 'ack.wanted' },
       { type: 'ack.received', h: 0 }, { type: 'ack.received', h: 1 }, { type: 'ack.received', h: 2 }, { type: 'stream.lost' },
       { type: 'stream.resumed', h: 0 }, { type: 'stream.resumed', h: 1 }, { type: 'queue.released' }, { type: 'xstate.after.ackDelay.acknowledged.due' },
+      { type: 'stanza.written', hasMore: true }, { type: 'receipt.awaited' },
     ],
   }),
   entry({

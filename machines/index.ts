@@ -29,7 +29,7 @@ export { wires } from './wires.ts';
 export type { Wire } from './wires.ts';
 
 export { acknowledgedMachine, isWithin, stepAcknowledged } from './acknowledged.ts';
-export type { AcknowledgedContext, AcknowledgedEvent } from './acknowledged.ts';
+export type { AcknowledgedContext, AcknowledgedEvent, AnyAcknowledgedEvent } from './acknowledged.ts';
 export { componentMachine, stepComponent } from './component.ts';
 export type { ComponentEvent } from './component.ts';
 export { inboxMachine, stepInbox } from './inbox.ts';

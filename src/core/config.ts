@@ -154,6 +154,9 @@ export interface CoreConfig extends AccountLimits {
   /** Milliseconds after which a resource that takes messages gets the stored ones, if no presence or live message has
    *  brought them sooner (DESIGN D17); 3,000 in `defaultConfig`. Without it they wait for one of these. */
   readonly offlineWait?: number | undefined;
+  /** Whether a client is asked for an acknowledgement (XEP-0198 §4) together with each message that would otherwise
+   *  come again at its next login. A whole server sets it. Without it the request waits for `delays.ackDelay`. */
+  readonly promptAcks?: boolean;
   /** What is archived. Nothing without it; with it the core needs `secret`, and the store has to be an `ArchivingStore`. */
   readonly archive?: ArchiveConfig;
   /** The bare JIDs of accounts for which an archived message that finds no client doesn't wait (decision 0050). */

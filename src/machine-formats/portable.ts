@@ -195,15 +195,20 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
         { '>=': [event('h'), context('range.modulus')] },
         { '>': [between(context('acked'), event('h')), between(context('acked'), context('sent'))] },
       ] }),
-      isLong: { '>=': [{ '+': [between(context('acked'), context('sent')), 1] }, context('range.window')] },
+      isLong: all(
+        not(flag('hasMore')),
+        { '>=': [{ '+': [between(context('acked'), context('sent')), 1] }, context('range.window')] },
+      ),
       isAnswered: { or: [equals(context('sent'), context('asked')), equals(event('h'), context('sent'))] },
+      isAwaited: context('isAwaited'),
       isAll: equals(event('h'), context('sent')),
     },
     updates: {
       noteRange: { range: { object: ['modulus', event('modulus'), 'window', event('window')] } },
       noteWritten: { sent: following('sent') },
       noteHandled: { handled: following('handled') },
-      noteAcked: { acked: told('h', context('acked')) },
+      noteAcked: { acked: told('h', context('acked')), isAwaited: false },
+      noteAwaited: { isAwaited: true },
       noteAsked: { asked: context('sent') },
     },
     params: {

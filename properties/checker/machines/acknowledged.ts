@@ -8,8 +8,10 @@ import { checkAlone, due, nothing, timesOut } from './alone.ts';
 import type { Due, Memory, Occurrence } from './alone.ts';
 
 /** `acked`: the last count that the other end has said; `left`: stanzas that were written behind it; `isNew`: one of
- *  them was written since the other end was last asked; `isAsked`: it has not answered yet. */
-type Field = 'hasBegun' | 'isLost' | 'isOver' | 'acked' | 'left' | 'handled' | 'isNew' | 'isAsked' | 'ackDelay';
+ *  them was written since the other end was last asked; `isAsked`: it has not answered yet; `isAwaited`: a
+ *  receipt has come to be awaited meanwhile. */
+type Field =
+  'hasBegun' | 'isLost' | 'isOver' | 'acked' | 'left' | 'handled' | 'isNew' | 'isAsked' | 'isAwaited' | 'ackDelay';
 
 const statements = {
   'T9.a prefix':
@@ -25,6 +27,7 @@ const statements = {
   'one question':
     'The other end is asked when a few stanzas have come together, after a moment, '
     + 'or when somebody wants to know, and never twice without an answer (XEP-0198 §4).',
+  'at once': 'A receipt that is awaited is asked for at once, or with the answer to the open question (XEP-0198 §4).',
   'a moment':
     'The moment before it is asked runs exactly while something new was written and nobody has asked (XEP-0198 §4).',
   'what the core reads':
@@ -46,7 +49,11 @@ const hOf = ({ event }: Occurrence<Field>): number => ('h' in event ? Number(eve
 function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<keyof typeof statements> {
   const h = hOf(occurrence);
   switch (occurrence.event.type) {
+    case 'receipt.awaited':
+      return before.isNew === 1 && before.isAsked === 0 ? due('at once', 'requestAck') : due('at once');
     case 'ack.received':
+      if (before.isAwaited === 1 && before.isNew === 1 && isTrue(before, h) && newlyHandled(before, h) < before.left)
+        return due('at once', 'requestAck', `forget ${newlyHandled(before, h)}`);
       return isTrue(before, h)
         ? due('T9.a prefix', `forget ${newlyHandled(before, h)}`)
         : due('T9.a too high', `refuseCount ${h} ${(before.acked + before.left) % MODULUS}`);
@@ -55,6 +62,7 @@ function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<key
     case 'ack.wanted':
       return { statement: 'one question', oneOf: before.isAsked === 1 ? nothing : [['requestAck']] };
     case 'stanza.written':
+      if ('hasMore' in occurrence.event) return due('one question');
       return {
         statement: 'one question',
         oneOf: before.isNew === 1 && before.isAsked === 0 && before.left + 1 >= WINDOW ? [['requestAck']] : nothing,
@@ -89,8 +97,19 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
     + 'rightly or not, the stream lost and resumed, in any order.',
   statements,
   bounds: `one stream at a time; counts that begin anew after ${MODULUS} stanzas; the other end may say any of them`,
-  pinned: [2302, 31_364, 18],
-  memory: { hasBegun: 0, isLost: 0, isOver: 0, acked: 0, left: 0, handled: 0, isNew: 0, isAsked: 0, ackDelay: 0 },
+  pinned: [3477, 53_091, 18],
+  memory: {
+    hasBegun: 0,
+    isLost: 0,
+    isOver: 0,
+    acked: 0,
+    left: 0,
+    handled: 0,
+    isNew: 0,
+    isAsked: 0,
+    isAwaited: 0,
+    ackDelay: 0,
+  },
   occurrences: [
     {
       label: 'counting begins',
@@ -101,6 +120,12 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
       event: { type: 'stanza.written' },
       may: ({ left, isLost }) => isLost === 0 && left < MODULUS - 1,
     },
+    {
+      label: 'a stanza of a batch is written',
+      event: { type: 'stanza.written', hasMore: true } as { type: string },
+      may: ({ left, isLost }) => isLost === 0 && left < MODULUS - 1,
+    },
+    { label: 'a receipt is awaited', event: { type: 'receipt.awaited' } },
     { label: 'a stanza is handled', event: { type: 'stanza.handled' } },
     { label: 'the other end asks', event: { type: 'ack.requested' } },
     { label: 'somebody wants to know', event: { type: 'ack.wanted' } },
@@ -132,6 +157,7 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
       const left = memory.left - newlyHandled(memory, h);
       Object.assign(memory, { acked: h, left, isAsked: 0, isLost: 0, isNew: left === 0 ? 0 : memory.isNew });
     }
+    if (type === 'receipt.awaited' || memory.isAsked === 0) memory.isAwaited = memory.isAsked;
     if (orders.includes('requestAck')) Object.assign(memory, { isAsked: 1, isNew: 0 });
   },
   due(occurrence, before) {

@@ -154,7 +154,7 @@ function scopeOf(entry: CatalogueEntry, pinned: CheckScope['pinned']): CheckScop
 
 /** States, transitions and depth of each table. */
 const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
-  stream: [185, 5735, 14], session: [18, 180, 4], presence: [13, 91, 3], 'directed-presence': [3, 15, 1], subscription: [15, 120, 4], roster: [9, 24, 8], iq: [3, 9, 1], farewell: [1533, 8827, 32], route: [72, 680, 9], acknowledged: [343, 4459, 10],
+  stream: [185, 5735, 14], session: [18, 180, 4], presence: [13, 91, 3], 'directed-presence': [3, 15, 1], subscription: [15, 120, 4], roster: [9, 24, 8], iq: [3, 9, 1], farewell: [1533, 8827, 32], route: [72, 680, 9], acknowledged: [613, 9195, 12],
   notification: [10, 110, 4], visit: [292, 4780, 12],
   link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3], bosh: [8, 144, 2],
   delivery: [9, 117, 3], inbox: [34, 434, 8], room: [4, 28, 1], occupant: [4, 108, 1],

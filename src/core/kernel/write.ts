@@ -4,7 +4,7 @@
  *  client says about it (streams/acknowledgements.ts), who comes back (sessions/resumption.ts), what waits for stored
  *  messages (machines/messages/held.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
-import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
+import type { AnyAcknowledgedEvent } from '../../../machines/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import type { Outbox } from '../state/outbox.ts';
@@ -84,11 +84,23 @@ function writeNow(host: WriteHost, resource: Resource, parcel: Parcel): void {
     parcel.xml = flat(xml);
     outbox.written.push(parcel);
     host.send(resource.stream, xml);
-    advanceOutbox(host, resource, { type: 'stanza.written' });
+    countWritten(host, resource, parcel);
   }
   if (host.detached.size > 0) makeRoom(host);
   if (isTooLong(host, outbox))
     host.dismiss(resource, { condition: 'resource-constraint', text: 'Too much waits to be acknowledged' });
+}
+
+/** Counts a stanza, and asks for its receipt if a logout would repeat it. Stored messages are asked for by the page. */
+function countWritten(host: WriteHost, resource: Resource, { kind, entry }: Parcel): void {
+  const hasMore = kind.source === 'store' && host.config.promptAcks === true;
+  advanceOutbox(host, resource, hasMore ? { type: 'stanza.written', hasMore } : { type: 'stanza.written' });
+  if (entry !== undefined && !kind.isChatState && !kind.isBroadcast) requestReceipt(host, resource);
+}
+
+/** Asks for the acknowledgement of all that was written, since many clients send none when they log out. */
+export function requestReceipt(host: WriteHost, resource: Resource): void {
+  if (host.config.promptAcks === true) advanceOutbox(host, resource, { type: 'receipt.awaited' });
 }
 
 /** Whether more waits than may. Much may be on its way at once, to who has just come; it is too much if none of it
@@ -123,10 +135,10 @@ export function countHandled(host: WriteHost, resource: Resource, tasks: number)
 }
 
 /** Advances the counts by one event and carries out what follows. */
-export function advanceOutbox(host: WriteHost, resource: Resource, event: AcknowledgedEvent | TimerEvent): void {
+export function advanceOutbox(host: WriteHost, resource: Resource, event: AnyAcknowledgedEvent | TimerEvent): void {
   const { outbox } = resource;
   if (outbox === undefined) return;
-  const isAnswer = outbox.state.value === 'asking' && event.type === 'ack.received';
+  const answered = outbox.state.value === 'asking' && event.type === 'ack.received' ? outbox.asked : undefined;
   const { state, effects } = host.transit('acknowledged', resource.jid, stepAcknowledged, outbox.state, event);
   outbox.state = state;
   for (const effect of effects) {
@@ -162,15 +174,15 @@ export function advanceOutbox(host: WriteHost, resource: Resource, event: Acknow
         break;
     }
   }
-  if (isAnswer) checkShortCount(host, resource, outbox);
+  if (answered !== undefined) checkShortCount(host, resource, outbox, answered);
 }
 
 /** A count falls short of the request that it follows. Either the client miscounts, as some do that forget the answers
  *  to their own requests, or it has sent the count unasked and has not read the rest (XEP-0198 §4). Only a question
  *  with an `id` can tell, so it is pinged. */
-function checkShortCount(host: WriteHost, resource: Resource, outbox: Outbox): void {
-  const { written, asked, check } = outbox;
-  if (asked === undefined || check !== undefined || !resource.isReachable) return;
+function checkShortCount(host: WriteHost, resource: Resource, outbox: Outbox, asked: Parcel): void {
+  const { written, check } = outbox;
+  if (check !== undefined || !resource.isReachable) return;
   const short = written.slice(0, written.indexOf(asked) + 1);
   const last = written.at(-1);
   if (last === undefined || short.every(({ receipt, waiters, isRead }) => isRead ?? !(receipt ?? waiters))) return;
@@ -258,6 +270,7 @@ export function sendAgain(host: WriteHost, resource: Resource, h: number): void 
     outbox.length -= parcel.xml.length;
     writeNow(host, resource, parcel);
   }
+  if (waiting.some(({ kind }) => kind.source === 'store')) requestReceipt(host, resource);
   // Each stream begins with a client that is looked at (XEP-0352 §5.2).
   wake(host, resource);
 }

@@ -10,7 +10,7 @@ import type { Fetched } from '../archive/fetched.ts';
 import { textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import { whenReceived, write } from '../kernel/write.ts';
+import { requestReceipt, whenReceived, write } from '../kernel/write.ts';
 import { admits, itemAgainst } from '../privacy/filter.ts';
 import { kinds } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
@@ -89,6 +89,7 @@ export function awaitAcknowledgement(host: InboxHost, resource: Resource, parcel
 export function awaitReceipt(host: InboxHost, resource: Resource, removal: Removal): void {
   const receipt = (isReceived: boolean): void => takeReceipt(host, resource, removal, isReceived);
   whenReceived(resource, retaining(host, resource.account, receipt));
+  requestReceipt(host, resource);
 }
 
 export function removeStored(host: InboxHost, resource: Resource, removal: Removal): void {

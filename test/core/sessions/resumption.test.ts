@@ -533,3 +533,63 @@ test('resumption: a new password ends the sessions of those who are away, too (R
   world.feed({ type: 'password.changed', account: 'juliet@localhost' as never });
   expect((await heardBy(await resume(phone.id, 0)))[0]).toContain('failed item-not-found');
 });
+
+describe('with promptAcks, no timer stands between a message and its receipt (XEP-0198 §4)', () => {
+  beforeEach(async () => {
+    await world.dispose();
+    await start({ promptAcks: true });
+  });
+
+  test('one request follows a page of stored messages, and a short visit repeats none', async () => {
+    const ids = Array.from({ length: 25 }, (_, index) => `m${index}`);
+    for (const id of ids) say(id);
+    await heardBy(romeo);
+    const juliet = await connect('balcony');
+    juliet.send('<presence/>');
+    expect(await heardBy(juliet)).toEqual(['presence', ...ids.map((id) => `message chat ${id} late`), 'r']);
+    juliet.send(`<a xmlns="${sm}" h="26"/></stream:stream>`);
+    await heardBy(juliet);
+    const again = await connect('garden');
+    again.send('<presence/>');
+    expect(await heardBy(again)).toEqual(['presence']);
+  });
+
+  test('the first message brings a request, and its answer brings one for all that came meanwhile', async () => {
+    const juliet = await connect('balcony');
+    for (const id of ['a', 'b', 'c']) say(id);
+    expect(await heardBy(juliet)).toEqual(['message chat a', 'r', 'message chat b', 'message chat c']);
+    juliet.send(`<a xmlns="${sm}" h="1"/>`);
+    expect(await heardBy(juliet)).toEqual(['r']);
+    juliet.send(`<a xmlns="${sm}" h="3"/>`);
+    expect([await heardBy(juliet), timersOf('ack')]).toEqual([[], []]);
+  });
+
+  test('a client that miscounts is pinged once, and not asked again and again', async () => {
+    const juliet = await connect('balcony');
+    say('a');
+    await heardBy(juliet);
+    juliet.send(`<a xmlns="${sm}" h="0"/>`.repeat(3));
+    expect(await heardBy(juliet)).toEqual([expect.stringMatching(/^iq get/)]);
+  });
+
+  test('what came while the client was away brings a request at its return', async () => {
+    const juliet = await connect('balcony');
+    juliet.drop();
+    say('a');
+    await heardBy(romeo);
+    expect(await heardBy(await resume(juliet.id, 0))).toEqual(['resumed h=0', expect.stringMatching(/chat a/), 'r']);
+  });
+
+  test.each([
+    ['presence', '<presence to="juliet@localhost/balcony"/>'],
+    ['a headline', '<message to="juliet@localhost" type="headline"><body>news</body></message>'],
+    [
+      'a chat state',
+      '<message to="juliet@localhost" type="chat"><paused xmlns="http://jabber.org/protocol/chatstates"/></message>',
+    ],
+  ])('%s, which no login repeats, waits for the timer', async (_, xml) => {
+    const juliet = await connect('balcony');
+    romeo.send(xml);
+    expect([(await heardBy(juliet)).length, timersOf('ack').length]).toEqual([1, 1]);
+  });
+});
