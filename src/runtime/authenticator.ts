@@ -15,6 +15,9 @@ export interface SaslChannel {
   /** The channel-binding data by type (RFC 9266 `tls-exporter`, RFC 5929 `tls-server-end-point`);
    *  absent when there is none. */
   readonly bindings: ReadonlyMap<string, Uint8Array>;
+  /** Whether a client may name a -PLUS mechanism and bind nothing (the flag `n`), as StanzaJS does over WebSocket.
+   *  That is a login with the plain mechanism, which must be on offer too. */
+  readonly toleratesUnboundPlus?: boolean;
   /** What the client is told that it can choose from, by which it notices when somebody has changed that on the way (XEP-0474). */
   readonly offered?: Pick<Channel, 'mechanisms' | 'channelBindings'>;
 }

@@ -194,7 +194,10 @@ export class HttpDoor {
 
   #securityOf(socket: Socket): Security {
     const { policy } = this.#options.surroundingsOf(socket);
-    if (socket instanceof TLSSocket) return tlsSecurity(policy, channelBindings(socket, certificateOf(socket)));
+    if (socket instanceof TLSSocket) {
+      const { channel, sasl } = tlsSecurity(policy, channelBindings(socket, certificateOf(socket)));
+      return { channel, sasl: { ...sasl, toleratesUnboundPlus: true } };
+    }
     return this.#options.webSocket.behindProxy === true ? tlsSecurity(policy, new Map()) : plainSecurity(policy, false);
   }
 

@@ -115,7 +115,11 @@ export function authenticatorWith(options: SaslOptions, bearer: BearerVerifier |
     switch (name) {
       case 'PLAIN': return plain(channel, byKeys(findVerifier, inTurn, completing(inTurn)));
       case 'ANONYMOUS': return anonymous(channel, entropy);
-      default: return scram({ family: familyOf(name), plus: isPlus(name), ...common });
+      default: {
+        const family = familyOf(name);
+        const mayBeUnbound = channel.toleratesUnboundPlus === true && offered(channel).includes(family);
+        return scram({ family, plus: isPlus(name), mayBeUnbound, ...common });
+      }
     }
   };
 

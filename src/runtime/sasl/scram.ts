@@ -23,6 +23,8 @@ export interface ScramSetting {
   readonly plus: boolean;
   /** The client was offered a -PLUS variant. */
   readonly plusOffered: boolean;
+  /** With the flag `n`, the -PLUS variant is taken for the plain one, which the client could have chosen as well. */
+  readonly mayBeUnbound?: boolean;
   readonly channel: SaslChannel;
   readonly findVerifier: FindVerifier;
   /** Shows the client that nobody has changed on the way what it was offered (downgrade.ts). */
@@ -73,7 +75,9 @@ export function scram(setting: ScramSetting): Step {
 /** Why the client's stand on channel binding can't be accepted. The flag `y` says that no -PLUS variant was
  *  offered; when one was, somebody in between has taken it out of the offer.
  *  @spec RFC 5802 §6 */
-function refuseBinding(first: ClientFirst, { plus, plusOffered, channel }: ScramSetting): Failure | undefined {
+function refuseBinding(first: ClientFirst, setting: ScramSetting): Failure | undefined {
+  const { plus, plusOffered, mayBeUnbound, channel } = setting;
+  if (first.flag === 'n' && mayBeUnbound === true) return undefined;
   if (first.flag === 'y' && plusOffered) return failure('not-authorized', 'server-does-support-channel-binding');
   if (plus !== (first.flag === 'p')) return failure('malformed-request');
   if (first.binding !== undefined && !channel.bindings.has(first.binding)) {

@@ -47,6 +47,27 @@ describe('mechanisms', () => {
   });
 });
 
+describe('a -PLUS mechanism', () => {
+  const webSocket = { ...boundChannel, toleratesUnboundPlus: true };
+  const both = ['SCRAM-SHA-256-PLUS', 'SCRAM-SHA-256'];
+  const malformed = { condition: 'malformed-request' };
+
+  test.each([
+    ['n logs in over WebSocket', 'n', webSocket, both, { type: 'success', account: juliet }],
+    ['n fails elsewhere', 'n', boundChannel, both, malformed],
+    ['n fails where its plain one is not offered', 'n', webSocket, ['SCRAM-SHA-256-PLUS', 'SCRAM-SHA-1'], malformed],
+    ['y is a downgrade over WebSocket too', 'y', webSocket, both, { text: 'server-does-support-channel-binding' }],
+    ['p must bind over WebSocket too', 'p=tls-exporter', webSocket, both, { text: 'channel-bindings-dont-match' }],
+  ] as const)('with the flag %s (RFC 5802 §6)', async (_, flag, channel, mechanisms, expected) => {
+    const authenticator = saslAuthenticator({ store: storeOf({ [juliet]: credentials }), mechanisms });
+    const exchange = authenticator.begin(channel, 'SCRAM-SHA-256-PLUS')!;
+    const client = scramClient({ hash: 'sha256', username: 'juliet', password: 'r0m30myr0m30', flag });
+    const first = await exchange.respond(encode(client.first));
+    const last = first.type === 'challenge' ? await exchange.respond(encode(client.final(challengeOf(first)))) : first;
+    expect(last).toMatchObject(expected);
+  });
+});
+
 describe('every exchange', () => {
   test.each([
     ['characters outside the alphabet', 'bm90IGJhc2U2NA!!'],
