@@ -45,6 +45,8 @@ export interface Submission {
   readonly xml: string;
   /** Given exactly for a message to a room. */
   readonly nick?: string;
+  /** The nick spells the sender's e-mail address, so a room that hides addresses shows another. */
+  readonly isNickPrivate?: boolean;
   /** Hashes of the idempotency key, and of the content. */
   readonly idempotency?: { readonly key: string; readonly digest: string };
 }

@@ -34,6 +34,7 @@ interface Attempt {
   readonly from: BareJid;
   readonly to: Jid;
   readonly nick: string | undefined;
+  readonly isNickPrivate: boolean;
   /** The time of the first attempt, in milliseconds since the epoch. */
   readonly since: number;
   /** An earlier attempt may have sent the message. */
@@ -52,11 +53,11 @@ const notStored = (): StanzaError =>
 
 /** Carries out the call `message.submit`. */
 export function* submitMessage(kernel: Kernel, call: Submission): Task<Submitted | StanzaError> {
-  const { from, nick, idempotency } = call;
+  const { from, nick, isNickPrivate = false, idempotency } = call;
   const message = parse(call.xml);
   const to = parseJid(message.attrs.to ?? '');
   invariant(to !== undefined, 'a submitted message has a recipient');
-  const attempt = { message, from, to, nick, since: kernel.at, isDoubted: false };
+  const attempt = { message, from, to, nick, isNickPrivate, since: kernel.at, isDoubted: false };
   const outcome = yield* idempotency ? sendInTurn(kernel, attempt, idempotency) : sendWithoutKey(kernel, attempt);
   if (outcome instanceof StanzaError) return outcome;
   const { archived, isDuplicate } = outcome;
@@ -107,6 +108,7 @@ function* sendToRoom(kernel: Kernel, attempt: Attempt): Task<Outcome> {
     if (archived > 0) return { archived, isDuplicate: true };
   }
   const payload = new Element('post', { xmlns: NS.roomsBackend, nick, author: from });
+  if (attempt.isNickPrivate) payload.attrs['private-nick'] = 'true';
   payload.cnode(message);
   const answer = yield* answerTo(kernel, { to, type: 'set', payload });
   if (answer instanceof StanzaError) return refusalOfRoom(to, answer);

@@ -59,6 +59,10 @@ export function partiesIn(context: Context, input: { readonly from: string; read
 const nickOf = (context: Context, { from, to, nick }: Pick<Outgoing, 'from' | 'to' | 'nick'>): string | undefined =>
   isRoom(context.config(), to) ? (nick ?? from.slice(0, from.indexOf('@'))) : undefined;
 
+/** Whether the nick that a sender gets by default is her e-mail address. */
+const isNickPrivate = (context: Context, { from, nick }: Outgoing): boolean =>
+  nick === undefined && context.config().jwt?.emailNames === true && from.includes('%40');
+
 /** Sends a message, and waits until the server has accepted it.
  *  @throws (rejects) BackendError */
 export function submit(context: Context, outgoing: Outgoing): Promise<Submitted> {
@@ -74,7 +78,7 @@ export function submit(context: Context, outgoing: Outgoing): Promise<Submitted>
       address: nick === undefined ? from : to,
       from,
       xml: serialize(message),
-      ...(nick !== undefined && { nick }),
+      ...(nick !== undefined && { nick, isNickPrivate: isNickPrivate(context, outgoing) }),
       ...(idempotency !== undefined && { idempotency }),
     }),
   );
@@ -123,7 +127,10 @@ export const send = operation({
   input: object(parties, {
     ...givenContent,
     idempotencyKey,
-    nick: text("In a room, the name that it appears under; the sender's name unless given.", { minLength: 1 }),
+    nick: text(
+      "In a room, the name that it appears under; by default the sender's, unless that is a hidden e-mail address.",
+      { minLength: 1 },
+    ),
   }),
   output: submitted,
   async run(context, input) {

@@ -2,6 +2,7 @@
  *  being an occupant, and read its settings and affiliations at once. Only the server itself can make these
  *  requests (kernel/authority.ts). For all else the server has an owner's authority (state/access.ts). @module */
 import { Element } from 'ltx';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { formElement } from '../../stanzas/forms.ts';
 import { parseBare } from '../../stanzas/jid.ts';
@@ -13,7 +14,7 @@ import { messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifie
 import { noteChange } from '../state/lifecycle.ts';
 import { needsOwner } from '../state/members.ts';
 import { nickOf } from '../state/nick.ts';
-import { affiliationOf, occupantJid, roleOf } from '../state/room.ts';
+import { affiliationOf, occupantJid, roleOf, sessionsOf } from '../state/room.ts';
 import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
 import { affiliate } from './invitations.ts';
 import { broadcast } from './messages.ts';
@@ -74,19 +75,28 @@ function post(room: Room, received: Received, payload: Element): readonly Sent[]
   const { from, at } = received;
   const [message] = ownChildren(payload, 'message');
   if (message === undefined) return refuse(received, 'bad-request');
-  const nick = payload.attrs.nick === undefined ? undefined : nickOf(payload.attrs.nick, room.surroundings.limits);
-  if (nick instanceof StanzaError) return refuse(received, nick);
   const author = parseBare(payload.attrs['author'] ?? '') ?? from.bare;
+  const occupantId = occupantIdOf(room.key, author);
+  const isHidden = 'private-nick' in payload.attrs && room.configuration.whois !== 'anyone';
+  const name = isHidden ? pseudonymOf(room, author, occupantId) : payload.attrs.nick;
+  const nick = name === undefined ? undefined : nickOf(name, room.surroundings.limits);
+  if (nick instanceof StanzaError) return refuse(received, nick);
   room.identified += 1;
   const said = new Element('message', {
     from: nick === undefined ? room.jid.bare : occupantJid(room, nick.nick),
     id: message.attrs.id ?? messageIdOf(at, room.identified),
     type: 'groupchat',
   });
-  said.children = [...message.children, occupantIdElement(occupantIdOf(room.key, author))];
+  said.children = [...message.children, occupantIdElement(occupantId)];
   const sent = broadcast(room, said, author, at);
   const expectsArchive = sent.archive !== undefined && author !== from.bare;
   return [sent, ...answer(received, expectsArchive ? new Element('archiving', { xmlns: NS.roomsBackend }) : null)];
+}
+
+/** The nick by which the room knows a user, or else one that tells no more than her occupant id. */
+function pseudonymOf(room: Room, user: BareJid, occupantId: string): string {
+  const known = sessionsOf(room, user).find(({ isShown }) => isShown)?.nick ?? room.affiliations.get(user)?.nick;
+  return known ?? `user-${occupantId.slice(0, 8)}`.slice(-room.surroundings.limits.nickCharacters);
 }
 
 function describe(room: Room): Element {

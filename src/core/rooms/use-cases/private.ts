@@ -1,7 +1,7 @@
 /** What goes from one occupant to another by way of the room: private messages and requests, neither of which shows
  *  who is behind a nick. Spec: XEP-0045 §7.5, §17.4, §6.6, XEP-0410 §3. Not here: requests to the room itself
  *  (requests.ts). @module */
-import { Element } from 'ltx';
+import { Element, parse } from 'ltx';
 import type { BareJid, FullJid, Role } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { childElements } from '../../stanzas/stanza.ts';
@@ -13,6 +13,7 @@ import { occupantOf } from '../state/nick.ts';
 import { seesAddresses } from '../state/presence.ts';
 import { addressOf, addressesOf, jidOf, occupantAt, occupantJid, roleOf, shownOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
+import { serialize } from '../../xml/writer.ts';
 
 /** Who may send private messages, by the room's option (`muc#roomconfig_allowpm`). */
 const senders: Readonly<Record<PrivateMessages, readonly Role[]>> = {
@@ -46,7 +47,10 @@ export function returnPrivate(room: Room, { stanza, from, to }: Received): reado
   if (sender === undefined) return [];
   // The same failure may have put its recipient out just before.
   const author = asked === undefined ? room.jid.bare : occupantJid(room, asked.nick);
-  return [{ stanza: disguised(stanza, author), to: addressesOf([sender]) }];
+  const error = disguised(stanza, author);
+  // A client may quote the message, with the stamps in which its own server has named the account.
+  error.children = childElements(error).filter(({ name }) => name !== 'stanza-id' && name !== 'delay');
+  return [{ stanza: error, to: addressesOf([sender]) }];
 }
 
 /** An iq for an occupant: a request is passed on, an answer goes back. */
@@ -78,7 +82,18 @@ const isForAccount = (xmlns: string): boolean => xmlns === NS.vcardTemp || xmlns
 function giveBack(room: Room, { stanza, from, to }: Received): readonly Sent[] {
   const occupant: Occupant | undefined = occupantOf(room, to.resource);
   const waiting = occupant?.requests.take(`${addressOf(from)} ${stanza.attrs.id}`);
-  return waiting === undefined ? [] : [{ stanza: disguised(stanza, waiting.asked), to: [waiting.asker] }];
+  if (occupant === undefined || waiting === undefined) return [];
+  const shown = seesAddresses(room, occupant) ? stanza : withoutPublishers(stanza);
+  return [{ stanza: disguised(shown, waiting.asked), to: [waiting.asker] }];
+}
+
+/** The items of an occupant's node may name the occupant as their publisher (XEP-0060 §7.1.2.3). */
+function withoutPublishers(result: Element): Element {
+  if (result.getChild('pubsub', NS.pubsub) === undefined) return result;
+  const copy = parse(serialize(result));
+  const items = copy.getChild('pubsub', NS.pubsub)?.getChild('items')?.getChildren('item') ?? [];
+  for (const { attrs } of items) delete attrs['publisher'];
+  return copy;
 }
 
 /** The same stanza in the name of an occupant JID; an error does not say whose it is (XEP-0045 §17.4). */
