@@ -216,6 +216,9 @@ export interface CoreConfig extends AccountLimits {
   /** Whether the store has groups and display names that administrators have set. Then the removal of an account
    *  deletes its own, which needs a store that keeps nodes. False unless given. */
   readonly storesGroups?: boolean;
+  /** Whether the time of each account's removal is stored, so that the next account of the name is not taken for the
+   *  author of its messages and items. That needs a store that keeps nodes. False unless given. */
+  readonly recordsRemovals?: boolean;
   /** Whether the store has an index of rooms (`indexesRooms` of the package's own stores). Then no list of the rooms
    *  stays in memory, and an empty room leaves it. False unless given. */
   readonly indexesRooms?: boolean;

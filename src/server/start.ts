@@ -110,7 +110,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(await coreConfigOf(config, cluster?.secret)),
     ...(await commandsOf(config)),
     ...(files && { files: files.core }),
-    ...('keepsNodes' in store && { storesGroups: true }),
+    ...('keepsNodes' in store && { storesGroups: true, recordsRemovals: true }),
     ...capabilitiesOf(store),
     ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
   };

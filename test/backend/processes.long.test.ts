@@ -103,6 +103,24 @@ withNodes('a backend', ({ database, nats }) => {
     expect((await until(clerk, '<body')).getChildText('body')).toBe('live');
   });
 
+  test('leaves neither a membership nor a message to a name that another node frees', async () => {
+    const [a, b] = await startNodes();
+    const create = (id: string) => b.server.admin.conversations.create({ id, members: ['romeo', shop] });
+    const ids = ['a', 'b', 'c', 'd'];
+    const rooms = await Promise.all(ids.map(create));
+    const { id } = await b.send({ from: shop, to: room, body: 'former' });
+    let isRemoving = true;
+    const repeating = ids.map(async (each) => {
+      while (isRemoving) await create(each).catch(() => {});
+    });
+    await a.server.accounts.remove(shop).finally(() => (isRemoving = false));
+    await Promise.all(repeating);
+    await a.server.accounts.create(shop, 'secret');
+    for (const each of rooms)
+      expect((await a.server.rooms.describe(each.room))?.members).toEqual({ 'romeo@localhost': 'member' });
+    await expect(b.call('messages.retract', { from: shop, to: room, id })).rejects.toThrow('removed account');
+  });
+
   test('sends once, whichever node it asks, and also after one has left', async () => {
     const [a, b] = await startNodes();
     await sendAndRead([a, b], await a.online(juliet));

@@ -1,6 +1,7 @@
-/** What becomes of a removed account's rights: its affiliation in a room, its session and its upload slot, and of the
- *  room that it has owned. Spec: XEP-0077 §3.2, XEP-0045 §10.4, XEP-0363 §4, decision 0021. Not here: the
- *  connections of an account that is being removed (../sessions/accounts.ts). @module */
+/** What becomes of a removed account's rights: its affiliation in a room, its messages, its session and its upload
+ *  slot, and of the room that it has owned. Spec: XEP-0077 §3.2, XEP-0045 §10.4, XEP-0363 §4, decision 0021. Not here:
+ *  the connections of an account that is being removed (../sessions/accounts.ts). @module */
+import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
@@ -28,6 +29,9 @@ class Scene extends Stage {
   /** In the order in which they were first granted. */
   readonly affiliations = new Map<BareJid, Standing>([[JULIET, 'owner']]);
   readonly slots: Slot[] = [];
+  /** The occupant ids of the accounts that there are, and of removed ones. */
+  readonly occupantIds = new Map<BareJid, string | undefined>();
+  readonly formerIds = new Set<string | undefined>();
   node: SingleNode | undefined;
   readonly #devices = new Map<BareJid, Device>();
 
@@ -47,7 +51,7 @@ class Scene extends Stage {
     this.run.expect('the answer', answer(), 'result');
   }
 
-  /** Everybody enters, and is told its affiliation. */
+  /** Everybody enters, and is told its affiliation and occupant id. */
   async judgeRoom(): Promise<void> {
     for (const account of accounts) {
       const session = await this.online(this.deviceOf(account));
@@ -57,6 +61,10 @@ class Scene extends Stage {
       const told = own && (conditionOf(own) ?? own.getChild('x', NS.mucUser)?.getChild('item')?.attrs['affiliation']);
       const standing = this.affiliations.get(account) ?? 'none';
       this.run.expect(`the affiliation of ${account}`, told, standing === 'registered' ? 'member' : standing);
+      const id = own?.getChild('occupant-id', NS.occupantIds)?.attrs.id;
+      this.run.expect(`the occupant id of ${account}`, id, this.occupantIds.get(account) ?? id);
+      this.run.check(this.formerIds.has(id) && `${account} has the occupant id of a removed account`);
+      this.occupantIds.set(account, id);
     }
   }
 
@@ -72,6 +80,8 @@ class Scene extends Stage {
   forget(account: BareJid): void {
     const wasOwner = this.affiliations.get(account) === 'owner';
     this.affiliations.delete(account);
+    this.formerIds.add(this.occupantIds.get(account));
+    this.occupantIds.delete(account);
     for (const slot of this.slots) slot.isValid &&= slot.account !== account;
     const firstOf = (wanted: Standing) => [...this.affiliations].find(([, standing]) => standing === wanted);
     const [heir] = (wasOwner && (firstOf('admin') ?? firstOf('member'))) || [];
@@ -90,19 +100,56 @@ async function removeRunning(scene: Scene, account: BareJid, failures: number): 
   await site.addAccount(account);
 }
 
+/** The owner appoints an account whose removal has passed the room. */
+async function removeWhileAppointed(scene: Scene, account: BareJid, owner: BareJid): Promise<void> {
+  const { faults, run, site, world } = scene;
+  const session = await scene.online(scene.deviceOf(owner));
+  faults.hold('account.remove');
+  site.server.driver.feed({ type: 'account.removing', account });
+  await world.loop.pass(2_500);
+  const answer = scene.request(session, ['set', roomCommands['make member']('', account), ROOM]);
+  await world.loop.pass(500);
+  faults.heal();
+  await scene.settle();
+  run.expect('the answer', answer(), 'conflict');
+  await site.addAccount(account);
+}
+
+/** Says something in the room.
+ *  @returns its stanza id */
+async function speak(scene: Scene, account: BareJid, children: string): Promise<string> {
+  const session = await scene.online(scene.deviceOf(account));
+  await scene.enter(session);
+  await scene.send(session, `<message to="${ROOM}" type="groupchat">${children}</message>`);
+  return scene.stanzas(session, 'message').at(-1)?.getChild('stanza-id')?.attrs.id ?? '';
+}
+
+/** A new account retracts a message of the removed one, and one of its own. */
+async function judgeRetractions(scene: Scene, account: BareJid, formerId: string): Promise<void> {
+  const ownId = await speak(scene, account, '<body>own</body>');
+  for (const id of [formerId, ownId]) await speak(scene, account, `<retract xmlns="${NS.retraction}" id="${id}"/>`);
+  const last = { owner: ROOM as BareJid, isLast: true, limit: 4, maxLength: 100_000 };
+  const page = await scene.store.perform({ op: 'archive.read', ...last });
+  const texts = page?.messages.flatMap(({ xml }) => parse(xml).getChildText('body') ?? []);
+  scene.run.expect('the archived texts', texts, ['former']);
+}
+
 async function remove(scene: Scene, account: BareJid, random: Random): Promise<void> {
-  const { run, site } = scene;
+  const { run, site, owner = account } = scene;
+  const said = await speak(scene, account, '<body>former</body>');
   const device = scene.deviceOf(account);
   const former = await scene.online(device);
   // The error that ends a connected session would keep its client from asking for it again.
   await scene.leave(former, 'cut');
   const way = random.pick(['running', 'running', 'SIGTERM', 'SIGTERM', 'SIGKILL'] as const);
   run.say(`${account} is removed, and somebody else gets the name`);
-  if (way === 'running') await removeRunning(scene, account, random.pick([0, 1, 2]));
+  if (way === 'running' && owner !== account && random.chance(0.6)) await removeWhileAppointed(scene, account, owner);
+  else if (way === 'running') await removeRunning(scene, account, random.pick([0, 1, 2]));
   else await scene.restart(way, () => site.removeOffline(account).then(() => site.addAccount(account)));
   if (random.chance(0.4)) await scene.restart(random.pick(['SIGTERM', 'SIGKILL'] as const));
   scene.forget(account);
   run.check((await scene.logIn(device)) === former && `the next ${account} resumes the session of the former`);
+  await judgeRetractions(scene, account, said);
 }
 
 async function askForSlot(scene: Scene, account: BareJid): Promise<void> {
@@ -164,7 +211,8 @@ export const nothingInherited: Model = {
     'The next account of a name has neither the affiliation, the session nor the upload slots of the removed one, '
     + 'whether the server was running, stopped or killed, has one home or several, or could not write the room at '
     + 'first. The room of a removed owner goes to its first admin, or else to its first appointed member, and never to '
-    + 'one who has only registered a nick.',
+    + 'one who has only registered a nick. An account gains no affiliation during its removal. The next one has '
+    + 'another occupant id, and retracts only its own messages.',
   spec: ['XEP-0077 §3.2', 'XEP-0045 §10.4', 'XEP-0363 §4'],
   histories: 30,
   async play(run) {

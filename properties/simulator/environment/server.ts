@@ -149,6 +149,7 @@ export class Server {
       components,
       startedAt: now(),
       recovery: recoveryOf(config, now()),
+      recordsRemovals: true,
       ...optInCapabilities,
       ...(files && { files: files.core }),
       ...(parts.sizes && { sizes: parts.sizes }),

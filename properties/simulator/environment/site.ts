@@ -111,7 +111,8 @@ export class Site {
     const [rooms, keep] = [[`rooms.${this.domain}`], (xml: string): number => this.#unsent.push(xml)];
     const log = logTo(this.#parts.onError, this.disk);
     this.disk.removed.add(account);
-    return removeFromStore(account as BareJid, this.disk.direct, { rooms, keep, log });
+    const clock = (): number => EPOCH + Math.floor(this.#parts.loop.now) + this.clockSkewMs;
+    return removeFromStore(account as BareJid, this.disk.direct, { rooms, keep, log, clock });
   }
 
   /** Ends the process, and starts another. SIGKILL also hits one that is starting or stopping.

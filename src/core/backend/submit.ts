@@ -24,6 +24,7 @@ import { ask, type Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { sendAndAwaitFate } from './fates.ts';
+import { removalsOf } from '../accounts/predecessors.ts';
 
 /** For how many milliseconds a key holds, from its first use. */
 const keyLifetimeMs = 86_400_000;
@@ -109,6 +110,8 @@ function* sendToRoom(kernel: Kernel, attempt: Attempt): Task<Outcome> {
   }
   const payload = new Element('post', { xmlns: NS.roomsBackend, nick, author: from });
   if (attempt.isNickPrivate) payload.attrs['private-nick'] = 'true';
+  const { length: predecessors } = yield* removalsOf(kernel.config, from);
+  if (predecessors > 0) payload.attrs['predecessors'] = String(predecessors);
   payload.cnode(message);
   const answer = yield* answerTo(kernel, { to, type: 'set', payload });
   if (answer instanceof StanzaError) return refusalOfRoom(to, answer);

@@ -46,7 +46,8 @@ export interface MovedAccount {
     Entries<{ readonly at: number; readonly resources: readonly string[]; readonly number?: number }> | undefined;
 }
 
-type FromStore = 'exists' | 'canSetAside' | 'hasRanges' | 'privacy' | 'nodes' | 'photo' | 'ended' | 'lastSeen';
+type FromStore =
+  'exists' | 'canSetAside' | 'hasRanges' | 'privacy' | 'nodes' | 'photo' | 'ended' | 'lastSeen' | 'predecessors';
 type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening';
 type NothingAtRest = 'isLeaving' | 'users';
 /** The next core checks all contacts anew. */

@@ -44,6 +44,8 @@ import { nodesOf } from '../features/pep/account-nodes.ts';
 import { onlineAt, profileOf } from '../features/administration/overview.ts';
 import { dismiss } from '../features/administration/accounts.ts';
 import { motdOf, tellAll } from '../features/administration/announcements.ts';
+import { fence, isBeingRemoved, liftFence } from '../accounts/removal-fence.ts';
+import { withPredecessors } from '../kernel/predecessor-count.ts';
 
 type Result<R> = [R] extends [null] ? Task | void : Task<R> | R;
 
@@ -74,10 +76,10 @@ export const handlers: {
     notes: Notes,
   ) => Result<ShardRequests[K]['reply']>;
 } = {
-  'stanza.route'(kernel, { stanza: packed, to: address, source, doubtedSince }) {
+  'stanza.route'(kernel, { stanza: packed, to: address, source, predecessors, doubtedSince }) {
     const to = parseJid(address);
     invariant(to !== undefined && kernel.home?.has(to) === true, 'homes agree on who has an address');
-    const stanza = withSource(unpack(packed), source);
+    const stanza = withPredecessors(withSource(unpack(packed), source), predecessors);
     return doubtedSince === undefined ? route(kernel, stanza, to) : routeAgain(kernel, stanza, to, doubtedSince);
   },
   'stanza.submit': (kernel, { stanza }) => submit(kernel, unpack(stanza)),
@@ -120,6 +122,9 @@ export const handlers: {
     return disown(kernel, to, from);
   },
   'contact.befriend': (kernel, { account, contact }) => befriend(kernel, account, contact),
+  'account.fence': (kernel, { account }) => fence(kernel, account),
+  'account.unfence': (kernel, { account }) => liftFence(kernel, account),
+  'account.leaving': (kernel, { account }) => isBeingRemoved(kernel, account),
   'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
   'account.gone': (kernel, { account }) => forgetRemovedNeighbour(kernel, account),
   'account.expel': (kernel, { account }) => kernel.expel(account),

@@ -12,6 +12,7 @@ import type { Kernel } from './kernel.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import type { Task } from '../store/task.ts';
 import { pack } from '../xml/packed.ts';
+import { predecessorsOf } from './predecessor-count.ts';
 
 /** An address, or its domain where the rest of it can't be prepared: an error comes from such an address, or goes to one. */
 const nearest = (text = ''): Jid | undefined => parseJid(text) ?? domainOf(text);
@@ -89,7 +90,9 @@ export function keepsOrderFor(kernel: Kernel, to: Jid): boolean {
 export function* handOver(home: Home, stanza: Element, to: Jid, doubtedSince?: number): Task {
   const source = sourceOf(stanza);
   const address = to.full ?? to.bare;
-  const request = { type: 'stanza.route', stanza: pack(stanza), to: address, ...(source && { source }) } as const;
+  const predecessors = stanza.name === 'presence' ? predecessorsOf(stanza) : undefined;
+  const sender = { ...(source && { source }), ...(predecessors !== undefined && { predecessors }) };
+  const request = { type: 'stanza.route', stanza: pack(stanza), to: address, ...sender } as const;
   yield* home.ask(home.shardOf(to), doubtedSince === undefined ? request : { ...request, doubtedSince });
 }
 

@@ -111,8 +111,11 @@ export class Home {
   askOthers<K extends keyof ShardRequests>(
     request: { readonly type: K } & ShardRequest<K>,
   ): Task<readonly ShardRequests[K]['reply'][]> {
-    const others = [...Array(this.config.shards).keys()].filter((shard) => shard !== this.config.shard);
-    return this.#kernel.all(others.map((shard) => this.ask<K>(shard, request)));
+    return this.#kernel.all(this.otherShards.map((shard) => this.ask<K>(shard, request)));
+  }
+
+  get otherShards(): readonly number[] {
+    return [...Array(this.config.shards).keys()].filter((shard) => shard !== this.config.shard);
   }
 
   sendToOthers(request: ShardRequest): void {

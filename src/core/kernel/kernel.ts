@@ -74,6 +74,8 @@ export class Kernel extends TaskRunner implements Host {
   /** What the rules of delivery ask of the core (messages/ports.ts). */
   readonly ports: Ports<Task>;
   readonly accounts = new Map<BareJid, Account>();
+  /** The accounts that other homes are removing (accounts/removal-fence.ts). */
+  readonly fenced = new Set<BareJid>();
   /** By account, who waits for its privacy lists, in order; each is told whether they were loaded (admission.ts). */
   readonly screening = new Map<BareJid, ((isLoaded: boolean) => void)[]>();
   readonly groups = new SharedGroups();

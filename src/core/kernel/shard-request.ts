@@ -94,6 +94,8 @@ export interface Profile {
   readonly contacts: readonly Packed[];
   /** The rooms that its sessions are in. Homes of earlier releases don't say. */
   readonly rooms?: readonly string[];
+  /** The account is being removed. */
+  readonly isLeaving?: true;
 }
 
 /** A message of the day. */
@@ -117,6 +119,12 @@ interface AccountRequests {
   'contact.befriend': { request: { readonly account: BareJid; readonly contact: BareJid }; reply: null };
   /** The roster of `to` keeps nothing that would hold for a successor of `from`. */
   'contact.disown': { request: { readonly to: BareJid; readonly from: BareJid }; reply: null };
+  /** An account of another home is being removed, and gains no right; false when the home knew that already. */
+  'account.fence': { request: { readonly account: BareJid }; reply: boolean };
+  /** Its removal has failed. */
+  'account.unfence': { request: { readonly account: BareJid }; reply: null };
+  /** Whether the account's own home is removing it. */
+  'account.leaving': { request: { readonly account: BareJid }; reply: boolean };
   /** An account of another home is being removed: groups, rooms and services forget it. */
   'account.forget': { request: { readonly account: BareJid }; reply: null };
   /** The account has been removed from the store. */
@@ -184,7 +192,10 @@ interface FeatureRequests {
 export interface ShardRequests extends AccountRequests, FeatureRequests {
   /** Takes a stanza for an address of the shard; answered once that is durable or on a route. A node of an earlier
    *  release names no `source`, so its stanzas have no administrative rights. */
-  'stanza.route': { request: { readonly stanza: Packed; readonly to: string; readonly source?: Source }; reply: null };
+  'stanza.route': {
+    request: { readonly stanza: Packed; readonly to: string; readonly source?: Source; readonly predecessors?: number };
+    reply: null;
+  };
   /** Sends a stanza of the program's own, in the name of an address of the shard. */
   'stanza.submit': { request: { readonly stanza: Packed }; reply: null };
   /** A call of backend code about an address of the shard. */

@@ -13,9 +13,11 @@ import { deliverDirected, forwardPresence } from './deliver.ts';
 import { unavailableFrom } from '../stanzas/unavailable.ts';
 import { forget, isPlaceTaken, isWithdrawn, noteAhead, placesTaken, renote } from './told.ts';
 import type { Home } from '../kernel/home.ts';
-import type { Task } from '../store/task.ts';
+import { unlessFailed, type Task } from '../store/task.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { asExplicitLeave } from '../stanzas/explicit-leave.ts';
+import { readRemovals } from '../accounts/predecessors.ts';
+import { withPredecessors } from '../kernel/predecessor-count.ts';
 
 /** The open question about each resource of another home; what it is told anew makes the answer worthless. */
 const inquiries = new WeakMap<Resource, Map<string, object>>();
@@ -27,7 +29,11 @@ export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element
   const { home } = kernel;
   const peer = to.full ?? to.bare;
   const isAvailable = stanza.attrs.type !== 'unavailable';
+  const [{ config }, { account }] = [kernel, resource];
+  const needsPredecessors = isAvailable && config.recordsRemovals === true && to.domain === config.rooms?.domain;
   const send = (): Task | undefined => {
+    // Where the store has failed, the time stands in: the visit gets an occupant id that nobody else has had.
+    if (needsPredecessors) withPredecessors(stanza, account.predecessors ?? Math.floor(kernel.at));
     resource.parted?.delete(peer);
     inquiries.get(resource)?.delete(peer);
     return kernel.resources.directed(resource, peer, isAvailable ? roomEvents.told : roomEvents.untold, stanza);
@@ -37,9 +43,12 @@ export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element
   if (!isAvailable) return send();
   const sendNoted = (): Task | undefined => {
     const noting = noteAhead(kernel, resource, to);
-    if (noting === undefined) return send();
+    const mustRead = needsPredecessors && account.predecessors === undefined;
+    if (noting === undefined && !mustRead) return send();
     return (function* (): Task {
-      yield* noting;
+      yield* noting ?? [];
+      const removals = mustRead ? yield* unlessFailed(readRemovals(account.jid)) : undefined;
+      account.predecessors ??= removals?.length;
       if (!resource.hasEnded) yield* (isAllowed(kernel, resource, 'other', to) ? send() : refuse()) ?? [];
       renote(kernel, resource, peer);
     })();

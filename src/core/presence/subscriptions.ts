@@ -23,6 +23,7 @@ import { parcelAs } from '../state/parcel.ts';
 import { StoreFailure, ask, begin } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
+import { isBeingRemoved } from '../accounts/removal-fence.ts';
 
 /** The longest request that is kept whole. */
 const REQUEST_LENGTH = 2_048;
@@ -95,6 +96,8 @@ function* advance(kernel: Kernel, account: Account, contact: BareJid, type: Subs
     if (type.startsWith('outbound')) pushContact(kernel, account, roster, contact);
     return true;
   }
+  // A request or an approval would hold for the next account of the contact's name.
+  if ((sent.type === 'subscribe' || sent.type === 'subscribed') && isBeingRemoved(kernel, contact)) return true;
   const before = roster.records.get(contact);
   const { state, effects } = kernel.transit('subscription', `${account.jid} ${contact}`, stepSubscription, stateOf(before), { type });
   const names = effects.map((effect) => effect.type);

@@ -7,6 +7,7 @@ import { NS } from '../xml/namespaces.ts';
 import type { Node, Relation } from './nodes.ts';
 import type { ItemRecord, NodeAffiliation } from '../store/node-operations.ts';
 import { optionOf } from './options.ts';
+import { isSameAccount, type RemovalTimes } from '../accounts/predecessors.ts';
 
 /** An error with what XEP-0060 adds to it.
  *  @example
@@ -78,9 +79,10 @@ const itemRights: Readonly<Record<NodeAffiliation | 'none', ItemRights>> = {
 export const rightsOf = (node: Node, relation: Relation, requester: Jid): ItemRights =>
   itemRights[affiliationOf(node, relation, requester)];
 
-/** Whether a right to change or displace extends to an item. */
-export const covers = (right: ItemRights['change'], { publisher }: ItemRecord, { bare }: Jid): boolean =>
-  right === 'any' || (right === 'own' && publisher === bare);
+/** Whether a right to change or displace extends to an item.
+ *  @param removals those of the requester's name */
+export const covers = (right: ItemRights['change'], item: ItemRecord, { bare }: Jid, removals: RemovalTimes): boolean =>
+  right === 'any' || (right === 'own' && item.publisher === bare && isSameAccount(removals, item.at));
 
 /** Whether somebody may publish at a node (§4.1, §16.4.3 `publish_model`). */
 export function mayPublish(node: Node, relation: Relation, publisher: Jid): boolean {

@@ -1,10 +1,13 @@
 /** A request to the nodes of an owner. Spec: XEP-0060 §5 to §8. Not here: what is done with it (requests.ts).
  *  @module */
 import type { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { affiliationOf, pubsubError, readingRefusal } from './access.ts';
 import type { Collection, Node, Relation } from './nodes.ts';
+import type { RemovalTimes } from '../accounts/predecessors.ts';
+import type { Task } from '../store/task.ts';
 
 /** A request to a collection. */
 export interface Asked {
@@ -17,6 +20,10 @@ export interface Asked {
   readonly payload: Element;
   /** The first child of `<pubsub/>`, which names the operation. */
   readonly element: Element;
+  /** Why these users can't get an affiliation now; undefined if they can. */
+  grantRefusal(users: readonly BareJid[]): StanzaError | undefined;
+  /** When earlier accounts of the requester's name were removed. */
+  removals(): Task<RemovalTimes>;
   /** Sends an event to those who are interested in a node.
    *  @param only the one address to tell
    *  @param since when it happened, for an event that is not new (XEP-0203) */

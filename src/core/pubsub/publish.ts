@@ -64,22 +64,19 @@ function* storedItem({ owner }: Collection, { name }: Node, id: string): Task<It
 /** The error for an item that would take the place of one that its publisher may not remove: of the item with its id,
  *  or of the oldest item of a full node.
  *  @param most how many items the node keeps */
-function* overwritingFault(
-  { collection, relation, from }: Asked,
-  node: Node,
-  id: string,
-  most: number,
-): Task<StanzaError | undefined> {
+function* overwritingFault(asked: Asked, node: Node, id: string, most: number): Task<StanzaError | undefined> {
+  const { collection, relation, from } = asked;
   const { change, displace } = rightsOf(node, relation, from);
   if (change === 'any') return undefined;
+  const removals = yield* asked.removals();
   const replaced = yield* storedItem(collection, node, id);
-  if (replaced !== undefined && !covers(change, replaced, from)) return notOwn();
+  if (replaced !== undefined && !covers(change, replaced, from, removals)) return notOwn();
   if (displace === 'any') return undefined;
   const page = yield* ask({ ...oneItem, owner: collection.owner, node: node.name });
   const [oldest] = page?.items ?? [];
   // A node has more than `most` where the server's limit was lowered.
   const excess = (page?.count ?? 0) + (replaced === undefined ? 1 : 0) - most;
-  const isAllowed = oldest === undefined || excess <= 0 || (excess === 1 && covers(displace, oldest, from));
+  const isAllowed = oldest === undefined || excess <= 0 || (excess === 1 && covers(displace, oldest, from, removals));
   return isAllowed ? undefined : pubsubError('conflict', 'node-full', `The node keeps no more than ${most} items.`);
 }
 
@@ -154,10 +151,11 @@ export function* retract(asked: Asked): Task<IqAnswer> {
   if (!hasAccess(node, relation, from)) return readingRefusal(node, relation, from) ?? new StanzaError('forbidden');
   if (!isOn(node.options, 'persist_items')) return pubsubError('feature-not-implemented', 'unsupported');
   const { change } = rightsOf(node, relation, from);
+  const removals = change === 'any' ? [] : yield* asked.removals();
   for (const id of change === 'any' ? [] : ids) {
     const item = yield* storedItem(collection, node, id);
     if (item === undefined && mayPublish(node, relation, from)) return new StanzaError('item-not-found');
-    if (item === undefined || !covers(change, item, from)) return notOwn();
+    if (item === undefined || !covers(change, item, from, removals)) return notOwn();
   }
   const removed = yield* ask({ op: 'item.remove', owner: collection.owner, node: name, ids });
   if (removed === 0) return new StanzaError('item-not-found');

@@ -24,6 +24,8 @@ import type { Asked } from './asked.ts';
 import { publish, purge, retract } from './publish.ts';
 import { items, ownAffiliations, ownSubscriptions, subscribe, unsubscribe } from './read.ts';
 import { inTurn } from './turns.ts';
+import { grantRefusal } from '../accounts/removal-fence.ts';
+import { removalsOf } from '../accounts/predecessors.ts';
 
 /** Requests that may wait for one node before those of anybody but its owners and publishers are refused. */
 const MOST_WAITING = 1_000;
@@ -55,15 +57,22 @@ const answering: ReadonlyMap<string, Answering> = new Map<string, Answering>([
 export function answerPubsub(
   kernel: Kernel,
   type: 'get' | 'set',
-  request: Omit<Asked, 'element'>,
+  request: Omit<Asked, 'element' | 'grantRefusal' | 'removals'>,
 ): IqAnswer | Task<IqAnswer> {
   const { collection, payload, from, relation, at } = request;
   const [element] = childElements(payload);
   if (element === undefined) return new StanzaError('bad-request');
-  const answer = answering.get(`${type} ${payload.attrs.xmlns} ${element.name}`);
-  if (answer === undefined)
+  const handler = answering.get(`${type} ${payload.attrs.xmlns} ${element.name}`);
+  if (handler === undefined)
     return new StanzaError('feature-not-implemented', undefined, { name: 'unsupported', xmlns: NS.pubsubErrors });
-  const asked = { ...request, element };
+  const asked: Asked = {
+    ...request,
+    element,
+    grantRefusal: (users) => grantRefusal(kernel, users),
+    removals: () => removalsOf(kernel.config, from.bare),
+  };
+  // A request that has waited could still make its sender an owner or a subscriber.
+  const answer: typeof handler = (now) => grantRefusal(kernel, [from.bare]) ?? handler(now);
   const { node: name = '' } = element.attrs;
   const waiting = collection.turns?.get(name)?.queue.length;
   if (waiting === undefined && !isExclusive(asked)) return answer(asked);

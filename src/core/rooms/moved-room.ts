@@ -17,6 +17,7 @@ import type { Occupant, Room, Surroundings } from './state/room.ts';
 interface MovedOccupant {
   readonly nick: string;
   readonly user: BareJid;
+  readonly predecessors?: number;
   readonly state: MovedState;
   readonly sessions: Entries<readonly Packed[]>;
   /** The addresses of the sessions with `isDetached`. It is left out where there are none. */
@@ -60,9 +61,10 @@ export function packRoom(room: Room): MovedRoom {
   };
 }
 
-const packOccupant = ({ nick, user, state, sessions, isShown, requests }: Occupant): MovedOccupant => ({
+const packOccupant = ({ nick, user, predecessors, state, sessions, isShown, requests }: Occupant): MovedOccupant => ({
   nick,
   user,
+  ...(predecessors !== undefined && { predecessors }),
   isShown,
   state: packState(state),
   sessions: mapEntries(sessions, ({ content }) => content.map(pack)),
@@ -93,7 +95,11 @@ export function unpackRoom(moved: MovedRoom, surroundings: Surroundings): Room {
 
 function unpackOccupant(room: Room, moved: MovedOccupant): Occupant {
   const { nick, user, state, sessions, detached = [], isShown, requests } = moved;
-  const occupant = { ...strangerOf(room, nick, user), state: unpackState(stepOccupant, state), isShown };
+  const occupant = {
+    ...strangerOf(room, nick, user, moved.predecessors),
+    state: unpackState(stepOccupant, state),
+    isShown,
+  };
   for (const [address, content] of sessions) {
     const session = { jid: unpackJid(address), content: content.map((each) => unpack(each)) };
     show(occupant, detached.includes(address) ? { ...session, isDetached: true } : session);

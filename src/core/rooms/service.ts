@@ -42,6 +42,8 @@ import type { RoomsAtHome } from '../kernel/home.ts';
 import { Surveys, type RoomPage } from './survey.ts';
 import type { WakeNote } from '../kernel/notes.ts';
 import { WakeRounds } from './wake-rounds.ts';
+import { grantRefusal } from '../accounts/removal-fence.ts';
+import { removalsOf } from '../accounts/predecessors.ts';
 
 /** How long a new room waits to be configured. */
 const defaultOpenAfterMs = 300_000;
@@ -111,6 +113,8 @@ class Rooms implements Service, RoomsAtHome {
         if (isServer(kernel.config, from, sourceOf(stanza))) return 'server';
         return isAdmin(kernel.config, from, sourceOf(stanza)) ? 'admin' : undefined;
       },
+      grantRefusal: (users) => grantRefusal(kernel, users),
+      removalsOf: (user) => removalsOf(kernel.config, user),
       // What the server does in its own name is reported as the command that has asked for it.
       audit: (actor, change) => void (actor.local !== undefined && audit(kernel, actor, change)),
     };
@@ -255,6 +259,10 @@ class Rooms implements Service, RoomsAtHome {
     if (this.#kernel.reconciler?.takeForRoom(stanza, received.from, to) === true) return;
     const fault = stanza.name === 'iq' ? faultOf(stanza) : undefined;
     if (fault !== undefined) return this.#inbox.send(refuse(received, fault));
+    // A join or a request that has waited could still make its sender an owner or a member.
+    const mayGrant = stanza.name === 'presence' ? stanza.attrs.type === undefined : stanza.attrs.type === 'set';
+    const fenced = mayGrant && !this.#retracted.has(received) && grantRefusal(this.#kernel, [received.from.bare]);
+    if (fenced) return this.#inbox.answer(received, refuse(received, fenced));
     if (!this.#directory.isListed || this.#inbox.isWaitingFor(this.domain)) {
       return this.#waitForStore(this.domain, received, this.#directory.readList());
     }

@@ -14,6 +14,8 @@ import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { endSessions, partFrom, removed, reportRemoval } from './expel.ts';
 import { parseJid } from '../stanzas/jid.ts';
+import { fenceAtOthers, liftFence } from '../accounts/removal-fence.ts';
+import { recordRemoval } from '../accounts/predecessors.ts';
 
 /** Removes an account. When that is done, and whoever has asked for it is answered, it is to be expelled (expel.ts).
  *  @param requester the session that asks for it, if one does: it goes on until it is answered
@@ -32,6 +34,7 @@ export function* removeAccount(kernel: Kernel, jid: BareJid, requester?: Resourc
       account.isLeaving = false;
       account.roster = undefined;
       regroupAll(kernel);
+      kernel.home?.sendToOthers({ type: 'account.unfence', account: jid });
     }
     reportRemoval(kernel, { account: jid, outcome: 'failed' });
     throw failure;
@@ -44,12 +47,21 @@ function* remove(kernel: Kernel, account: Account, requester: Resource | undefin
   // Nobody acts for the account any more.
   endSessions(kernel, account.jid, removed, requester?.stream);
   leaveGroups(kernel, account.jid);
+  yield* fenceAtOthers(kernel, account.jid);
+  yield* revokeRights(kernel, account);
+  if (kernel.config.storesGroups === true) yield* removeEntries(kernel.config.domain, account.jid);
+  account.predecessors = undefined;
+  if (kernel.config.recordsRemovals === true) yield* recordRemoval(account.jid, Math.floor(kernel.at));
+  // A home that has opened meanwhile had no fence, and may have granted a right.
+  while (yield* fenceAtOthers(kernel, account.jid)) yield* revokeRights(kernel, account);
+  yield* ask({ op: 'account.remove', account: account.jid });
+  leaveNodes(kernel, account.jid);
+}
+
+function* revokeRights(kernel: Kernel, account: Account): Task {
   yield* leaveContacts(kernel, account);
   yield* leaveServices(kernel, account.jid);
   if (kernel.home !== undefined) yield* kernel.home.askOthers({ type: 'account.forget', account: account.jid });
-  if (kernel.config.storesGroups === true) yield* removeEntries(kernel.config.domain, account.jid);
-  yield* ask({ op: 'account.remove', account: account.jid });
-  leaveNodes(kernel, account.jid);
 }
 
 /** Removes an account from the services of this home. Each home has rooms; any other service is at one home only. */
@@ -77,6 +89,7 @@ export function* forgetNeighbour(kernel: Kernel, account: BareJid): Task {
 /** Forgets an account once more after another home has removed it, since nodes and groups may have been loaded
  *  meanwhile. */
 export function forgetRemovedNeighbour(kernel: Kernel, account: BareJid): void {
+  liftFence(kernel, account);
   leaveNodes(kernel, account);
   regroupLater(kernel);
   partFrom(kernel, account);

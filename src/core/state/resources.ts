@@ -144,6 +144,8 @@ export class Account {
   exists: boolean | undefined;
   /** It is being removed: nobody gets in, and who writes to it is told that there is no such account. */
   isLeaving = false;
+  /** How many removed accounts have had its name; undefined until it enters a room. */
+  predecessors: number | undefined;
   /** The messages that it is owed. */
   readonly inbox: InboxOf<Entry, HeldMessage, HeldStanza> = new InboxOf();
   /** Whether the store sets aside what only resources without available presence have had (decision 0022). */

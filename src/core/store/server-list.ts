@@ -10,6 +10,9 @@ export const auditNode = 'urn:waystate:audit';
 /** The node that lists the accounts with password links. */
 export const passwordLinkNode = 'urn:waystate:password-links';
 
+/** The node that has the times at which accounts were removed. */
+export const removalNode = 'urn:waystate:removals';
+
 /** As `most`, this drops no item, and spares the store from counting them at each write. */
 export const unbounded = 2 ** 31 - 1;
 

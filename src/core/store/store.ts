@@ -103,6 +103,8 @@ export interface SubjectRecord {
   readonly nick: string;
   readonly by: BareJid;
   readonly at: number;
+  /** How many removed accounts had had the address `by`, if any had. The occupant id depends on it. */
+  readonly predecessors?: number;
   /** The stanza id of its message, if that was not archived; a retraction names it (XEP-0424). */
   readonly stanzaId?: string;
 }

@@ -53,15 +53,23 @@ export function serverContacts(domain: string, calls: Calls): ServerContacts {
     if (profile === null) throw new BackendError('item-not-found', `There is no account ${address}.`);
     return profile;
   };
+  const send = async (address: BareJid, contact: BareJid, kind: 'subscribed' | 'subscribe'): Promise<void> => {
+    const sent = calls.make({ type: 'subscription.send', address, contact, kind });
+    // The account has been removed since it was checked, so the contact may have approved a free name.
+    if (!(await succeeds(sent, 'item-not-found')) && contact.endsWith(`@${domain}`))
+      await succeeds(setItem(contact, new Element('item', { jid: address, subscription: 'remove' })), 'item-not-found');
+    await sent;
+  };
   return {
     async add(account, contact, details) {
       const sides = sidesOf(account, contact);
-      for (const [own] of sides) await profileOf(own, false);
+      for (const [own] of sides)
+        if ((await profileOf(own, false)).isLeaving)
+          throw new BackendError('item-not-found', `The account ${own} is being removed.`);
       if (details !== undefined) await setItem(localOf(account, domain), itemOf(userOf(contact, domain), details));
       // Each approves before the other asks, so that no client is shown a request (RFC 6121 §3.4).
       for (const kind of ['subscribed', 'subscribe'] as const)
-        for (const [address, other] of sides)
-          await calls.make({ type: 'subscription.send', address, contact: other, kind });
+        for (const [address, other] of sides) await send(address, other, kind);
     },
     async remove(account, contact) {
       const sides = sidesOf(account, contact);

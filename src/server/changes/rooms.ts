@@ -152,6 +152,16 @@ export class Rooms {
     return !(await this.#server.store.perform({ op: 'account.read', account: jid as BareJid })).exists;
   }
 
+  /** Takes back the affiliations of accounts whose removal has ended between a caller's check and its request.
+   *  @returns those accounts */
+  async dropMissing(room: string, accounts: readonly BareJid[]): Promise<readonly BareJid[]> {
+    const areMissing = await Promise.all(accounts.map((account) => this.isMissing(account)));
+    const missing = accounts.filter((_, index) => areMissing[index]);
+    for (const jid of missing)
+      await this.#ask(room, elementOf('query', NS.mucAdmin, [new Element('item', { jid, affiliation: 'none' })]));
+    return missing;
+  }
+
   async post(room: string, message: Element, nick: string | undefined): Promise<void> {
     await this.#ask(room, elementOf('post', NS.roomsBackend, [message], { nick }));
   }

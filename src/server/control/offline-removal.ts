@@ -53,13 +53,15 @@ interface StoreRemoval {
   readonly log: Log;
   /** Takes a stanza for another server. */
   readonly keep: (xml: string) => void;
+  /** Milliseconds since the epoch; `Date.now` unless given. */
+  readonly clock?: () => number;
 }
 
 /** The part of {@link removeOffline} that needs no data directory. */
 export async function removeFromStore(
   account: BareJid,
   store: Store,
-  { rooms, log, keep }: StoreRemoval,
+  { rooms, log, keep, clock = Date.now }: StoreRemoval,
 ): Promise<boolean> {
   const domain = domainOf(account);
   if (keepsNotes(store)) await runTask(store, noteRemoval(account));
@@ -67,7 +69,14 @@ export async function removeFromStore(
   const elsewhere = new Set(
     records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)),
   );
-  const config = { domain, ...defaultConfig, secret: makeSecret(), storesGroups: true, ...capabilitiesOf(store) };
+  const config = {
+    domain,
+    ...defaultConfig,
+    secret: makeSecret(),
+    storesGroups: true,
+    recordsRemovals: true,
+    ...capabilitiesOf(store),
+  };
   const core = createCore(config, [
     ...rooms.map((of) => answering((host) => roomsService(host, { domain: of }))),
     ...[...elsewhere].map((of) => answering(() => ({ domain: of, receive: (stanza) => keep(serialize(stanza)) }))),
@@ -76,6 +85,7 @@ export async function removeFromStore(
     core,
     store,
     log,
+    clock,
     deriveCredentials,
     authenticator: { mechanisms: () => [], begin: () => undefined },
   });

@@ -11,6 +11,7 @@ import { childIn } from '../../core/stanzas/stanza.ts';
 import type { ArchivedMessage, ArchiveQuery, ArchivingStore } from '../../core/store/archive-operations.ts';
 import { runTask } from '../../core/store/run-task.ts';
 import { NS } from '../../core/xml/namespaces.ts';
+import { readRemovals, type RemovalTimes } from '../../core/accounts/predecessors.ts';
 
 /** A room's archive, or the part of an account's archive with one peer. */
 export type Conversation = Pick<ArchiveQuery, 'owner' | 'with'>;
@@ -43,8 +44,8 @@ export function entryOf(archived: ArchivedMessage, owner: BareJid): Unchecked {
 /** Whether an entry is of a room's archive. An account's archive has no `groupchat`. */
 export const isOfRoom = ({ stanza }: Unchecked): boolean => stanza.attrs.type === 'groupchat';
 
-/** What is equal in the entries of one person, and in no others. Behind the address of a room are many people, and a
- *  nick can change hands (XEP-0308 §4, XEP-0421 §4). */
+/** What is equal in the entries of one person. Behind the address of a room are many people, and a nick can change
+ *  hands (XEP-0308 §4, XEP-0421 §4). Accounts of one name differ only by {@link removalsIn}. */
 export function identityOf(entry: Unchecked, owner: BareJid): string {
   const { stanza, author } = entry;
   const { from = '' } = stanza.attrs;
@@ -52,6 +53,10 @@ export function identityOf(entry: Unchecked, owner: BareJid): string {
   const isAuthorUnknown = isOfOccupant && from.split('/', 1)[0] === author;
   return isAuthorUnknown ? `${from}\n${childIn(stanza, 'occupant-id', NS.occupantIds)?.attrs.id}` : author;
 }
+
+/** When accounts with the address of an author were removed. */
+export const removalsIn = async ({ store }: Archives, author: BareJid): Promise<RemovalTimes> =>
+  'keepsNodes' in store ? runTask(store, readRemovals(author)) : [];
 
 /** The conversation to which an entry belongs. */
 export const conversationOf = (entry: Unchecked, owner: BareJid): Conversation =>

@@ -5,8 +5,9 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ArchiveIds } from '../../core/archive/ids.ts';
 import { claimsModeration } from '../../core/rooms/use-cases/messages.ts';
 import type { ArchivedMessage, ArchivingStore } from '../../core/store/archive-operations.ts';
-import { conversationOf, entryAt, identityOf, isOfRoom, numberOf, scan } from './archived.ts';
+import { conversationOf, entryAt, identityOf, isOfRoom, numberOf, scan, removalsIn } from './archived.ts';
 import type { Archives, Conversation, Unchecked } from './archived.ts';
+import { isSameAccount, type RemovalTimes } from '../../core/accounts/predecessors.ts';
 
 /** So many entries before an edit are searched. Anybody can name an id that nothing has, so there must be a limit. */
 export const searchDepth = 5_000;
@@ -25,6 +26,8 @@ interface Version extends Place {
   /** How many entries the search had read before it. */
   readonly depth: number;
   readonly isEdit: boolean;
+  readonly kind: Unchecked['kind'];
+  readonly at: number;
   named?: Version;
 }
 
@@ -34,6 +37,15 @@ export const isVersion = ({ kind }: Unchecked): boolean =>
 
 /** Whether an entry claims to correct or to retract another. */
 export const isEdit = ({ kind, target }: Unchecked): boolean => target !== undefined && kind !== 'marker';
+
+type Dated = Pick<Version, 'kind' | 'at'>;
+
+const datedOf = ({ kind, archived: { at } }: Unchecked): Dated => ({ kind, at });
+
+/** Whether an edit counts for a message of the same address. The server itself retracts what a backend has erased,
+ *  also after the author's removal. */
+const mayChange = (removals: RemovalTimes, edit: Dated, named: Dated): boolean =>
+  isSameAccount(removals, edit.at, named.at) || (edit.kind === 'retraction' && named.kind === 'tombstone');
 
 /** Reads one conversation backwards, no further than it is asked to, and once for all edits that it passes. */
 class Search {
@@ -57,8 +69,9 @@ class Search {
   }
 
   /** Clients name either the original or its previous correction.
+   *  @param removals those of the name of the message's author
    *  @param known the correction that the edit names by its stanza id */
-  async find({ archived }: Unchecked, known?: Place): Promise<Edited | undefined> {
+  async find({ archived }: Unchecked, removals: RemovalTimes, known?: Place): Promise<Edited | undefined> {
     const edit = this.#edits.get(archived.id) as Version;
     const deepest = edit.depth + searchDepth;
     const readUntil = async (found: () => Version | undefined): Promise<Version | undefined> => {
@@ -71,16 +84,19 @@ class Search {
     };
     const named = await readUntil(() => (known ? this.#edits.get(known.id) : edit.named));
     if (named === undefined || named.depth > deepest) return known && { named: known, original: known };
+    if (known === undefined && !mayChange(removals, edit, named)) return undefined;
     for (let original = named; ;) {
       const earlier = original.named ?? (original.isEdit ? await readUntil(() => original.named) : undefined);
-      if (earlier === undefined || earlier.depth > deepest) return { named, original };
+      if (earlier === undefined || earlier.depth > deepest || !mayChange(removals, original, earlier))
+        return { named, original };
       original = earlier;
     }
   }
 
   #take(entry: Unchecked): void {
     const { id, formerId } = entry.archived;
-    const version = { id, ...(formerId !== undefined && { formerId }), depth: this.#depth, isEdit: isEdit(entry) };
+    const place = { id, ...(formerId !== undefined && { formerId }) };
+    const version = { ...place, ...datedOf(entry), depth: this.#depth, isEdit: isEdit(entry) };
     const keyOf = (name: string | number): string => `${identityOf(entry, this.#owner)}\n${typeof name} ${name}`;
     this.#depth += 1;
     for (const key of isVersion(entry) ? [id, ...entry.names].map(keyOf) : []) {
@@ -100,6 +116,7 @@ export class Originals {
   readonly #archives: Archives;
   readonly #owner: BareJid;
   readonly #searches = new Map<string | undefined, Search>();
+  readonly #removals = new Map<BareJid, RemovalTimes>();
   readonly #ids: ArchiveIds;
 
   constructor(archives: Archives, owner: BareJid) {
@@ -119,7 +136,7 @@ export class Originals {
     let search = this.#searches.get(conversation.with);
     if (search?.hasPassed(edit) !== true) search = new Search(this.#archives.store, conversation, this.#ids, edit);
     this.#searches.set(conversation.with, search);
-    return search.find(edit, named?.archived);
+    return search.find(edit, await this.#removalsOf(named ?? edit), named?.archived);
   }
 
   /** A stanza id names only the message that the archive has given it to, so nobody can imitate it with an own id. */
@@ -134,6 +151,14 @@ export class Originals {
     const named = number < edit.archived.id ? await entryAt(this.#archives.store, conversation, number) : undefined;
     if (named === undefined || !isVersion(named)) return undefined;
     const isModeration = isOfRoom(edit) && edit.stanza.attrs.from === this.#owner && claimsModeration(edit.stanza);
-    return isModeration || identityOf(named, this.#owner) === identityOf(edit, this.#owner) ? named : undefined;
+    if (isModeration) return named;
+    if (identityOf(named, this.#owner) !== identityOf(edit, this.#owner)) return undefined;
+    return mayChange(await this.#removalsOf(named), datedOf(edit), datedOf(named)) ? named : undefined;
+  }
+
+  async #removalsOf({ author }: Unchecked): Promise<RemovalTimes> {
+    const removals = this.#removals.get(author) ?? (await removalsIn(this.#archives, author));
+    this.#removals.set(author, removals);
+    return removals;
   }
 }

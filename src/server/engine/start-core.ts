@@ -24,7 +24,7 @@ import { pagesOriginOf } from '../network/pages-origin.ts';
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
 export type CoreExternals = Pick<
   CoreConfig,
-  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes' | Capability
+  'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery' | 'sizes' | 'recordsRemovals' | Capability
 >;
 
 /** Reads the secrets that a configuration names, and makes the core's configuration.

@@ -43,7 +43,10 @@ export const createConversation = operation({
       throw new BackendError('bad-request', `"members" must have from 1 to ${affiliations} users.`);
     await provideAccounts(context, members);
     const settings = { ...(name !== undefined && { name }), whois, membersOnly: true, public: false };
-    return { room, isNew: await roomsOf(context).ensure(room, settings, members) };
+    const isNew = await roomsOf(context).ensure(room, settings, members);
+    const [removed] = await roomsOf(context).dropMissing(room, members);
+    if (removed !== undefined) throw new BackendError('conflict', `The account ${removed} has just been removed.`);
+    return { room, isNew };
   },
 });
 

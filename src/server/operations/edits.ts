@@ -11,7 +11,7 @@ import { serialize } from '../../core/xml/writer.ts';
 import { BackendError } from '../calls/backend-error.ts';
 import { succeeds } from '../calls/calls.ts';
 import { inTime } from '../calls/deadline.ts';
-import { isOfRoom, type Archives, type Conversation, type Unchecked } from '../conversations/archived.ts';
+import { isOfRoom, type Archives, type Conversation, type Unchecked, removalsIn } from '../conversations/archived.ts';
 import { isRoom } from '../conversations/list.ts';
 import { searchDepth } from '../conversations/originals.ts';
 import { copiesOf, originalNamed, type Copy } from '../conversations/versions.ts';
@@ -20,6 +20,7 @@ import { contentIn, givenContent } from './content.ts';
 import { operation, type Context } from './operation.ts';
 import { integer, object, text } from '../calls/schema.ts';
 import { digestOf, idempotencyKey, parties, partiesIn, submit, submitContent, submitted } from './send.ts';
+import { isSameAccount } from '../../core/accounts/predecessors.ts';
 
 const id = text('The id or the archiveId of the message, or of one of its corrections.', { minLength: 1 });
 
@@ -50,6 +51,17 @@ async function find(context: Context, { from, to }: Parties, name: string): Prom
   if (copy === undefined)
     throw new BackendError('item-not-found', `"id" names no archived message from ${from} to ${to}.`);
   return { from, to, archives, copy, copies };
+}
+
+const isOfRemoved = async ({ archives, from, copy }: Found): Promise<boolean> =>
+  !isSameAccount(await removalsIn(archives, from), copy.original.archived.at);
+
+/** Finds a message of the account that has the name `from` now.
+ *  @throws (rejects) BackendError */
+async function findOwn(context: Context, between: Parties, name: string): Promise<Found> {
+  const found = await find(context, between, name);
+  if (!(await isOfRemoved(found))) return found;
+  throw new BackendError('item-not-found', '"id" names a message of a removed account. It can only be erased.');
 }
 
 const archiveIdOf = ({ secret }: Archives, { conversation }: Copy, { archived }: Unchecked): string =>
@@ -97,7 +109,7 @@ const correct = operation({
   output: submitted,
   async run(context, input) {
     const content = contentIn(input);
-    const found = await find(context, partiesIn(context, input), input.id);
+    const found = await findOwn(context, partiesIn(context, input), input.id);
     const { from, to, copy } = found;
     if (copy.retraction !== undefined || copy.original.kind === 'tombstone')
       throw new BackendError('conflict', '"id" names a message that has been retracted.');
@@ -117,7 +129,7 @@ const retract = operation({
   input: object({ ...parties, id }),
   output: submitted,
   async run(context, input) {
-    const found = await find(context, partiesIn(context, input), input.id);
+    const found = await findOwn(context, partiesIn(context, input), input.id);
     const { archives, copy, copies, to } = found;
     // The sender's archive may have a retraction that the recipient has refused.
     const theirs = copies.find(({ conversation }) => conversation.owner === to);
@@ -159,7 +171,7 @@ async function eraseInChat(context: Context, found: Found, name: string): Promis
       await store.perform({ op: 'archive.replace', owner: copy.conversation.owner, id: archived.id, xml });
     }
   if (found.copies.every(({ retraction }) => retraction !== undefined)) return;
-  const target = isAccount(context, from) ? await nameOf(found) : undefined;
+  const target = isAccount(context, from) && !(await isOfRemoved(found)) ? await nameOf(found) : undefined;
   const refusals = ['item-not-found', 'forbidden', 'not-allowed', 'resource-constraint'] as const;
   if (target !== undefined) await succeeds(submitRetraction(context, found, target), ...refusals);
   // Where the author's retraction has not come, the archive gets one, for lists and for clients that catch up.

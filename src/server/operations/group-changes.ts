@@ -12,6 +12,8 @@ import type { Context } from './operation.ts';
 import { roomIn, roomsOf } from './rooms.ts';
 import type { Source } from '../shared-groups/registry.ts';
 import type { GroupRoom, StoredGroup, StoredGroups } from '../shared-groups/stored.ts';
+import { inTime } from '../calls/deadline.ts';
+import type { Profile } from '../../core/kernel/shard-request.ts';
 
 /** Each member of a group holds all others in memory, and gets their presence. */
 export const groupLimits = { groups: 1_000, members: 3_000 } as const;
@@ -114,9 +116,11 @@ export async function removeMember(context: Context, group: string, account: Bar
 }
 
 /** An account's removal misses what is written meanwhile, which the next account of that name would inherit.
- *  @throws (rejects) BackendError when the account is gone */
+ *  @throws (rejects) BackendError when the account is gone, or is being removed */
 async function undoIfRemoved(context: Context, account: BareJid, undo: () => Promise<void>): Promise<void> {
-  if ((await context.store.perform({ op: 'account.read', account })).exists) return;
+  const call = { type: 'account.describe', address: account, withContacts: false } as const;
+  const isLeaving = (await inTime(context.calls.make<Profile | null>(call)))?.isLeaving === true;
+  if (!isLeaving && (await context.store.perform({ op: 'account.read', account })).exists) return;
   await undo();
   // The removal had every process read the groups, perhaps with the entry.
   await context.askNodes('groups.read', { account });
@@ -165,6 +169,7 @@ async function admit(
     .filter((jid) => listed[jid] === undefined)
     .map((jid) => ({ jid, affiliation: 'member' as const }));
   await roomsOf(context).setMembers(room, changes);
+  await roomsOf(context).dropMissing(room, accounts);
   const banned = accounts.filter((jid) => listed[jid] === 'outcast');
   return banned.length === 0 ? { room } : { warning: `The room ${room} has banned ${banned.join(', ')}.` };
 }

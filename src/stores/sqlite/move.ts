@@ -3,7 +3,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { groupNodes } from '../../core/accounts/group-entries.ts';
-import { auditNode, passwordLinkNode } from '../../core/store/server-list.ts';
+import { auditNode, passwordLinkNode, removalNode } from '../../core/store/server-list.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { Addresses } from './addresses.ts';
 import { own } from './owner.ts';
@@ -74,7 +74,8 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   };
   for (const [name, change] of Object.entries(functions))
     database.function(name, { deterministic: true }, (text) => change(String(text)));
-  for (const node of [auditNode, passwordLinkNode, groupNodes.entries]) mergeLists(database, node, from, to);
+  for (const node of [auditNode, passwordLinkNode, removalNode, groupNodes.entries])
+    mergeLists(database, node, from, to);
   refuseTaken(database);
   const change = (sql: string): number => Number(database.prepare(sql).run().changes);
   // Nobody's copy of a roster is good any more (RFC 6121 §2.6).

@@ -12,6 +12,7 @@ describe.each([
   { model: rightsOfHolders, wrong: lenient, fault: /: true; the model has false/ },
   { model: rightsOfHolders, wrong: without(/<command /), fault: /: false; the model has true/ },
   { model: nothingInherited, wrong: wrongStore('note.shards', () => []), fault: /affiliation|resumes/ },
+  { model: nothingInherited, wrong: wrongStore('item.read', () => null), fault: /archived texts|occupant id/ },
   { model: tokensEnd, wrong: wrongStore('credentials.write', () => true), fault: /true; the model has false/ },
   { model: tokensEnd, wrong: wrongStore('document.write', () => null), fault: /it logs in/ },
 ])('$model.name', ({ model, wrong, fault }) => {

@@ -100,7 +100,13 @@ export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean):
       .map(({ resourcepart }) => resourcepart);
     const visits = [...account.resources.values()].flatMap((each) => kernel.resources.visits.owing(each.jid));
     const rooms = visits.filter(([, { state }]) => state.context.isInside).map(([room]) => room);
-    return { lastLogin: kernel.lastLogin.get(jid), resources, contacts, rooms };
+    return {
+      lastLogin: kernel.lastLogin.get(jid),
+      resources,
+      contacts,
+      rooms,
+      ...(account.isLeaving && { isLeaving: true }),
+    };
   } finally {
     release(kernel, account);
   }

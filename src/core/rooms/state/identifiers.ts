@@ -11,9 +11,11 @@ export function keyOf(secret: string, room: BareJid): Uint8Array {
   return hmac(sha256, utf8ToBytes(secret), utf8ToBytes(`occupants of ${room}`));
 }
 
-/** The identifier of a user in the room with this key: the same at each visit and under each nick. */
-export function occupantIdOf(key: Uint8Array, user: BareJid): string {
-  return bytesToHex(hmac(sha256, key, utf8ToBytes(user))).slice(0, 40);
+/** The identifier of a user in the room with this key: the same at each visit and under each nick.
+ *  @param predecessors how many removed accounts have had the user's address; each was another user */
+export function occupantIdOf(key: Uint8Array, user: BareJid, predecessors = 0): string {
+  const identity = predecessors === 0 ? user : `${user} ${predecessors}`;
+  return bytesToHex(hmac(sha256, key, utf8ToBytes(identity))).slice(0, 40);
 }
 
 /** The element that carries one. */

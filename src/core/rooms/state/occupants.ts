@@ -15,6 +15,7 @@ import { Recent } from '../../recent.ts';
 import { addressOf, occupantJid, roleOf, shownOf } from './room.ts';
 import type { Occupant, Received, Room, Sent, Session } from './room.ts';
 import { subjectElement } from './subject.ts';
+import { predecessorsOf } from '../../kernel/predecessor-count.ts';
 
 /** What goes with an event: the word to say of it, and what a newcomer is to be shown. */
 export interface Circumstances extends Word {
@@ -60,9 +61,11 @@ export function advanceOccupant(room: Room, occupant: Occupant, event: OccupantE
 
 /** Puts somebody into the room; the machine has yet to be told.
  *  @param nick one that nobody else has */
-export function add(room: Room, { nick, key }: Nick, { from }: Received, content: readonly Element[]): { readonly occupant: Occupant; readonly session: Session; readonly isNew: boolean } {
+export function add(
+  room: Room, { nick, key }: Nick, { from, stanza }: Received, content: readonly Element[],
+): { readonly occupant: Occupant; readonly session: Session; readonly isNew: boolean } {
   const present = room.occupants.get(key);
-  const occupant = present ?? strangerOf(room, nick, from.bare);
+  const occupant = present ?? strangerOf(room, nick, from.bare, predecessorsOf(stanza));
   const session: Session = { jid: from, content };
   room.occupants.set(key, occupant);
   room.sessions.set(addressOf(from), occupant);
@@ -72,8 +75,11 @@ export function add(room: Room, { nick, key }: Nick, { from }: Received, content
 }
 
 /** Somebody who is not in the room. */
-export function strangerOf(room: Room, nick: string, user: BareJid): Occupant {
-  return { nick, user, id: occupantIdOf(room.key, user), state: stepOccupant.initial, sessions: new Map(), isShown: false, requests: new Recent(room.surroundings.limits.pending) };
+export function strangerOf(room: Room, nick: string, user: BareJid, predecessors?: number): Occupant {
+  return {
+    nick, user, predecessors, id: occupantIdOf(room.key, user, predecessors), state: stepOccupant.initial,
+    sessions: new Map(), isShown: false, requests: new Recent(room.surroundings.limits.pending),
+  };
 }
 
 /** Makes the presence of a session the one that is shown. */

@@ -22,6 +22,9 @@ import { History } from './history.ts';
 import { keyOf } from './identifiers.ts';
 import { Recent } from '../../recent.ts';
 import type { Sizes } from '../../sizes.ts';
+import type { StanzaError } from '../../stanzas/error.ts';
+import type { RemovalTimes } from '../../accounts/predecessors.ts';
+import type { Task } from '../../store/task.ts';
 
 /** Something to be sent: one stanza, to one or to many. */
 export interface Sent {
@@ -64,6 +67,8 @@ export interface Occupant {
   readonly user: BareJid;
   /** The occupant identifier (XEP-0421). */
   readonly id: string;
+  /** How many removed accounts have had its address, if any have. */
+  readonly predecessors?: number | undefined;
   state: SnapshotFrom<typeof occupantMachine>;
   /** By address; the last one is the one whose presence is shown. */
   readonly sessions: Map<string, Session>;
@@ -109,6 +114,9 @@ export interface Surroundings {
   readonly serverDomain: string;
   /** Whether the sender of a stanza is the server itself, or one of its administrators. */
   privilegeOf?(received: Received): 'server' | 'admin' | undefined;
+  /** Why these users can't get an affiliation now; undefined if they can. */
+  grantRefusal?(users: readonly BareJid[]): StanzaError | undefined;
+  removalsOf?(user: BareJid): Task<RemovalTimes>;
   /** Reports what a user has done to a room as an administrator of the server. */
   audit?(actor: Jid, change: AuditedChange): void;
   /** Reports joins and leaves to the application. */

@@ -23,6 +23,7 @@ export function changeSubject(room: Room, occupant: Occupant, message: Element, 
   const texts = ownChildren(message, 'subject').map((each) => ({ lang: each.attrs['xml:lang'] ?? message.attrs['xml:lang'], subject: detached(each.getText()) }));
   if (texts.reduce((sum, { subject }) => sum + subject.length, 0) > room.surroundings.limits.subjectCharacters || texts.length > 20) return new StanzaError('policy-violation', 'The subject is too long.');
   room.subject = { texts: texts.map(({ lang, subject }) => (lang === undefined ? { subject } : { lang: detached(lang), subject })), nick: occupant.nick, by: occupant.user, at };
+  if (occupant.predecessors !== undefined) room.subject = { ...room.subject, predecessors: occupant.predecessors };
   return undefined;
 }
 
@@ -37,6 +38,6 @@ export function subjectElement(room: Room): Element {
   const message = new Element('message', { from: occupantJid(room, subject.nick), type: 'groupchat' });
   for (const { lang, subject: text } of subject.texts) message.c('subject', lang === undefined ? {} : { 'xml:lang': lang }).t(text);
   message.c('delay', { xmlns: NS.delay, from: room.jid.bare, stamp: stampOf(subject.at) });
-  message.cnode(occupantIdElement(occupantIdOf(room.key, subject.by)));
+  message.cnode(occupantIdElement(occupantIdOf(room.key, subject.by, subject.predecessors)));
   return message;
 }

@@ -57,6 +57,8 @@ function ensure(room: Room, received: Received, payload: Element): readonly Sent
   const { serverDomain, limits } = room.surroundings;
   if (room.creator !== serverDomain) return refuse(received, new StanzaError('conflict', 'A user has created it.'));
   const users = ownChildren(payload, 'item').flatMap(({ attrs }) => parseBare(attrs.jid ?? '') ?? []);
+  const refusal = room.surroundings.grantRefusal?.(users);
+  if (refusal !== undefined) return refuse(received, refusal);
   const newcomers = users.filter((user) => affiliationOf(room, user) === 'none');
   if (newcomers.length > 0 && room.affiliations.size + newcomers.length > limits.affiliations)
     return refuse(received, beyond(limits.affiliations, 'affiliations of one room'));
@@ -76,7 +78,10 @@ function post(room: Room, received: Received, payload: Element): readonly Sent[]
   const [message] = ownChildren(payload, 'message');
   if (message === undefined) return refuse(received, 'bad-request');
   const author = parseBare(payload.attrs['author'] ?? '') ?? from.bare;
-  const occupantId = occupantIdOf(room.key, author);
+  // A post during its author's removal could count as the next account's. A retraction has erased its text by now.
+  const refusal = childIn(message, 'retract', NS.retraction) ? undefined : room.surroundings.grantRefusal?.([author]);
+  if (refusal !== undefined) return refuse(received, refusal);
+  const occupantId = occupantIdOf(room.key, author, Number(payload.attrs['predecessors'] ?? 0));
   const isHidden = 'private-nick' in payload.attrs && room.configuration.whois !== 'anyone';
   const name = isHidden ? pseudonymOf(room, author, occupantId) : payload.attrs.nick;
   const nick = name === undefined ? undefined : nickOf(name, room.surroundings.limits);

@@ -18,6 +18,7 @@ import { contentOf, sendUnavailable } from '../state/presence.ts';
 import { affiliationOf, occupantAt } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 import { noteExit } from '../state/absence.ts';
+import { predecessorsOf } from '../../kernel/predecessor-count.ts';
 
 /** Available presence for the room: somebody enters, or an occupant changes its presence or its nick. */
 export function receiveAvailable(room: Room, received: Received): readonly Sent[] {
@@ -93,7 +94,8 @@ function changePresence(room: Room, occupant: Occupant, received: Received): rea
  *  otherwise (XEP-0045 §7.2.18). */
 function correct(room: Room, { nick }: Nick, received: Received): readonly Sent[] {
   const { from } = received;
-  return [sendUnavailable(room, strangerOf(room, nick, from.bare), { jid: from, content: [] }, { statuses: [307, 333], ...idOf(received) })];
+  const stranger = strangerOf(room, nick, from.bare, predecessorsOf(received.stanza));
+  return [sendUnavailable(room, stranger, { jid: from, content: [] }, { statuses: [307, 333], ...idOf(received) })];
 }
 
 /** How much of the past a newcomer is told: what he asks for, but nothing that the archive has had to forget (XEP-0313 §3.2). */

@@ -13,6 +13,8 @@ import { noteChange } from '../state/lifecycle.ts';
 import type { Occupant, Room } from '../state/room.ts';
 import { isSubjectChange } from '../state/subject.ts';
 import { fillHistory, numberOf } from './archive.ts';
+import { isSameAccount } from '../../accounts/predecessors.ts';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
 
 /** How many archived messages of the same nick, before and after a message, are searched for its other versions. */
 const NEIGHBOURS = 250;
@@ -26,6 +28,11 @@ interface Kept {
   readonly message: Element;
 }
 
+interface Archived extends Kept {
+  readonly author: BareJid | undefined;
+  readonly at: number;
+}
+
 /** Erases a message and its other versions. The room must take no other stanza until this ends.
  *  @param tombstone what the archive shows instead of the text
  *  @param author if given, only a message of this user is erased
@@ -34,7 +41,10 @@ export function* erase(room: Room, named: string, tombstone: readonly Element[],
   const id = issuedIdOf(room, named);
   const isPermitted = (by: string | undefined): boolean =>
     author === undefined || by === author.user || by === author.id;
-  const found = [...versionsOf(id, historyOf(room)), ...versionsOf(id, yield* archivedAround(room, id))];
+  const found = [
+    ...versionsOf(id, historyOf(room)),
+    ...versionsOf(id, yield* archivedAround(room, id, author !== undefined)),
+  ];
   const versions = new Map(found.filter((each) => isPermitted(each.author)).map((each) => [each.id, each]));
   for (const each of versions.values()) {
     yield* replaceInArchive(room, each, tombstone);
@@ -84,25 +94,31 @@ function historyOf({ history }: Room): readonly Kept[] {
   });
 }
 
-/** An archived message, and the messages among which its other versions are. */
-function* archivedAround(room: Room, id: string): Task<readonly Kept[]> {
+/** An archived message, and the messages among which its other versions are.
+ *  @param skipsRemoved whether a message of a removed account counts as missing */
+function* archivedAround(room: Room, id: string, skipsRemoved: boolean): Task<readonly Kept[]> {
   const number = yield* numberOf(room, id);
   if (number === undefined) return [];
   const [target] = yield* read(room, { ids: [number], isLast: false });
   if (target === undefined) return [];
+  const reading = target.author && room.surroundings.removalsOf?.(target.author);
+  const removals = reading === undefined ? [] : yield* reading;
+  if (skipsRemoved && !isSameAccount(removals, target.at)) return [];
   const nick = target.message.attrs.from ?? room.jid.bare;
   const isCorrection = correctedIdOf(target.message) !== undefined;
   const earlier = isCorrection ? yield* read(room, { with: nick, before: number, isLast: true }) : [];
-  return [...earlier, target, ...(yield* read(room, { with: nick, after: number, isLast: false }))];
+  const later = yield* read(room, { with: nick, after: number, isLast: false });
+  return [...earlier, target, ...later].filter(({ at }) => isSameAccount(removals, at, target.at));
 }
 
-function* read(room: Room, query: Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLength'>): Task<readonly Kept[]> {
+function* read(room: Room, query: Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLength'>): Task<readonly Archived[]> {
   const { jid, archiveIds, surroundings } = room;
   const bounds = { limit: NEIGHBOURS, maxLength: surroundings.pageLength };
   const page = yield* ask({ op: 'archive.read', owner: jid.bare, ...bounds, ...query });
   return (page?.messages ?? []).map(({ sender, xml, ...archived }) => ({
     id: archiveIds.idOfMessage(archived),
     author: sender,
+    at: archived.at,
     message: parse(xml),
   }));
 }

@@ -35,6 +35,8 @@ export function invite(room: Room, received: Received, x: Element): readonly Sen
   // The membership of a domain would admit all of its users.
   if (newcomers.some(({ invitee }) => invitee.local === undefined)) return refuse(received, 'not-allowed');
   if (room.affiliations.size + newcomers.length > limits.affiliations) return refuse(received, beyond(limits.affiliations, 'affiliations of one room'));
+  const refusal = room.surroundings.grantRefusal?.(newcomers.map(({ invitee }) => invitee.bare));
+  if (refusal !== undefined) return refuse(received, refusal);
   const isSelfAppointed = !isAdministrator(affiliationOf(room, from.bare)) && !isAppointed(room, from.bare);
   const sent = newcomers.flatMap(({ invitee: { bare } }) =>
     changeAffiliation(room, bare, asGranted(room, bare, { affiliation: 'member', isSelfAppointed }, from.bare), {}));

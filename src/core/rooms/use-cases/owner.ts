@@ -98,9 +98,11 @@ function listed(room: Room, submitted: Submitted): ReadonlyMap<BareJid, Affiliat
     for (const user of lists.owner) change(user, 'owner');
     if (lists.owner.length === 0 && needsOwner(room)) return new StanzaError('conflict');
   }
-  const added = [...changes.keys()].filter((user) => !room.affiliations.has(user)).length;
+  const added = [...changes.keys()].filter((user) => !room.affiliations.has(user));
+  const refusal = room.surroundings.grantRefusal?.(added);
+  if (refusal !== undefined) return refusal;
   const { affiliations: most } = room.surroundings.limits;
-  return room.affiliations.size + added > most ? beyond(most, 'affiliations of one room') : changes;
+  return room.affiliations.size + added.length > most ? beyond(most, 'affiliations of one room') : changes;
 }
 
 function usersIn(submitted: Submitted, field: string): readonly BareJid[] | StanzaError | undefined {

@@ -1,0 +1,46 @@
+/** The removed accounts that have had a name. Their messages and items stay under that address, and are not the next
+ *  account's to change. The times of the removals are items of a node of the domain. Spec: XEP-0308 §4, XEP-0424 §5,
+ *  THEOREMS T18. Not here: the removal (../sessions/removal.ts). @module */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { CoreConfig } from '../config.ts';
+import { removalNode, unbounded } from '../store/server-list.ts';
+import { ask, type Task } from '../store/task.ts';
+
+/** When the accounts of one name were removed, in milliseconds since the epoch. */
+export type RemovalTimes = readonly number[];
+
+/** The id is a hash of the localpart: it survives a change of the domain, and doesn't spell a removed user's name. */
+function placeOf(account: BareJid) {
+  const [localpart = '', domain] = account.split('@');
+  return { owner: domain as BareJid, node: removalNode, id: bytesToHex(sha256(utf8ToBytes(localpart))) };
+}
+
+/** Reads the times from a store that keeps nodes. */
+export function* readRemovals(account: BareJid): Task<RemovalTimes> {
+  if (!account.includes('@')) return [];
+  const { id, ...list } = placeOf(account);
+  const range = { ids: [id], isLast: false, limit: 1, maxLength: 1, skipsCount: true };
+  const [item] = (yield* ask({ op: 'item.read', ...list, ...range }))?.items ?? [];
+  return item === undefined ? [] : (parse(item.xml).attrs['at'] ?? '').split(' ').map(Number);
+}
+
+/** The same for a core, which may record none. */
+export function* removalsOf({ recordsRemovals, domain }: CoreConfig, user: BareJid): Task<RemovalTimes> {
+  return recordsRemovals === true && user.endsWith(`@${domain}`) ? yield* readRemovals(user) : [];
+}
+
+/** @param at in milliseconds since the epoch */
+export function* recordRemoval(account: BareJid, at: number): Task {
+  const { id, ...list } = placeOf(account);
+  const xml = `<removed xmlns="${removalNode}" at="${[...(yield* readRemovals(account)), at].join(' ')}"/>`;
+  yield* ask({ op: 'node.write', ...list, most: unbounded, record: { options: { access_model: ['whitelist'] } } });
+  yield* ask({ op: 'item.write', ...list, most: unbounded, item: { id, at, publisher: list.owner, xml } });
+}
+
+/** Whether a name belonged to the same account at two times.
+ *  @param other the present unless given */
+export const isSameAccount = (removals: RemovalTimes, one: number, other = Infinity): boolean =>
+  removals.every((at) => at < Math.min(one, other) || at >= Math.max(one, other));

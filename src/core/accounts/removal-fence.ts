@@ -1,0 +1,58 @@
+/** Keeps an account from gaining a right while it is being removed. The removal visits each room, node and roster once,
+ *  so a right that was granted behind it would pass to the next account of the name. Spec: XEP-0077 §3.2, THEOREMS T18.
+ *  Not here: the removal (../sessions/removal.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Home } from '../kernel/home.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { StanzaError } from '../stanzas/error.ts';
+import { ask, unlessFailed, type Task } from '../store/task.ts';
+
+const timerOf = (account: BareJid): string => `fence ${account}`;
+
+/** Whether an account of any home is being removed. Ask in the step that grants the right. */
+export const isBeingRemoved = ({ accounts, fenced }: Kernel, account: BareJid): boolean =>
+  accounts.get(account)?.isLeaving === true || fenced.has(account);
+
+/** The error for a request that would give these users a right; undefined if all may have it. */
+export function grantRefusal(kernel: Kernel, users: readonly BareJid[]): StanzaError | undefined {
+  const leaving = users.find((user) => isBeingRemoved(kernel, user));
+  return leaving && new StanzaError('conflict', `The account ${leaving} is being removed.`);
+}
+
+/** Has the other homes fence an account. A home of an earlier release fails the request, and stays without a fence.
+ *  @returns whether one of them had no fence until now */
+export function* fenceAtOthers(kernel: Kernel, account: BareJid): Task<boolean> {
+  const { home } = kernel;
+  if (home === undefined) return false;
+  const asked = home.otherShards.map((shard) => unlessFailed(home.ask(shard, { type: 'account.fence', account })));
+  return (yield* kernel.all(asked)).includes(true);
+}
+
+/** Fences an account that another home is removing.
+ *  @returns whether the fence is new */
+export function* fence(kernel: Kernel, account: BareJid): Task<boolean> {
+  if (kernel.home === undefined || kernel.fenced.has(account)) return false;
+  kernel.fenced.add(account);
+  checkLater(kernel, kernel.home, account);
+  // The removal finds approvals in the store, so those under way must arrive first. An account's requests keep order.
+  const writers = [...kernel.accounts.values()].filter(({ roster }) => roster?.writing.has(account));
+  for (const { jid } of writers) yield* unlessFailed(ask({ op: 'account.read', account: jid }));
+  return true;
+}
+
+export function liftFence(kernel: Kernel, account: BareJid): void {
+  kernel.fenced.delete(account);
+  kernel.cancelTimer(timerOf(account));
+}
+
+/** Asks from time to time whether a removal goes on, since one that dies with its home tells nobody. */
+function checkLater(kernel: Kernel, home: Home, account: BareJid): void {
+  function* check(): Task {
+    const isLeaving = yield* unlessFailed(home.askAt(account, { type: 'account.leaving', account }));
+    // A timer that runs by now belongs to a later removal.
+    if (!kernel.fenced.has(account) || kernel.hasTimer(timerOf(account))) return;
+    if (isLeaving === false) liftFence(kernel, account);
+    else checkLater(kernel, home, account);
+  }
+  kernel.startTimer(timerOf(account), 'requestTimeout', () => kernel.run(check()));
+}
