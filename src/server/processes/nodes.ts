@@ -14,6 +14,7 @@ import { folderIn } from '../data/files.ts';
 import { databaseOptions } from '../data/postgres.ts';
 import { keptSecret, leastCharacters, readSecret } from '../../config/secret.ts';
 import type { NodesSettings } from '../../config/settings.ts';
+import { capabilitiesOf } from '../../core/store/capabilities.ts';
 import type { RunningServer } from '../running-server.ts';
 import { startServer, type Surroundings } from '../start.ts';
 
@@ -33,7 +34,11 @@ export async function startNode(
       throw error;
     });
   let closed: Promise<void> | undefined;
-  const store = { ...cluster.store, close: () => (closed ??= cluster.store.close().finally(letGo)) };
+  const store = {
+    ...cluster.store,
+    ...capabilitiesOf(cluster.store),
+    close: () => (closed ??= cluster.store.close().finally(letGo)),
+  };
   return startServer(config, { log, program, loadTraces, cluster, store: Promise.resolve(store) });
 }
 
