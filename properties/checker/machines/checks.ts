@@ -15,6 +15,7 @@ import { notificationCheck } from './notification.ts';
 import { occupantCheck } from './occupant.ts';
 import { peerCheck } from './peer.ts';
 import { presenceCheck } from './presence.ts';
+import { receiverCheck } from './receiver.ts';
 import { residenceCheck } from './residence.ts';
 import { roomCheck } from './room.ts';
 import { rosterCheck } from './roster.ts';
@@ -30,7 +31,8 @@ import { wellFormedChecks } from './well-formed.ts';
 /** The machines that are checked alone; the order is that of the catalogue. */
 export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, visitCheck, farewellCheck, routeCheck,
-  deliveryCheck, inboxCheck, acknowledgedCheck, stallCheck, notificationCheck, linkCheck, peerCheck, componentCheck,
+  deliveryCheck, receiverCheck, inboxCheck, acknowledgedCheck, stallCheck, notificationCheck,
+  linkCheck, peerCheck, componentCheck,
   transportCheck, boshCheck, roomCheck, occupantCheck, residenceCheck, missedCheck, homeCheck, shutdownCheck,
 ];
 

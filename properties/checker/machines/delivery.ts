@@ -2,7 +2,7 @@
  *  XEP-0160 §2, DESIGN D7, D8, D17. Not here: the held stanzas themselves, which the schedules of the core follow.
  *  @module */
 import type { AnyDeliveryEvent } from '../../../machines/delivery.ts';
-import { checkAlone, nothing, timesOut } from './alone.ts';
+import { checkAlone, due, nothing, timesOut } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 
 /** `isAsked`: the store owes a page. `isUnconfirmed`: a page is on its way. `isFull`: the socket takes no more.
@@ -49,7 +49,7 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
   about: 'The delivery to one resource, while its store is read and its socket fills and drains in any order.',
   statements,
   bounds: 'one resource; the store answers only when asked, and only a page that was sent is confirmed',
-  pinned: [10, 89, 4],
+  pinned: [11, 110, 4],
   memory: { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 0, isLacking: 0, isLimited: 0, offlineWait: 0 },
   occurrences: [
     occurs('stored messages are due', { type: 'messages.stored' }),
@@ -92,9 +92,9 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
       case 'messages.unreceived':
         return { statement: 'T1.e bounded wait', oneOf: nothing };
       case 'wait.ended':
-        return { statement: 'T1.e bounded wait', oneOf: [cancel] };
+        return due('T1.e bounded wait', ...cancel);
       case 'request.received':
-        return { statement: 'T1.e bounded wait', oneOf: [before.isLacking > before.isLimited ? ['startLimit'] : []] };
+        return due('T1.e bounded wait', ...(before.isLacking > before.isLimited ? ['startLimit'] : []));
       case 'limit.reached':
         return { statement: 'T1.e bounded wait', oneOf: [['deliverUnreceived']] };
       case 'messages.stored':
@@ -109,9 +109,9 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
       case 'reading.ended':
         return { statement: 'T3 released', oneOf: isReading(before) ? release : nothing };
       case 'route.closed':
-        return { statement: 'T3 released', oneOf: isPending(before) ? release : [cancel] };
+        return due('T3 released', ...(isPending(before) ? ['releaseHeld'] : cancel));
       case 'socket.congested':
-        return { statement: 'T3 released', oneOf: [cancel] };
+        return due('T3 released', ...cancel);
       case 'socket.drained':
         if (before.isFull === 0 || isReading(before)) return { statement: 'T4 stored first', oneOf: nothing };
         if (event.isBehind) return { statement: 'T4 stored first', oneOf: read };

@@ -34,12 +34,14 @@ export const alike: Readonly<Record<string, readonly { readonly states: readonly
   }],
   iq: [{ states: ['answered', 'expired'], reason: 'Both are the end; whoever inspects a request wants to know which.' }],
   inbox: [{ states: ['received', 'returned', 'stored', 'aside'], reason: 'All are ends; observers want to know which.' }],
+  receiver: [{ states: ['joined', 'available'], reason: 'The rules of delivery read which kept messages each gets.' }],
   home: [{ states: ['packing', 'closing'], reason: 'Both only wait; the node gives a home that packs no input.' }],
 };
 
 /** Machines that neither end nor begin again, and why. */
 export const unending: Readonly<Record<string, string>> = {
   roster: 'a resource stays interested until its session ends, and its interest goes with it',
+  receiver: 'a session stays a receiver until its route closes, and the machine goes with it',
   shutdown: 'a core whose links are closed still answers a repeated request, until its driver or node drops it',
 };
 
@@ -157,8 +159,9 @@ const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
   stream: [185, 5735, 14], session: [18, 180, 4], presence: [13, 91, 3], 'directed-presence': [3, 15, 1], subscription: [15, 120, 4], roster: [9, 24, 8], iq: [3, 9, 1], farewell: [1533, 8827, 32], route: [72, 680, 9], acknowledged: [613, 9195, 12],
   notification: [10, 110, 4], visit: [292, 4780, 12],
   link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3], bosh: [8, 144, 2],
-  delivery: [9, 117, 3], inbox: [34, 434, 8], room: [4, 28, 1], occupant: [4, 108, 1],
+  delivery: [10, 160, 3], inbox: [34, 434, 8], room: [4, 28, 1], occupant: [4, 108, 1],
   residence: [5, 55, 2], missed: [4, 44, 2], home: [11, 44, 5], shutdown: [6, 30, 2], stall: [4, 20, 2],
+  receiver: [5, 20, 1],
 };
 
 /** The tables of the machines. A machine's own check is made for it alone, so that another one is not

@@ -46,10 +46,11 @@ const most = 32;
 
 /** Where one stream stands. */
 export function standingOf({ id, state, resource, openedAt }: Stream): Standing {
-  const { jid, session, presence, roster, route, delivery, outbox, socket } = resource ?? {};
+  const { jid, session, presence, roster, route, delivery, outbox, socket, receiver } = resource ?? {};
   const ofResource = {
     session: session?.value, presence: presence?.value, roster: roster?.value, route: route?.value,
     delivery: delivery?.value, ...(outbox !== undefined && { acknowledged: outbox.state.value }),
+    ...(receiver !== undefined && receiver.value !== 'bound' && { receiver: receiver.value }),
     ...(socket !== undefined && socket.stall.value !== 'reading' && { stall: socket.stall.value }),
   };
   const states = { stream: state.value, ...(resource !== undefined && ofResource) };

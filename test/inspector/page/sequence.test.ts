@@ -60,7 +60,10 @@ describe('sequence: who tells whom', () => {
 
   test('a stanza goes to the stream, an event from there, an effect to others, an answer back', async () => {
     const { arrows } = await juliet('juliet/balcony sends\n  <presence/>');
-    expect(arrows.slice(-4).map(told)).toEqual(['stream → presence: presence.available [available]', 'presence → peers: broadcastAvailable', 'presence → peers: sendProbes', 'stream → client: presence']);
+    expect(arrows.slice(-5).map(told)).toEqual([
+      'stream → presence: presence.available [available]', 'presence → peers: broadcastAvailable',
+      'presence → peers: sendProbes', 'presence → receiver: client.available [available]', 'stream → client: presence',
+    ]);
     expect(arrows.map(told)).toContain('client → stream: presence');
     expect(arrows.find(({ text }) => text === 'presence.available')?.detail).toMatchObject({ spec: expect.arrayContaining([expect.stringMatching(/^RFC 6121/)]), facts: expect.arrayContaining([['priority', '0']]) });
   });

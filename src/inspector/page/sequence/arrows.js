@@ -26,7 +26,7 @@ import { openingOf, stanzaWords } from './stanza.js';
 
 const always = ['stream', 'session', 'presence', 'route'];
 /** These come next, if they take part, and then any other machine. */
-const sometimes = ['visit', 'farewell', 'roster', 'iq', 'directed-presence', 'delivery'];
+const sometimes = ['visit', 'farewell', 'roster', 'iq', 'directed-presence', 'delivery', 'receiver'];
 /** A head has little room. @type {Readonly<Record<string, string>>} */
 const shortNames = { 'directed-presence': 'directed' };
 /** Effects by which somebody else hears of it: contacts, rooms, other resources, other servers. */
@@ -110,6 +110,7 @@ function ordersOf(sheets) {
     },
     /** Who has ordered an event. @param {string} machine @param {string} type */
     claim(machine, type) {
+      if (machine === 'receiver' && type === 'client.available') return 'presence';
       if (machine === 'visit' && toVisits.has(type)) return 'route';
       const index = open.findLastIndex(({ to, event }) => to === machine && event === type);
       return index < 0 ? undefined : open.splice(index, 1)[0]?.by;

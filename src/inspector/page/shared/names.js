@@ -43,6 +43,8 @@ export const ruleNames = {
   D16: 'in doubt, repeat',
   D17: 'stored messages need no presence',
   D18: 'the machines are joined once',
+  D19: 'once without presence',
+  D20: 'receipts are exact',
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.
