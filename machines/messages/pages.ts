@@ -63,7 +63,7 @@ function sendPage(host: Host, resource: Session, page: Page, { version, mark }: 
 export const readsBehindCursor = ({ account }: Session): boolean => account.canSetAside || account.hasRanges;
 
 /** Whether a session's name has had a message, perhaps in an earlier session. */
-const isNamedIn = ({ aside }: StoredMessage, { resourcepart }: Session): boolean =>
+export const isNamedIn = ({ aside }: StoredMessage, { resourcepart }: Session): boolean =>
   aside?.had.includes(resourcepart) === true;
 
 /** Finds the message behind which a session without presence goes on. Those in memory are behind it too. */

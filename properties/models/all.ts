@@ -53,6 +53,7 @@ import { expiry } from './stored/expiry.ts';
 import { guests } from './stored/guests.ts';
 import { offlineMessages } from './stored/offline.ts';
 import { pagesOfMessages } from './stored/pages.ts';
+import { fetchedMessages } from './stored/retrieval.ts';
 import { returnedErrors } from './stored/returned.ts';
 import { unreceivedMessages } from './stored/unreceived.ts';
 import { waitingInAll } from './sessions/waiting.ts';
@@ -66,6 +67,7 @@ export const models: readonly Model[] = [
   expiry,
   returnedErrors,
   guests,
+  fetchedMessages,
 
   // Slow readers
   fullSocket,

@@ -25,6 +25,7 @@ const verbs: Partial<Record<Kind, string>> = {
   unavailable: 'becomes unavailable',
   directed: 'sends directed presence',
   subscription: 'sends a subscription stanza',
+  retrieve: 'A client asks for its stored messages',
   join: 'asks to join a room',
   leave: 'leaves a room',
   say: 'says # in a room',

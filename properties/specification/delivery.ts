@@ -111,6 +111,8 @@ function isDue(context: Context, tracked: Tracked, isOwed: (session: Session) =>
   if (isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at)) return false;
   if (itself.copies.some((copy) => copy.isFlushed === true && custodies.isInSocket(copy))) return false;
   const own = sessions.of(account);
+  // Stored messages are pushed to nobody while a client fetches them (XEP-0013 §2.2).
+  if (itself.isStored && own.some(({ isFetching, latest }) => isFetching && latest.route === 'connected')) return false;
   if (mayBeReturned(context, tracked)) {
     const mayHold = (session: Session): boolean => sessions.isStalled(session) || session.latest.route === 'detached';
     return sender !== undefined && sessions.isResponsive(sender) && !own.some(mayHold);

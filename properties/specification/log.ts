@@ -38,7 +38,7 @@ export interface Stanza {
   readonly isError: boolean;
 }
 
-/** One of these on a connection: itself, as a carbon for its recipient, or as a result of the archive. */
+/** One of these on a connection: itself, as a carbon for its recipient, or as a result of the archive or a fetch. */
 export interface MessageItem extends Stanza {
   readonly is: 'message';
   readonly form: 'itself' | 'carbon' | 'result';
@@ -82,6 +82,8 @@ export type Item =
   /** A client enables push for a node; a push service gets a notification, which may name a sender (XEP-0357). */
   | { readonly is: 'registration'; readonly node: string }
   | { readonly is: 'notification'; readonly node: string; readonly isTelling: boolean }
+  /** A client asks for its stored messages (XEP-0013). */
+  | { readonly is: 'retrieval' }
   | { readonly is: 'visibility'; readonly isInvisible: boolean }
   | { readonly is: 'client state'; readonly isActive: boolean }
   | { readonly is: 'bound'; readonly jid: string }

@@ -47,6 +47,7 @@ export class Session {
   isPresenceInDoubt = false;
   isInvisible = false;
   hasVisited = false;
+  isFetching = false;
   /** The state that it will have once all of its input has taken effect. */
   latest: State = { ...ENDED, route: 'connected' };
 
@@ -188,6 +189,7 @@ export class Sessions {
     if (item.is === 'closing tag' || item.is === 'invalid from') session.change({ route: 'ended' }, now.step);
     else if (item.is === 'stream error') this.#interrupt(session, now.step);
     else if (item.is === 'client state') session.change({ isActive: item.isActive }, now.step);
+    else if (item.is === 'retrieval') session.isFetching = true;
     else if (item.is === 'visit') session.hasVisited = true;
     else if (item.is === 'presence') this.#announce(session, item.priority, now);
     else if (item.is === 'visibility') {

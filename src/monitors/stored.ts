@@ -17,6 +17,9 @@ export class StoredArrive implements Watch {
   premises = 0;
   readonly #sessions: Sessions;
   readonly #isOff: boolean;
+  readonly #core: Pick<Core, 'standing'>;
+  /** The sessions that are known to fetch stored messages, which are then pushed to nobody (XEP-0013 §2.2). */
+  readonly #fetching = new Set<string>();
   /** The sessions whose delivery machines wait. */
   readonly #waiting = new Set<string>();
   /** The accounts for which the store was asked how many messages it has, by request. */
@@ -28,12 +31,15 @@ export class StoredArrive implements Watch {
 
   constructor(core: Pick<Core, 'standing' | 'offlineWait'>) {
     this.#sessions = sessionsOf(core);
+    this.#core = core;
     this.#isOff = core.offlineWait === undefined;
   }
 
   moved(transition: Transition): void {
     this.#sessions.moved(transition);
     const { machine, of, from, to } = transition;
+    if (machine === 'receiver' && to === 'fetching') this.#fetching.add(of);
+    else if (machine === 'delivery' && to === 'closed') this.#fetching.delete(of);
     if (from === to || (machine !== 'delivery' && machine !== 'presence')) return;
     if (to === 'waiting' || to === 'postponed') this.#waiting.add(of);
     else if (machine === 'delivery') this.#waiting.delete(of);
@@ -62,7 +68,17 @@ export class StoredArrive implements Watch {
     const forgotten = lacking.find(({ jid }) => !this.#waiting.has(jid));
     if (forgotten === undefined) return undefined;
     this.#isUnread.set(forgotten.account, false);
+    if (this.#findsFetching(forgotten.account)) return undefined;
     return { sentence: `stored messages wait for the presence of ${forgotten.jid}`, of: forgotten.jid };
+  }
+
+  /** Looks for a session that has begun to fetch unseen, as at another home. This visits every session of the core. */
+  #findsFetching(account: string): boolean {
+    const found = this.#core
+      .standing()
+      .find(({ jid = '', states }) => states['receiver'] === 'fetching' && bareOf(jid) === account);
+    if (found?.jid !== undefined && found.states['route'] !== 'closed') this.#fetching.add(found.jid);
+    return found !== undefined;
   }
 
   #review(account: string): void {
@@ -71,7 +87,9 @@ export class StoredArrive implements Watch {
 
   #lackingOf(account: string): readonly Session[] {
     if (this.#isUnread.get(account) !== true) return [];
-    return this.#sessions.of(account).filter(({ optedInAt, isAwaited }) => optedInAt < Infinity && !isAwaited);
+    const sessions = this.#sessions.of(account);
+    if (sessions.some(({ jid }) => this.#fetching.has(jid))) return [];
+    return sessions.filter(({ optedInAt, isAwaited }) => optedInAt < Infinity && !isAwaited);
   }
 
   #noteRequest({ operation, request }: Extract<Effect, { type: 'store' }>): void {

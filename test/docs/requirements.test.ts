@@ -58,7 +58,7 @@ test('each document has statements, each with its word and a name of its own', (
 
 test('the counts of docs/reference/standards.md are those of the page', () => {
   const [count, own, strict, placed, , excepted] = countsOf(all);
-  expect(readFileSync(join(root, 'docs/reference/standards.md'), 'utf8').replaceAll('\n', ' ')).toContain(`Of ${count} normative statements in seven specifications, ${own} apply to the server, ${strict} of them strictly (MUST). ${placed} of these name their implementation and the test that asserts them; ${excepted} are exceptions with a reason.`);
+  expect(readFileSync(join(root, 'docs/reference/standards.md'), 'utf8').replaceAll('\n', ' ')).toContain(`Of ${count} normative statements in eight specifications, ${own} apply to the server, ${strict} of them strictly (MUST). ${placed} of these name their implementation and the test that asserts them; ${excepted} are exceptions with a reason.`);
 });
 
 describe('reading', () => {

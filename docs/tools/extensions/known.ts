@@ -8,6 +8,7 @@ export type KnownXep = readonly [number: string, title: string, version: string,
 export const knownXeps: readonly KnownXep[] = [
   ['0004', 'Data Forms', '2.13.2'],
   ['0012', 'Last Activity', '2.0'],
+  ['0013', 'Flexible Offline Message Retrieval', '1.3'],
   ['0016', 'Privacy Lists', '1.7'],
   ['0030', 'Service Discovery', '2.5.0'],
   ['0045', 'Multi-User Chat', '1.35.5', 'partial', 'Everything but the approval of registrations (§9.9).'],

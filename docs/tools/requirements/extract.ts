@@ -22,7 +22,7 @@ export interface Statement {
 export const traced: Readonly<Record<string, readonly string[]>> = {
   'RFC 6120': ['4', '5', '6', '7', '8', '9', '10'],
   'RFC 6121': ['2', '3', '4', '8', 'A'],
-  'XEP-0016': [''], 'XEP-0045': ['7'], 'XEP-0160': [''], 'XEP-0191': [''], 'XEP-0198': [''],
+  'XEP-0013': [''], 'XEP-0016': [''], 'XEP-0045': ['7'], 'XEP-0160': [''], 'XEP-0191': [''], 'XEP-0198': [''],
 };
 
 /** From the strictest to the mildest. */

@@ -22,7 +22,8 @@ export function messageItemOf(element: Element, messages: Messages): MessageItem
   if (found === undefined || message === undefined || found.how === 'sent') return undefined;
   const isError = found.message.attrs.type === 'error' && message.type !== 'error';
   const isDelayed = element.getChild('delay', NS.delay) !== undefined;
-  return { is: 'message', message, isError, to, form: forms[found.how], isDelayed, stanzaId: found.archiveId };
+  const form = element.getChild('offline', NS.retrieval) === undefined ? forms[found.how] : 'result';
+  return { is: 'message', message, isError, to, form, isDelayed, stanzaId: found.archiveId };
 }
 
 const priorityOf = (presence: Element): number | undefined =>
@@ -42,6 +43,7 @@ export function requestIn(element: Element, messages: Messages, jid: string | un
   if (xmlns === NS.streams) return { is: 'closing tag' };
   const [payload] = element.getChildElements();
   if (payload?.is('enable', NS.push) === true) return { is: 'registration', node: payload.attrs.node ?? '' };
+  if (payload?.attrs.xmlns === NS.retrieval || payload?.attrs.node === NS.retrieval) return { is: 'retrieval' };
   if (payload?.attrs.xmlns === NS.invisible) return { is: 'visibility', isInvisible: payload.name === 'invisible' };
   if (!isAvailability(element)) return OTHER;
   if (to === undefined) return { is: 'presence', priority: priorityOf(element) };

@@ -86,6 +86,8 @@ const parameters = {
   clientState: { by: device, isActive: oneOf(false, false, true) },
   carbons: { by: device, is: oneOf(true, true, false) },
   request: { by: device, to: sender, what: keysOf<Request>(requests) },
+  /** A device asks for its stored messages without a pause after its login, and may remove what it has read. */
+  retrieve: { about: device, how: oneOf('count', 'fetch', 'fetch and purge', 'view and remove') },
   join: { by: device, room, nick: oneOf('own', 'own', 'own', 'shared', 'shared', 'other') },
   leave: { by: device, room },
   /** Presence to a room that is no request to enter. */

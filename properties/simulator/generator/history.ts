@@ -40,7 +40,7 @@ const subjects: readonly Weights[] = [
   { invisible: 12, presence: 10, unavailable: 4, directed: 2 },
   { subscription: 30, roster: 6, presence: 4 },
   { block: 7, presence: 3, directed: 2, subscription: 2, close: 4 },
-  { clientState: 4, carbons: 4, assortment: 3, presence: 3, login: 3 },
+  { clientState: 4, carbons: 4, assortment: 3, presence: 3, login: 3, retrieve: 4 },
   { request: 12, misaddress: 2, announce: 1, call: 1 },
   { announce: 5, call: 8, operate: 3, join: 2, cut: 2, login: 2 },
   { link: 5, deny: 2, join: 6, close: 3 },

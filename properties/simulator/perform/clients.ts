@@ -4,9 +4,10 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../client/device.ts';
 import { FOREIGN_DOMAIN, ForeignServer, manners } from '../client/foreign-server.ts';
 import { Granted, OWN_DOMAIN, endings, stages } from '../client/scripted-peers.ts';
+import { nodesIn, retrieval } from '../client/retrieval.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents, ping, quotedMarkup, requests, roomCommands } from '../client/stanzas.ts';
-import type { Content } from '../client/stanzas.ts';
+import type { Content, Iq } from '../client/stanzas.ts';
 import { StreamEnded } from '../client/stream.ts';
 import { siteOf } from '../failures.ts';
 import type { ActOf, Kind } from '../generator/acts.ts';
@@ -176,6 +177,17 @@ export const byClients: Performers<Exclude<Kind, Elsewhere>> = {
     if (what === 'read the archive') change(world, by, (session) => session.request(requests[what]()));
     else deviceOf(world, by).online((session) => session.request(requests[what](addresses)));
   },
+  retrieve: (world, { about, how }) =>
+    change(world, about, (session) => {
+      const andThen = (first: Iq, second: Iq): void =>
+        session.request(first, ({ attrs }) => attrs.type === 'result' && session.request(second));
+      if (how === 'count' || how === 'fetch') return session.request(retrieval[how]);
+      if (how === 'fetch and purge') return andThen(retrieval.fetch, retrieval.purge);
+      session.request(retrieval.headers, (answer) => {
+        const nodes = nodesIn(answer).slice(-2);
+        if (nodes.length > 0) andThen(retrieval.view(nodes), retrieval.remove(nodes));
+      });
+    }),
   join: (world, { by, room, nick }) => {
     const own = nickOf(deviceOf(world, by));
     const nicks = { own, shared: own.split('-')[0] as string, other: `${own}-2` };

@@ -12,6 +12,7 @@ import { invitationCommands } from './invitations/commands.ts';
 import { invitations } from './invitations/invitations.ts';
 import { pep } from './pep/pep.ts';
 import { push } from './push/push.ts';
+import { retrieval } from './retrieval/retrieval.ts';
 import { strangers } from './strangers.ts';
 
 /** The given extensions, and those that the configuration switches on for the whole life of a core. */
@@ -20,6 +21,7 @@ export function withStandard(config: CoreConfig, given: readonly Feature[]): rea
     // First, so that a registration with an invitation is not taken for an open one.
     ...(config.invitations === undefined ? [] : [invitations(config, given)]),
     ...given,
+    ...(config.offlineRanges === true ? [retrieval] : []),
     ...(config.archive === undefined || config.archive.accounts === false ? [] : [archive]),
     ...(config.pubsub === undefined ? [] : [pep(config.pubsub)]),
     ...(config.push === true ? [push] : []),

@@ -28,7 +28,14 @@ export function noteClientsLeft(kernel: Kernel): void {
     advanceShutdown(kernel, clientsLeft);
 }
 
+/** A fetch that waits for its client is answered with an error now, since the next core won't know of it. */
+function interruptRetrievals({ accounts }: Kernel): void {
+  for (const { resources } of accounts.values())
+    for (const { retrieval } of resources.values()) retrieval?.interrupt?.();
+}
+
 function shutDownStreams(kernel: Kernel): void {
+  interruptRetrievals(kernel);
   for (const service of kernel.services.values()) service.stop?.();
   // After what a stream has sent before, like everything else that ends one (RFC 6120 §4.4).
   for (const stream of [...kernel.streams.values()])
@@ -40,6 +47,7 @@ function shutDownStreams(kernel: Kernel): void {
 /** Ends the clients' streams. A client that has a resumable session, or may be about to resume one, gets no stream
  *  error: at an error it would forget the session. */
 function detachClients(kernel: Kernel): void {
+  interruptRetrievals(kernel);
   for (const service of kernel.services.values()) if (service !== roomsOf(kernel)) service.stop?.();
   for (const stream of [...kernel.streams.values()]) {
     const { id, resource, queue } = stream;

@@ -26,6 +26,7 @@ import { MODULUS } from '../stanzas/acknowledgements.ts';
 import { countWaiting } from '../kernel/write.ts';
 import { kindOf } from '../stanzas/kind.ts';
 import { parcelAs } from '../state/parcel.ts';
+import type { Retrieval } from '../state/retrieval.ts';
 import type { SavedCursor } from '../state/session-cursor.ts';
 import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
@@ -55,6 +56,7 @@ export interface MovedSession extends Plain, SavedCursor, SavedMachines {
   readonly deferred: readonly string[];
   /** Where its device has a push service. */
   readonly push?: { readonly isOverflowed: boolean } | undefined;
+  readonly retrieval?: Pick<Retrieval, 'listed'> | undefined;
   readonly requests: readonly string[];
   readonly unanswered: readonly string[] | undefined;
   readonly lastPresence: Packed | undefined;
@@ -126,6 +128,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     },
     deferred: deferred.map(({ xml }) => xml),
     push: resource.push?.state.context,
+    ...(resource.retrieval && { retrieval: { listed: resource.retrieval.listed } }),
     requests: [...resource.requests.keys()],
     unanswered: unanswered && [...unanswered],
     lastPresence: lastPresence && pack(lastPresence),
@@ -185,6 +188,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   Object.assign(resource, {
     ...plainOf(moved),
     roster: unpackState(stepRoster, moved.roster),
+    retrieval: moved.retrieval && { ...moved.retrieval, requests: [] },
     unanswered: unanswered && new Set(unanswered),
     lastPresence: lastPresence && unpack(lastPresence),
     directed: directed && new Map(mapEntries(directed, (state) => unpackState(stepDirectedPresence, state))),

@@ -32,6 +32,7 @@ interface Work<R> {
 /** What a task yields to wait for something else than the store. */
 interface Wait<R = unknown> {
   readonly op: 'task.wait';
+  readonly isDetaching?: true;
   readonly begin: (done: (result: R) => void, failed: () => void) => void;
 }
 
@@ -129,6 +130,12 @@ export class TaskRunner {
     return (yield { op: 'task.wait', begin } satisfies Wait<R> as unknown as StoreRequest) as R;
   }
 
+  /** The same, but whoever waits for the task goes on as if it had ended, without a result. So the task must handle its
+   *  later failures itself. */
+  *detachUntil<R = void>(begin: Wait<R>['begin']): Task<R> {
+    return (yield { op: 'task.wait', begin, isDetaching: true } satisfies Wait<R> as unknown as StoreRequest) as R;
+  }
+
   /** Goes on where a reply was awaited. */
   settle(request: number, reply: StoreReply | Credentials): void {
     const pending = this.#take(request);
@@ -161,6 +168,11 @@ export class TaskRunner {
       throw error;
     }
     if (next.done === true) return done(next.value);
+    if (next.value.op === 'task.wait' && next.value.isDetaching === true) {
+      const value = { op: 'task.wait', begin: next.value.begin } as const;
+      this.#resume({ ...work, done: nothing, failed: nothing }, () => ({ value }));
+      return done(undefined as R);
+    }
     const replied = (reply: StoreReply | Credentials): void => this.#resume(work, () => task.next(reply));
     const refused = (): void => this.#resume(work, () => task.throw(new StoreFailure()));
     if (next.value.op === 'credentials.derive') this.#derive(next.value.password, replied, refused);

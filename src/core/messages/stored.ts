@@ -3,6 +3,7 @@
 import { parse } from 'ltx';
 import type { Ports, Read, Removal, StoredCopy } from '../../../machines/messages/host.ts';
 import { readsBehindCursor, takePage } from '../../../machines/messages/pages.ts';
+import { includes } from '../../../machines/messages/ranges.ts';
 import { endRemoval, settleStored, takeReceipt } from '../../../machines/messages/removals.ts';
 import { advanceDelivery } from '../../../machines/messages/stored.ts';
 import { release } from '../accounts/account.ts';
@@ -64,7 +65,7 @@ export function writeStored(
   mark: number,
 ): ReturnType<Ports['writeStored']> {
   const { account, jid: session } = resource;
-  if (message.aside !== undefined && message.aside.at < oldest(host)) return 'dropped';
+  if (isExpired(host, message)) return 'dropped';
   const stanza = account.privacy && parse(message.xml);
   const item = stanza && itemAgainst(host, resource, stanza);
   if (stanza && item) {
@@ -93,12 +94,11 @@ export function awaitReceipt(host: InboxHost, resource: Resource, removal: Remov
 }
 
 export function removeStored(host: InboxHost, resource: Resource, removal: Removal): void {
-  const { account, resourcepart, outbox, stream } = resource;
+  const { account, outbox, stream } = resource;
   const replied = retaining(host, account, (isDone: boolean) => endRemoval(host, resource, removal, isDone));
   const { upTo, ranges, isAside = false, isPartial = false } = removal;
   if (!isPartial) host.missed.chats.receivedStored(account.jid);
-  // A message that is set aside already keeps its time, so this one reaches only those that have waited (DESIGN D19).
-  const aside = isAside && { ...asideOf(host, [resourcepart]), ...(host.config.keepsStored === true && { at: NEVER }) };
+  const aside = isAside && asideOfStored(host, resource);
   const request = {
     op: 'offline.remove',
     account: account.jid,
@@ -122,6 +122,20 @@ export const asideOf = (host: InboxHost, had: readonly string[]): Aside => ({
   since: oldest(host),
   limit: host.config.offlineLimit,
 });
+
+/** The same for stored messages that a session has received. One that is set aside already keeps its time, so this
+ *  time reaches only those that have waited (DESIGN D19). */
+export const asideOfStored = (host: InboxHost, { resourcepart }: Resource): Aside => ({
+  ...asideOf(host, [resourcepart]),
+  ...(host.config.keepsStored === true && { at: NEVER }),
+});
+
+/** Whether a stored message was on a page that the session has got unasked. */
+export const wasPushed = ({ cursor }: Resource, { sequence }: OfflineMessage): boolean =>
+  includes(cursor.had, sequence);
+
+export const isExpired = (host: InboxHost, { aside }: OfflineMessage): boolean =>
+  aside !== undefined && aside.at < oldest(host);
 
 /** What was set aside before this time is out of date. */
 const oldest = ({ at, config: { asideTime = 0 } }: InboxHost): number => at - asideTime;

@@ -34,6 +34,7 @@ import type { AwaitedPresence, Belief, OpenProbe, Parting, Roster } from './pres
 import type { StanzaCopy, StanzaEntry } from './entry.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Parcel } from './parcel.ts';
+import type { Retrieval } from './retrieval.ts';
 import type { SocketQueue } from './socket-queue.ts';
 
 /** Inputs of one stream that are processed in order, each after the one before it is done with. */
@@ -216,6 +217,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   claim: Claim | undefined;
   /** While its device has a push service (XEP-0357). */
   push: SessionPush | undefined;
+  /** Once its client has asked for stored messages (XEP-0013). */
+  retrieval: Retrieval | undefined;
   /** It wants copies of what its account sends and gets elsewhere (XEP-0280). */
   hasCarbons = false;
   /** What can wait, while nobody looks at the client (XEP-0352). */

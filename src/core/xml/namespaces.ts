@@ -57,6 +57,7 @@ export const NS = {
   version: 'jabber:iq:version', // XEP-0092
   caps: 'http://jabber.org/protocol/caps', // XEP-0115
   offline: 'msgoffline', // XEP-0160
+  retrieval: 'http://jabber.org/protocol/offline', // XEP-0013
   invisible: 'urn:xmpp:invisible:1', // XEP-0186
   blocking: 'urn:xmpp:blocking', // XEP-0191
   blockingErrors: 'urn:xmpp:blocking:errors',

@@ -116,8 +116,8 @@ test.each<readonly [domain: string, identity: string]>([
   expect(saidIn((await discovered(domain, 'info')).query)).toContain(identity);
 });
 
-test('what is announced is a promise: a client that found XEP-0013 would delete its stored messages', () => {
-  expect([...found.values()].flat()).not.toContain('http://jabber.org/protocol/offline');
+test('the server announces XEP-0013, which Smack looks for there', () => {
+  expect(found.get('server')).toContain('http://jabber.org/protocol/offline');
 });
 
 test('a node for older bookmarks is not there until somebody makes it: a client that is refused never saves any', async () => {

@@ -9,6 +9,7 @@ import { expiry } from '../../../properties/models/stored/expiry.ts';
 import { guests } from '../../../properties/models/stored/guests.ts';
 import { offlineMessages } from '../../../properties/models/stored/offline.ts';
 import { pagesOfMessages } from '../../../properties/models/stored/pages.ts';
+import { fetchedMessages } from '../../../properties/models/stored/retrieval.ts';
 import { returnedErrors } from '../../../properties/models/stored/returned.ts';
 import { unreceivedMessages } from '../../../properties/models/stored/unreceived.ts';
 import { wrongStore } from '../wrong-servers.ts';
@@ -22,6 +23,7 @@ const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
   [setAside, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [unreceivedMessages, 'lists no notes', wrongStore('note.list', () => [])],
   [expiry, 'lets go of everything', changing('archive.expire', { before: Infinity })],
+  [fetchedMessages, 'ignores the ranges', changing('offline.remove', { ranges: undefined })],
   [guests, 'archives nothing', changing('archive.append', { entries: [] })],
   [overflowInRelease, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [copiesUnderWay, 'stores what it is to set aside', changing('offline.append', { aside: undefined })],
