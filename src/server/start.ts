@@ -21,6 +21,7 @@ import type { Config } from '../config/config.ts';
 import { cleanUp } from './cleanup.ts';
 import { hasHealthPort, watchingStore } from './engine/engine.ts';
 import type { Engine, EngineParts, LoadTraces, Phase } from './engine/engine.ts';
+import { warnOfHiddenRooms } from './data/hidden-rooms.ts';
 import { Files } from './data/files.ts';
 import { GroupsKeeper } from './shared-groups/groups.ts';
 import type { Health } from './monitoring/health.ts';
@@ -106,6 +107,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const files = Files.of(config, log, program?.http);
   const recovers = cluster === undefined && !config.memory && keepsNotes(store);
   if (recovers) await reshardNotes(store, 1);
+  if (config.rooms.domain !== false) await warnOfHiddenRooms(store, config.rooms.domain, log);
   const coreConfig = {
     ...(await coreConfigOf(config, cluster?.secret)),
     ...(await commandsOf(config)),

@@ -118,3 +118,20 @@ test("a wrapper's record decides who has a room among her conversations", async 
   await server.rooms.post('board', { nick: 'clerk', body: 'minutes' });
   expect([await lines('juliet'), await lines('romeo')]).toEqual([['board 1 minutes'], []]);
 });
+
+test('a room that only the wrapped store has is reported, and opens once the wrapper names the index', async () => {
+  const inner = memoryStore();
+  const { server: first } = await embedded({ store: inner });
+  await first.rooms.create('board', { membersOnly: true });
+  await first.stop();
+  async function startWith(own: object) {
+    const { server, logged } = await embedded({ store: { ...inner, ...own } });
+    const { total } = await server.admin.rooms.list({});
+    await server.stop();
+    return { total, isWarned: logged('warn').some((line) => line.includes('indexesRooms')) };
+  }
+  const perform = withOwnRooms(performOf(inner));
+  expect(await startWith({ perform })).toEqual({ total: 0, isWarned: true });
+  expect(await startWith({ perform, indexesRooms: true })).toEqual({ total: 1, isWarned: false });
+  expect(await startWith({ perform: performOf(inner) })).toEqual({ total: 1, isWarned: false });
+});
