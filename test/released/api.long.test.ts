@@ -6,7 +6,15 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
 import type { Project } from '../package/installed.ts';
-import { fifthRelease, fourthRelease, released, releasedModule, secondRelease, thirdRelease } from './declarations.ts';
+import {
+  fifthRelease,
+  fourthRelease,
+  released,
+  releasedModule,
+  secondRelease,
+  sixthRelease,
+  thirdRelease,
+} from './declarations.ts';
 import { judge } from './judge.ts';
 import { addExamples, projectOfThen } from './project.ts';
 import { commits, hasHistory, historyNote } from './suites/commits.ts';
@@ -112,6 +120,7 @@ beforeAll(() => {
       { name: 'third', exports: thirdRelease.exports, against: thirdRelease.module },
       { name: 'fourth', exports: fourthRelease.exports, against: fourthRelease.module },
       { name: 'fifth', exports: fifthRelease.exports, against: fifthRelease.module },
+      { name: 'sixth', exports: sixthRelease.exports, against: sixthRelease.module },
       { name: 'broken', exports: released, module: changed(breaks.map(([, before, after]) => [before, after])) },
       { name: 'grown', exports: released, module: changed(growth) },
     ],
@@ -163,6 +172,11 @@ describe('api', () => {
   test('every export of 0.4.0 is there, and can stand where it stood', () => {
     expect(fifthRelease.exports.length).toBeGreaterThan(fourthRelease.exports.length);
     expect(faults.get('fifth')).toEqual([]);
+  });
+
+  test('every export of 0.5.0 is there, and can stand where it stood', () => {
+    expect(sixthRelease.exports.length).toBeGreaterThan(fifthRelease.exports.length);
+    expect(faults.get('sixth')).toEqual([]);
   });
 
   test.skipIf(!hasHistory)(`the examples of the releases are among the programs${historyNote}`, () => {

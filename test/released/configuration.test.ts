@@ -8,9 +8,11 @@ import { describe, expect, test } from 'vitest';
 import { parseConfig } from '../../src/config/config.ts';
 import today from '../../src/config/config.schema.json' with { type: 'json' };
 import { faultsOf } from '../../src/config/schema-check.ts';
-import latest from './configuration/config.schema-b6b4fd04.json' with { type: 'json' };
+import fifth from './configuration/config.schema-b6b4fd04.json' with { type: 'json' };
+import sixth from './configuration/config.schema-bb8e8f81.json' with { type: 'json' };
 import released from './configuration/config.schema.json' with { type: 'json' };
-import ofManual from './configuration/manual-b6b4fd04.json' with { type: 'json' };
+import ofFifthManual from './configuration/manual-b6b4fd04.json' with { type: 'json' };
+import ofSixthManual from './configuration/manual-bb8e8f81.json' with { type: 'json' };
 
 interface Node {
   readonly $ref?: string;
@@ -121,8 +123,11 @@ describe('configuration of the release', () => {
   });
 });
 
-describe('configuration of 0.4.0', () => {
-  const [keys, now] = [keysOf(latest as Node), keysOf(today as Node)];
+describe.each([
+  ['0.4.0', fifth, ofFifthManual],
+  ['0.5.0', sixth, ofSixthManual],
+])('configuration of %s', (_version, then, ofManual) => {
+  const [keys, now] = [keysOf(then as Node), keysOf(today as Node)];
 
   test.each(Object.entries(ofManual))('the example in %s is taken', (_place, example) => {
     expect(parseConfig(JSON.stringify(example), 'config.json').domain).not.toBe('');
@@ -132,7 +137,7 @@ describe('configuration of 0.4.0', () => {
     const isTaken = (schema: object, key: string, value: unknown): boolean =>
       faultsOf(nested(key.split('.'), value), schema).length === 0;
     const cases = [...keys].flatMap(([key, node]) => valuesOf(node).map((value) => [key, value] as const));
-    const taken = cases.filter(([key, value]) => isTaken(latest, key, value));
+    const taken = cases.filter(([key, value]) => isTaken(then, key, value));
     expect(taken.length).toBeGreaterThan(keys.size);
     expect(taken.filter(([key, value]) => !isTaken(today, key, value))).toEqual([]);
     const defaultsIn = (schema: typeof keys) =>

@@ -9,11 +9,13 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createServer } from '../../src/server.ts';
 import { postgresStore } from '../../src/stores/postgres.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
+import { embedded, joining, until } from '../embedded/embedded.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
 import { contactsOfStaff } from './data-741f7705/directory.ts';
 import { inventory as inventoryOf741f7705 } from './data-741f7705/inventory.ts';
 import { inventory as inventoryOfB6b4fd04 } from './data-b6b4fd04/inventory.ts';
 import { backlogOf } from './data-b6b4fd04/webhooks.ts';
+import { eventsOf, inventory as inventoryOfBb8e8f81 } from './data-bb8e8f81/inventory.ts';
 import { inventory as inventoryOfSchema6, serveStored } from './data-schema-6/inventory.ts';
 import type { Server } from './data-schema-6/inventory.ts';
 import { inventory as inventoryOfSchema9, sessionsIn } from './data-schema-9/inventory.ts';
@@ -68,7 +70,15 @@ const fifth: Release = {
   tables: [...third.tables, 'event', 'event_batch', 'idempotency'],
   inventory: inventoryOfB6b4fd04,
 };
-const releases = [second, third, fourth, fifth];
+const sixth: Release = {
+  ...third,
+  version: '0.5.0',
+  folder: 'data-bb8e8f81',
+  schema: 15,
+  tables: [...fifth.tables, 'account_count', 'room_count', 'room_listing', 'room_member'],
+  inventory: inventoryOfBb8e8f81,
+};
+const releases = [second, third, fourth, fifth, sixth];
 
 const pathOf = ({ folder }: Release, ...names: readonly string[]): string =>
   join(import.meta.dirname, folder, ...names);
@@ -135,7 +145,30 @@ test('data: the LDAP snapshot of 741f7705 gives its names and groups', () => exp
 
 test('data: the events that wait in 0.4.0 reach the webhook', () => expectBacklog('sqlite'));
 
-test.each([third, fourth, fifth])(
+test('data: a conversation that 0.5.0 has reported as missed is not reported again', async () => {
+  const folder = pathOf(sixth, 'sqlite');
+  setClockOfChildren(sessionsIn(folder).stoppedAt + 1_000);
+  const events = await eventsOf(folder, copyOf(sixth, 'sqlite'));
+  const missed = events.flatMap(({ type, data }) => (type === 'message.missed' ? data.user : []));
+  expect(missed).toEqual(['sampson@localhost', 'abram@localhost']);
+});
+
+test('data: the rooms that 0.5.0 has indexed open through a wrapper, which has no index', async () => {
+  const data = copyOf(sixth, 'sqlite');
+  const inner = await sqliteStore({ directory: data });
+  onTestFinished(() => inner.close());
+  const { server, online } = await embedded({
+    data,
+    archive: { days: 36_500 },
+    store: { ...inner, perform: (request) => inner.perform(request), close: () => inner.close() },
+  });
+  const paris = await online('paris');
+  paris.send(joining('loom', 'paris'));
+  expect(String(await until(paris, 'loom@'))).toContain('<registration-required');
+  expect((await server.admin.conversations.list({ account: 'abram' })).items).toMatchObject([{ name: 'Order 18' }]);
+});
+
+test.each([third, fourth, fifth, sixth])(
   'data: the backup of $version is restored, and all of it is there',
   async (release) => {
     const [main, data] = [join(import.meta.dirname, '../../src/cli/main.ts'), emptyFolder()];

@@ -42,11 +42,14 @@ function releaseOf(file: string, unnamed = '', clarify = (report: string) => rep
     .map(({ from, name }) => `import { ${name} } from '${from}';\nexport { ${name} };`);
   const declarations = sections.map(({ text }) =>
     text
-      .replaceAll('import("./step.ts").', '')
+      .replaceAll(/import\("\.\/step\.[jt]s"\)\./g, '')
+      .replaceAll(/(?<=implements |actors\?: )Source\b/g, 'ActorSource')
       .replace(/^class (\w+)/gm, 'class $1Then')
       .replace(/^(?=\w)/gm, 'export declare '),
   );
-  const texts = [read('unnamed.d.ts'), unnamed, 'declare const brand: unique symbol;', ...classes, ...declarations];
+  // The inspector's `Source` makes way for that of a stanza, which is exported.
+  const common = read('unnamed.d.ts').replaceAll(/\bSource\b/g, 'ActorSource');
+  const texts = [common, unnamed, 'declare const brand: unique symbol;', ...classes, ...declarations];
   return { exports, module: withoutIdentity(texts.join('\n')) };
 }
 
@@ -82,6 +85,7 @@ type LinkCauseCode =
         // The same goes for `HistoryOptions`.
         .replaceAll('options?: HistoryOptions', 'options?: ArchiveRange')
         .replace('keyof typeof sentences', 'LinkCauseCode')
+        .replaceAll(/\bRoomAnswer\b/g, 'Extract<ResourceEvent, { type: `room.${string}` }>')
         // A property has no overloads (`comparable`), so only the general one is compared.
         .replace(/^ {4}send\(to: 'server',.*\n/m, '')
         // Both overloads of `on` are compared, as one type.
@@ -101,6 +105,9 @@ export const fourthRelease = laterReleaseOf('api-report-741f7705.md');
 
 /** Release 0.4.0. */
 export const fifthRelease = laterReleaseOf('api-report-b6b4fd04.md');
+
+/** Release 0.5.0. */
+export const sixthRelease = laterReleaseOf('api-report-bb8e8f81.md');
 
 /** Declarations without what makes two of one class, or of one brand, differ. */
 export function withoutIdentity(text: string): string {
@@ -156,7 +163,8 @@ function isProtected(member: ts.ClassElement): boolean {
 
 /** Types that programs make and hand over, and nothing hands back: these may take more than they did. */
 const made: readonly string[] = [
-  // Its release said that later ones may add events.
+  // The releases of these two said that later ones may add events.
+  'AccountEvent',
   'AnyDeliveryEvent',
   'BoshEvent',
   'ComponentEvent',
@@ -259,7 +267,7 @@ type Parts<M> = M extends StateMachine<
 /** Expressions that compile when a program that has used the export can go on using it.
  *  @param now the module that has it today */
 export function statementsOf({ name, kind }: Released, now: string): readonly string[] {
-  const machine = /^step(?!Of$|Resource$)(\w)(\w+)$/.exec(name);
+  const machine = /^step(?!Of$|Resource$|Account$)(\w)(\w+)$/.exec(name);
   if (machine !== null)
     return [`(): machines.Stepper<typeof ${now}.${machine[1]?.toLowerCase()}${machine[2]}Machine> => ${now}.${name}`];
   const watched = theorems[name]?.map((each) => `readonly ${each}: ActorRefFrom<typeof ${now}.${each}Machine>`);

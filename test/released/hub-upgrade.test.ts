@@ -1,4 +1,4 @@
-/** Snapshots, files, custom stores and clients of 741f7705 and b6b4fd04 work with today's hub. PostgreSQL:
+/** Snapshots, files, custom stores and clients from 741f7705 on work with today's hub. PostgreSQL:
  *  test/stores/postgres/hub.long.test.ts. @module */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,7 +8,7 @@ import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
 import { codeOf, Network } from '../machines/hub/network.ts';
 import { checkUpgrade } from './hub-upgrade.ts';
-import { previous, withOwners } from './hub.ts';
+import { previous, withOwners, withWrappers } from './hub.ts';
 
 test('a snapshot with the default store', () => checkUpgrade(undefined, () => undefined));
 
@@ -25,11 +25,16 @@ test('a SQLite file', async () => {
 
 test('a snapshot of b6b4fd04, with logs', () => checkUpgrade(undefined, () => undefined, withOwners));
 
-test('a SQLite file of b6b4fd04, with logs and a handover', async () => {
+test('a snapshot of bb8e8f81', () => checkUpgrade(undefined, () => undefined, withWrappers));
+
+test.each([
+  ['b6b4fd04', withOwners],
+  ['bb8e8f81', withWrappers],
+])('a SQLite file of %s, with a handover', async (_commit, release) => {
   const file = join(temporaryFolder(), 'hub.db');
-  const [old, store] = [withOwners.sqliteHubStore(file), sqliteHubStore(file)];
+  const [old, store] = [release.sqliteHubStore(file), sqliteHubStore(file)];
   onTestFinished(() => [old, store].forEach((each) => each.close()));
-  await checkUpgrade(old, () => store, withOwners);
+  await checkUpgrade(old, () => store, release);
 });
 
 test('a hub of b6b4fd04 starts as after a crash from the handover of a wrapped store', async () => {

@@ -1,5 +1,5 @@
-/** The hub and its client as they were in 0.3.0 (46862e80), 741f7705 and b6b4fd04, bundled from their sources.
- *  @module */
+/** The hub and its client as they were in 0.3.0 (46862e80), 741f7705, b6b4fd04 and bb8e8f81, bundled from their
+ *  sources. @module */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { gunzipSync } from 'node:zlib';
@@ -36,3 +36,6 @@ export const withOwners = exportsOf('hub-b6b4fd04.cjs.gz') as typeof released & 
   sqliteHubStore: typeof sqliteHubStore;
   postgresHubStore: typeof postgresHubStore;
 };
+
+/** The same of bb8e8f81, which recognizes wrappers. */
+export const withWrappers = exportsOf('hub-bb8e8f81.cjs.gz') as typeof withOwners;

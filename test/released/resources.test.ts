@@ -1,4 +1,4 @@
-/** A `ResourceState` that a program has stored with 0.4.0 takes each event as it did then. @module */
+/** A `ResourceState` that a program has stored with 0.4.0 or 0.5.0 takes each event as it did then. @module */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -15,8 +15,12 @@ interface Line {
 const isLostLeave = ({ rooms: [room] }: ResourceState, { type }: ResourceEvent): boolean =>
   type === 'room.refused' && room?.farewell.value === 'present' && room.farewell.context.isLeaving;
 
-const text = gunzipSync(readFileSync(new URL('data-b6b4fd04/resources.jsonl.gz', import.meta.url))).toString();
-const lines = text.split('\n').map((line) => JSON.parse(line) as Line);
+function linesIn(folder: string): readonly Line[] {
+  const text = gunzipSync(readFileSync(new URL(`${folder}/resources.jsonl.gz`, import.meta.url))).toString();
+  return text.split('\n').map((line) => JSON.parse(line) as Line);
+}
+
+const lines = linesIn('data-b6b4fd04');
 
 test('a stored resource whose leave comes back as an error is told that it has left', () => {
   const refused = { type: 'room.refused', room: 'garden' } as const;
@@ -30,10 +34,14 @@ test('a stored resource whose leave comes back as an error is told that it has l
   }
 });
 
-test('each stored state of a resource gives the effects and the next state that it gave', () => {
-  expect(lines.length).toBeGreaterThan(20);
-  for (const { state, steps: all } of lines) {
-    const steps = all.filter(({ event }) => !isLostLeave(state, event));
+test.each([
+  [1, lines],
+  [2, linesIn('data-bb8e8f81')],
+])('each stored state of format %i gives the effects and the next state that it gave', (format, stored) => {
+  expect(stored.length).toBeGreaterThan(20);
+  for (const { state, steps: all } of stored) {
+    expect(state.version ?? 1).toBe(format);
+    const steps = all.filter(({ event }) => format > 1 || !isLostLeave(state, event));
     const today = steps.map(({ event }) => ({ event, ...throughJson(stepResource(state, event)) }));
     expect(today, JSON.stringify(state)).toMatchObject(steps);
   }

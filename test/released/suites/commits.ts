@@ -6,7 +6,7 @@ import { join } from 'node:path';
 export const root = join(import.meta.dirname, '../../..');
 
 /** The oldest comes first. */
-export const commits = ['d809cb6', '86051ed', '46862e80', '741f7705', 'b6b4fd04'] as const;
+export const commits = ['d809cb6', '86051ed', '46862e80', '741f7705', 'b6b4fd04', 'bb8e8f81'] as const;
 
 export type Commit = (typeof commits)[number];
 

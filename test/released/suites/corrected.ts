@@ -8,6 +8,11 @@ const newNick = ['rooms-nicks-and-sessions.txt', 'rooms-registration.txt'];
 
 const ofPrograms: readonly Difference[] = [
   {
+    reason: 'A store with a replaced `perform` inherited `pagesAccounts`, which overlooked the accounts of a wrapper.',
+    commits: ['bb8e8f81'],
+    tests: { 'operations/whole-store': ['a server with groups reads neither'] },
+  },
+  {
     reason: "messages.history listed Juliet's retraction of Romeo's message. Now only edits of the author count.",
     commits: ['b6b4fd04'],
     tests: { 'backend/conversations': ['only her markers mark a chat as read'] },

@@ -7,7 +7,7 @@ import { checkHubStore } from '../../../properties/index.ts';
 import { postgresHubStore } from '../../../src/stores/hub/postgres.ts';
 import { codeOf, Network } from '../../machines/hub/network.ts';
 import { checkUpgrade } from '../../released/hub-upgrade.ts';
-import { previous, withOwners } from '../../released/hub.ts';
+import { previous, withOwners, withWrappers } from '../../released/hub.ts';
 import { checkOddNames } from '../hub-names.ts';
 import { Line } from './line.ts';
 import { pgBouncer, runsPgBouncer } from './pgbouncer.ts';
@@ -67,6 +67,12 @@ withPostgres('the store of a hub', (cluster) => {
     await drop();
     const old = await previous.postgresHubStore(cluster.url());
     await checkUpgrade(old, () => old.close().then(() => opened()));
+  });
+
+  test('a database of bb8e8f81 opens whole', async () => {
+    await drop();
+    const old = await withWrappers.postgresHubStore(cluster.url());
+    await checkUpgrade(old, () => old.close().then(() => opened()), withWrappers);
   });
 
   test('a role that ran a hub of 741f7705 on the tables of another goes on, also when those are migrated', async () => {
