@@ -6,6 +6,7 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { removalNode, unbounded } from '../store/server-list.ts';
 import { ask, type Task } from '../store/task.ts';
 
@@ -32,10 +33,14 @@ export function* removalsOf({ recordsRemovals, domain }: CoreConfig, user: BareJ
   return recordsRemovals === true && user.endsWith(`@${domain}`) ? yield* readRemovals(user) : [];
 }
 
-/** @param at in milliseconds since the epoch */
-export function* recordRemoval(account: BareJid, at: number): Task {
+/** Has the home of the domain store a removal. A repetition changes nothing.
+ *  @param at in milliseconds since the epoch */
+export function* recordRemoval({ home }: Kernel, account: BareJid, at: number): Task {
   const { id, ...list } = placeOf(account);
-  const xml = `<removed xmlns="${removalNode}" at="${[...(yield* readRemovals(account)), at].join(' ')}"/>`;
+  if (home?.owns(list.owner) === false)
+    return void (yield* home.askAt(list.owner, { type: 'account.forget', account, removedAt: at }));
+  const times = new Set(yield* readRemovals(account)).add(at);
+  const xml = `<removed xmlns="${removalNode}" at="${[...times].join(' ')}"/>`;
   yield* ask({ op: 'node.write', ...list, most: unbounded, record: { options: { access_model: ['whitelist'] } } });
   yield* ask({ op: 'item.write', ...list, most: unbounded, item: { id, at, publisher: list.owner, xml } });
 }

@@ -46,6 +46,7 @@ import { dismiss } from '../features/administration/accounts.ts';
 import { motdOf, tellAll } from '../features/administration/announcements.ts';
 import { fence, isBeingRemoved, liftFence } from '../accounts/removal-fence.ts';
 import { withPredecessors } from '../kernel/predecessor-count.ts';
+import { recordRemoval } from '../accounts/predecessors.ts';
 
 type Result<R> = [R] extends [null] ? Task | void : Task<R> | R;
 
@@ -125,7 +126,8 @@ export const handlers: {
   'account.fence': (kernel, { account }) => fence(kernel, account),
   'account.unfence': (kernel, { account }) => liftFence(kernel, account),
   'account.leaving': (kernel, { account }) => isBeingRemoved(kernel, account),
-  'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
+  'account.forget': (kernel, { account, removedAt }) =>
+    removedAt === undefined ? forgetNeighbour(kernel, account) : recordRemoval(kernel, account, removedAt),
   'account.gone': (kernel, { account }) => forgetRemovedNeighbour(kernel, account),
   'account.expel': (kernel, { account }) => kernel.expel(account),
   // Only homes of earlier releases send this request.

@@ -125,8 +125,9 @@ interface AccountRequests {
   'account.unfence': { request: { readonly account: BareJid }; reply: null };
   /** Whether the account's own home is removing it. */
   'account.leaving': { request: { readonly account: BareJid }; reply: boolean };
-  /** An account of another home is being removed: groups, rooms and services forget it. */
-  'account.forget': { request: { readonly account: BareJid }; reply: null };
+  /** An account of another home is being removed: groups, rooms and services forget it. With `removedAt`, the domain's
+   *  home records that time instead. A home of an earlier release would fail a new request, and so the removal. */
+  'account.forget': { request: { readonly account: BareJid; readonly removedAt?: number }; reply: null };
   /** The account has been removed from the store. */
   'account.gone': { request: { readonly account: BareJid }; reply: null };
   /** The account has been removed from the store: its own home ends its sessions. */

@@ -51,7 +51,7 @@ function* remove(kernel: Kernel, account: Account, requester: Resource | undefin
   yield* revokeRights(kernel, account);
   if (kernel.config.storesGroups === true) yield* removeEntries(kernel.config.domain, account.jid);
   account.predecessors = undefined;
-  if (kernel.config.recordsRemovals === true) yield* recordRemoval(account.jid, Math.floor(kernel.at));
+  if (kernel.config.recordsRemovals === true) yield* recordRemoval(kernel, account.jid, Math.floor(kernel.at));
   // A home that has opened meanwhile had no fence, and may have granted a right.
   while (yield* fenceAtOthers(kernel, account.jid)) yield* revokeRights(kernel, account);
   yield* ask({ op: 'account.remove', account: account.jid });

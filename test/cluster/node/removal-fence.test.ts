@@ -21,18 +21,18 @@ async function removing() {
       ...core,
       step: (input, at) =>
         core.step(input, at).filter((effect) => {
-          if (effect.type !== 'store' || String(effect.operation.op) !== 'item.write') return true;
+          if (effect.type !== 'store' || String(effect.operation.op) !== 'item.remove') return true;
           [request, isHolding] = [effect.request, true];
           return false;
         }),
       order(order, at) {
         if (!isHolding || outcome === undefined || request === undefined) return core.order?.(order, at) ?? [];
         isHolding = false;
-        return [...core.step({ type: outcome, request, reply: null }, at), ...(core.order?.(order, at) ?? [])];
+        return [...core.step({ type: outcome, request, reply: 0 }, at), ...(core.order?.(order, at) ?? [])];
       },
     };
   }
-  const { world, juliet, romeo } = await apart({ config: { recordsRemovals: true }, features, around });
+  const { world, juliet, romeo } = await apart({ config: { storesGroups: true }, features, around });
   await say(juliet, founding());
   romeo.send(`<iq type="set" id="r"><query xmlns="${NS.register}"><remove/></query></iq>`);
   await world.settle();
