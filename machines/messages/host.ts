@@ -27,6 +27,8 @@ export interface Session extends Recipient, Eligibility, PresenceView {
   /** Its client seems to read nothing: it is detached, or its socket is stalled. */
   readonly isAway: boolean;
   readonly isReachable: boolean;
+  /** Its client has enabled carbons (XEP-0280). */
+  readonly hasCarbons?: boolean;
   /** Present while messages wait for presence that it has sent, and that is not processed yet. */
   readonly awaited?: unknown;
 }

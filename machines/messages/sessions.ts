@@ -1,8 +1,9 @@
 /** What the life of a session means for the messages of its account. Spec: XEP-0198 §5, DESIGN D10, D11, D17.
  *  Not here: that life (machines/resource/). @module */
 import { advanceEntry } from './entries.ts';
-import { withoutReleasing } from './held.ts';
-import type { Account, Host, Session } from './host.ts';
+import type { Parcel } from './entry.ts';
+import { takeHeld, withoutReleasing } from './held.ts';
+import type { Account, Copy, Host, Session } from './host.ts';
 import { catchUp, noteTakers, offerUnreceived } from './offer.ts';
 import { advanceReceiver } from './receiver.ts';
 import { advanceDelivery, beginWait, canFlush, endWait, offerStored } from './stored.ts';
@@ -56,9 +57,21 @@ export function followRank(
   const { isAvailable, hasOptedOut, priority } = session;
   if (hasOptedOut) endWait(host, session);
   else if (before.hasOptedOut) beginWait(host, session);
+  if (hasOptedOut && !before.hasOptedOut) giveBackHeld(host, session);
   // What nobody has received follows the choice among the resources.
   const hasOtherRank = before.isAvailable ? !isAvailable || priority !== before.priority : hasOptedOut;
   if (hasOtherRank) followSessions(host, session.account);
+}
+
+/** A session has opted out, and gives up the user's messages that are held for it. They would overtake the stored ones,
+ *  which it gets only if it opts in again (RFC 6120 §10.1). With carbons it is owed them whatever its priority. */
+function giveBackHeld(host: Host, session: Session): void {
+  if (session.hasCarbons === true) return;
+  const isForUser = ({ entry }: Parcel & Partial<Copy>): boolean =>
+    entry !== undefined && entry.resource !== session.resourcepart;
+  withoutReleasing(host, () => {
+    for (const { receipt } of takeHeld(host, session, isForUser)) receipt?.(false);
+  });
 }
 
 /** A route takes no more messages. Those in its socket go to other sessions before any later one does. */

@@ -30,6 +30,31 @@ beforeEach(async () => {
 
 afterEach(() => world.dispose());
 
+const enableCarbons = '<iq type="set" id="c"><enable xmlns="urn:xmpp:carbons:2"/></iq>';
+
+test.each([
+  ['gets the stored message first (T4)', '', ['stored', 'live']],
+  ['keeps the live one if it has carbons', enableCarbons, ['live', 'stored']],
+])('a client that opts out while it reads the store, and then in, %s', async (_, request, expected) => {
+  const [desk, phone] = [await world.connect('juliet', 'desk'), await world.connect('juliet', 'phone')];
+  // The desk reads the store, so the next message waits only for the phone.
+  romeo.send(message('juliet@localhost/desk', 'first'));
+  await world.settle();
+  phone.send(`<iq id="r" type="get"><query xmlns="jabber:iq:roster"/></iq>${request}`);
+  await world.settle();
+  await ids(phone);
+  world.isStoreHeld = true;
+  romeo.send(message('juliet@localhost', 'live'));
+  await world.settle();
+  phone.send('<presence><priority>-1</priority></presence>');
+  await world.settle();
+  await world.releaseStore();
+  phone.send('<presence/>');
+  await world.settle();
+  expect(await ids(desk)).toEqual(['stored', 'first', 'live']);
+  expect((await ids(phone)).filter(Boolean)).toEqual(expected);
+});
+
 describe('while the store is emptied towards one route', () => {
   let phone: Client;
   let laptop: Client;
