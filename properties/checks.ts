@@ -1,4 +1,5 @@
 /** All checks, in the order in which they are run and reported. @module */
+import { accountChecks } from './checker/account/check.ts';
 import type { Check } from './checker/check.ts';
 import { endsCheck } from './checker/ends/check.ts';
 import { machineChecks } from './checker/machines/checks.ts';
@@ -11,4 +12,10 @@ import { subscriptionChecks } from './subscription.property.ts';
  *  const { states, broken } = explore(scope!.system());
  *  states === scope?.pinned?.[0]; // true
  *  broken.size; // 0 */
-export const checks: readonly Check[] = [composedCheck, ...subscriptionChecks, endsCheck, ...machineChecks];
+export const checks: readonly Check[] = [
+  composedCheck,
+  ...subscriptionChecks,
+  endsCheck,
+  ...machineChecks,
+  ...accountChecks,
+];

@@ -2,11 +2,13 @@
  *  themselves; every schedule of the real core, and of two of them, in its programmes; then the negative controls, each of
  *  which must be refuted. `--scope full` takes the large scopes too, `--only NAME` one check, `--json FILE`
  *  keeps a summary. `--accept TRACE` does none of this: it follows what a real server did in the composed system, and says where no way is left.
- *  `--update` (`npm run counts`) plays only the programmes and records their counts in checker/schedules/counts.json;
- *  `--programme TEXT` plays only those with that text in their name.
+ *  `--update` (`npm run counts`) plays only the programmes and the account's scopes, and records their counts in
+ *  the two files counts.json; `--programme TEXT` plays only those with that text in their name.
  *  @module */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { TraceError, decodeTrace, encodeTrace } from '../src/core/traces/trace.ts';
+import { accountChecks } from './checker/account/check.ts';
+import { AccountSystem } from './checker/account/system.ts';
 import type { Check, CheckScope } from './checker/check.ts';
 import { Composed } from './checker/composed.ts';
 import { explore } from './checker/explore.ts';
@@ -36,14 +38,14 @@ const { values } = readCommandLine({
   options: {
     scope: {
       type: 'string', value: 'NAME', choices: ['test', 'pull-request', 'full'], default: 'pull-request',
-      about: 'test leaves out the longest programmes; full takes the large scopes too',
+      about: 'test leaves out the longest programmes and scopes of the account; full takes the large scopes too',
     },
     only: {
       type: 'string', value: 'NAME', about: 'run one check',
       choices: [...new Set([...checks.map(({ name }) => name), 'core', 'two cores', 'cluster'])],
     },
-    programme: { type: 'string', about: 'play only the programmes with this text in their name' },
-    update: { type: 'boolean', about: 'play only the programmes, and record their counts' },
+    programme: { type: 'string', about: 'play only the programmes and scopes of the account with this in their name' },
+    update: { type: 'boolean', about: 'play only the programmes and scopes of the account, and record their counts' },
     json: { type: 'string', value: 'FILE', about: 'write a summary' },
     accept: { type: 'string', value: 'FILE', about: 'only check whether the explored system allows this trace' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where counterexamples are saved' },
@@ -57,6 +59,9 @@ const isInScope = (programme: Programme): boolean =>
   values.scope !== 'test' || countsOf(programme).steps < LONG_PROGRAMME_STEPS;
 const summary: object[] = [];
 const counts = new Map(programmes.map((each) => [each.name, countsOf(each)]));
+const accountCounts = new Map(
+  accountChecks.flatMap((check) => check.scopes.map(({ name, pinned }) => [`${check.name}: ${name}`, pinned])),
+);
 let failures = 0;
 
 const dialogue = (way: readonly string[]): string => way.map((step, index) => `    ${String(index + 1).padStart(2)}  ${step}`).join('\n');
@@ -73,7 +78,17 @@ function keep(check: Check, scope: string, way: readonly string[], broken: strin
   return `  see it: npm run waystate -- inspect ${file}\n  again: npm run waystate -- replay ${file}`;
 }
 
-function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckScope): void {
+/** The moves of a way through an account, each with what has come of it. */
+const storyOf = (check: Check, scope: string, way: readonly string[], broken: string): readonly string[] =>
+  traceOf(check, scope, way, { broken }).steps.map(({ label, shown }) =>
+    [label, ...shown.map(({ what }) => what)].join('\n          → '));
+
+const scopesOf = (check: Check): readonly CheckScope[] =>
+  check.scopes.filter(({ run }) =>
+    (values.scope === 'test' && accountChecks.includes(check) ? run === 'test' : run !== 'full' || isFull));
+
+/** @returns what has been seen in the scope; of an account, the statements that have a witness */
+function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckScope): readonly string[] {
   console.log(`\n${check.name}: ${name}\n  bounds: ${bounds}`);
   const began = performance.now();
   const system = make();
@@ -86,13 +101,30 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
   const seconds = (performance.now() - began) / 1000;
   if (process.stdout.isTTY) process.stdout.write('\r\x1b[K');
   console.log(`  ${found.states} states, ${found.transitions} transitions, depth ${found.depth}, ${seconds.toFixed(1)} s, ${Math.round(found.states / seconds)} states/s, ${Math.round(found.memoryBytes / 1e6)} MB`);
-  const seen = system instanceof Composed ? [...system.seen()] : [];
+  const isAccount = system instanceof AccountSystem;
+  const seen = system instanceof Composed ? [...system.seen()] : isAccount ? [...system.witnesses].sort() : [];
   if (seen.length > 0) console.log(`  seen: ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}`);
-  const counted = [found.states, found.transitions, found.depth];
-  if (pinned !== undefined && pinned.join() !== counted.join()) fail(`the counts were ${pinned.join(', ')}: the system has changed`);
-  for (const [broken, way] of found.broken) fail(`${broken}: ${check.statements[broken]}\n${dialogue(way)}\n${keep(check, name, way, broken)}`);
+  const counted = [found.states, found.transitions, found.depth] as const;
+  for (const [broken, way] of found.broken) {
+    const story = dialogue(isAccount ? storyOf(check, name, way, broken) : way);
+    fail(`${broken}: ${check.statements[broken]}\n${story}\n${keep(check, name, way, broken)}`);
+  }
+  if (pinned !== undefined && pinned.join() !== counted.join() && found.broken.size === 0) {
+    const change = `the counts were ${pinned.join(', ')}`;
+    if (values.update) {
+      accountCounts.set(`${check.name}: ${name}`, counted);
+      console.log(`  UPDATED  ${change}`);
+    } else fail(`${change}: the system has changed${isAccount ? '; if that is intended, run npm run counts' : ''}`);
+  }
   if (found.broken.size === 0) console.log(`  checked up to these bounds: ${Object.keys(check.statements).join(', ')}`);
   summary.push({ check: check.name, scope: name, bounds, states: found.states, transitions: found.transitions, depth: found.depth, seconds, broken: [...found.broken.keys()], seen: Object.fromEntries(seen) });
+  return seen.map(([what]) => what);
+}
+
+function checkScopes(check: Check): void {
+  const seen = scopesOf(check).flatMap((scope) => checkScope(check, scope));
+  if (!accountChecks.includes(check)) return;
+  for (const name of Object.keys(check.statements)) if (!seen.includes(name)) fail(`${name} has no witness`);
 }
 
 /** @returns how often the premise of each theorem occurred */
@@ -154,7 +186,7 @@ function checkControls(): void {
 }
 
 async function exploreAll(): Promise<void> {
-  for (const check of checks) if (isWanted(check.name)) for (const scope of check.scopes) if (scope.run !== 'full' || isFull) checkScope(check, scope);
+  for (const check of checks) if (isWanted(check.name)) checkScopes(check);
   if (isWanted('core')) checkCore();
   if (isWanted('two cores')) checkTwoCores();
   if (isWanted('cluster')) await exploreCluster(isFull, console.log, fail);
@@ -164,13 +196,24 @@ async function exploreAll(): Promise<void> {
   console.log(failures === 0 ? '\nChecked up to these bounds: every statement holds, and every negative control is refuted.' : `\n${failures} failed`);
 }
 
-/** Plays the chosen programmes and nothing else. A programme that breaks a theorem keeps its recorded counts. */
+function writeCounts(): void {
+  writeFileSync(new URL('checker/schedules/counts.json', import.meta.url), formatCounts(counts));
+  const lines = [...accountCounts].map(([name, counted]) => `  ${JSON.stringify(name)}: [${counted?.join(', ')}]`);
+  writeFileSync(new URL('checker/account/counts.json', import.meta.url), `{\n${lines.join(',\n')}\n}\n`);
+}
+
+/** Plays only the chosen programmes and scopes of the account. One that breaks a theorem keeps its recorded counts. */
 function playProgrammes(): void {
-  const isChosen = (each: Programme): boolean => each.name.includes(values.programme ?? '') && isInScope(each);
+  const isNamed = ({ name }: { readonly name: string }): boolean => name.includes(values.programme ?? '');
+  const isChosen = (each: Programme): boolean => isNamed(each) && isInScope(each);
   const chosen = programmes.filter((each) => isChosen(each) && isWanted(hasNetwork(each) ? 'two cores' : 'core'));
-  if (chosen.length === 0) fail('no programme matches --only and --programme');
+  const scopes = accountChecks
+    .filter(({ name }) => isWanted(name))
+    .flatMap((check) => scopesOf(check).filter(isNamed).map((scope) => [check, scope] as const));
+  if (chosen.length + scopes.length === 0) fail('no programme matches --only and --programme');
+  for (const [check, scope] of scopes) checkScope(check, scope);
   chosen.forEach(checkProgramme);
-  if (values.update) writeFileSync(new URL('checker/schedules/counts.json', import.meta.url), formatCounts(counts));
+  if (values.update) writeCounts();
   console.log(failures === 0 ? '\nEvery theorem holds in these programmes.' : `\n${failures} failed`);
 }
 

@@ -85,7 +85,9 @@ function checkGroup(
     name, about, way: ways.machines, command: 'npm run explore',
     reports: isInSpin ? ['explore', 'spin', 'mutants'] : ['explore', 'mutants'],
     theorems: Object.entries(statements).map(([statement, words]) => ({
-      name: statement, statement: words, spec: citedIn(words), killed: killed[name]?.[statement] ?? 0, ...(refutes(statement).length > 0 && { refutes: refutes(statement) }),
+      name: statement, statement: words, spec: citedIn(words),
+      ...(check.machines.length > 0 && { killed: killed[name]?.[statement] ?? 0 }),
+      ...(refutes(statement).length > 0 && { refutes: refutes(statement) }),
     })),
     scopes: scopes.map(({ name: scope, bounds, pinned }): ScopeSheet => {
       const counted = explored.find((each): each is Explored => each.check === name && each.scope === scope);

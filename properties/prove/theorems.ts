@@ -140,8 +140,9 @@ function isReached(type: MessageType, to: 'bare' | 'full', eligible: Variant['el
   return both('routed', either('false', ...formulas));
 }
 
-/** T1.a: until its session ends, a resource gets messages to its full JID, and those to the bare JID unless its
- *  priority is negative. The right-hand sides name states, not the view, so that they can't share a fault with it. */
+/** T1.a: until its session ends, a resource is chosen for messages to its full JID, and for those to the bare JID
+ *  unless its priority is negative. The right-hand sides name states, not the view, so that they can't share a fault
+ *  with it. */
 function reachability(eligible?: Variant['eligible']): string {
   return both(
     ...deliveredTypes.flatMap((type) => [
@@ -214,8 +215,9 @@ export const provedTheorems: readonly ProvedTheorem[] = [
   {
     name: 'T1.a',
     statement:
-      'A message to a user reaches a connected resource, whatever presence it has sent. '
-      + 'A negative priority is the only way to opt out.',
+      'The tables `whether` and `which` choose a connected resource for a message, whatever presence it has sent. '
+      + 'A negative priority is the only way to opt out. That the message then reaches a client is not proved: '
+      + '`npm run explore -- --only account` checks it within bounds.',
     invariants: [...sessions, ending, priorities],
     lemmas: [someEligible, someChosen],
     always: reachability,

@@ -27,7 +27,7 @@ test('the details have every statement, and the bounds of every scope', () => {
 
 test('the details of a theorem have its parts, and not those of a theorem whose number begins alike', () => {
   const numbers = (topic: string) => new Set(detailsOf(sheet, topic).match(/(?<=^ {2})T\d+[.\w]*/gm));
-  expect([...numbers('T1')].toSorted()).toEqual(['T1', 'T1.a', 'T1.b', 'T1.c', 'T1.coming', 'T1.d', 'T1.e']);
+  expect([...numbers('T1')].toSorted()).toEqual(['T1', 'T1.a', 'T1.b', 'T1.c', 'T1.coming', 'T1.d', 'T1.e', 'T1.f']);
   expect([...numbers('T2.a')]).toEqual(['T2.a']);
   expect(detailsOf(sheet, 'T2.a')).toMatch(/== proofs ==[^]*== composed system ==[^]*Bounds[^]*== wrong servers ==/);
   expect(detailsOf(sheet, 'T99')).toBe('');

@@ -71,8 +71,8 @@ test.concurrent(
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'summary.json');
     expect(await failureOf('explore', [...scope, '--json', file])).toBeUndefined();
-    const rows = JSON.parse(readFileSync(file, 'utf8')) as readonly { readonly seen?: object }[];
-    const seen = rows.flatMap((row) => Object.keys(row.seen ?? {}));
+    const rows = JSON.parse(readFileSync(file, 'utf8')) as readonly { check: string; seen?: object }[];
+    const seen = rows.flatMap((row) => (row.check === 'composed system' ? Object.keys(row.seen ?? {}) : []));
     expect([...new Set(seen)].sort()).toEqual(premises);
   },
 );

@@ -20,9 +20,12 @@ export const numbered: readonly Numbered[] = [
     number: 'T1',
     statement:
       'Whether a message reaches a user does not depend on presence, except for the opt-out by a negative '
-      + 'priority. A stored message that no client has received waits for presence for at most `offline.waitMs`.',
+      + 'priority. A stored message that no client has received waits for presence for at most `offline.waitMs`. '
+      + 'A client without presence gets each message once, under the conditions of '
+      + '[T1.f](../explanation/what-is-proved.md#every-order-of-an-accounts-events).',
     bounds: 'two users with two resources each in every order; three users and two servers at random',
     ofCore: ['presence does not decide', 'a connected resource is reached'],
+    proved: 'T1.a (only the choice of recipients), T1.d',
   },
   {
     number: 'T2',

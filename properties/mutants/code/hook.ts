@@ -2,11 +2,13 @@
  *  memory only. It says so on standard error, so that a run that never loads the module can be told apart. @module */
 import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { accountFaults } from './account-faults.ts';
 import { codeFaults, pathOf, withFault } from './fault.ts';
 
 const name = process.env['WAYSTATE_CODE_FAULT'];
-const fault = codeFaults.find((each) => each.name === name);
-if (fault === undefined) throw new Error(`WAYSTATE_CODE_FAULT names no fault of faults.json: ${name}`);
+const fault = [...codeFaults, ...accountFaults].find((each) => each.name === name);
+if (fault === undefined)
+  throw new Error(`WAYSTATE_CODE_FAULT names no fault of faults.json or account-faults.ts: ${name}`);
 const target = pathToFileURL(pathOf(fault)).href;
 
 registerHooks({

@@ -1,0 +1,231 @@
+/** The host of an explored account during one move: it hands events to the step, and carries out the effects in a copy
+ *  of the world. Not here: which moves there are (system.ts), what must hold (judge.ts). @module */
+import type { AccountEffect, AccountEvent, AccountStep } from '../../../machines/index.ts';
+import { Judge } from './judge.ts';
+import type { Verdict } from './judge.ts';
+import { actions } from './scope.ts';
+import type { AccountScope, Action, Login, Message } from './scope.ts';
+import { stepStore } from './store.ts';
+import type { StoreRequest } from './store.ts';
+import { hasReceived, isAvailable, isEligible, isLive, isQuiet, isShort, owesAck, union, upTo } from './world.ts';
+import type { Client, World } from './world.ts';
+
+/** Advances the account, whose state the host never sees. */
+export type Step = (event: AccountEvent<number>) => Omit<AccountStep<number>, 'state'>;
+
+/** More requests and waits than any scope needs. An account that goes beyond them would go on for ever. */
+const ENDLESS = 60;
+
+export class Host {
+  readonly world: World;
+  /** What clients, senders and the store have seen of the move. */
+  readonly shown: string[] = [];
+  readonly judge: Judge;
+  readonly #scope: AccountScope;
+  readonly #step: Step;
+  readonly #verdict: Verdict;
+
+  constructor(scope: AccountScope, world: Readonly<World>, step: Step, verdict: Verdict) {
+    this.world = { ...world, clients: world.clients.map((client) => ({ ...client })) };
+    this.judge = new Judge(scope, this.world, verdict);
+    this.#scope = scope;
+    this.#step = step;
+    this.#verdict = verdict;
+  }
+
+  /** Plays what happens before the search. */
+  begin(): void {
+    const { stored = 0, logins } = this.#scope;
+    while (this.world.accepted < stored) this.accept();
+    this.settle();
+    for (const login of logins) if (login.comes === 'first') this.logIn(login);
+    this.settle();
+    this.world.stage = 'running';
+  }
+
+  /** Ends all sessions, and shows by a new available client that what is left can be had. */
+  end(): void {
+    for (const client of this.world.clients) if (isLive(client)) this.act(client.session, 'logs out');
+    this.settle();
+    this.logIn({ resource: 'tablet', begins: ['is available'] });
+    this.settle();
+    this.world.stage = 'over';
+  }
+
+  accept(): void {
+    const message = (this.world.accepted += 1);
+    const { type, to, from = 'romeo', isChatState = false } = this.#scope.messages[message - 1] as Message;
+    this.#take({ type: 'message.accepted', message, from, messageType: type, resource: to, isStorable: !isChatState });
+  }
+
+  logIn({ resource, begins = [] }: Login): void {
+    const { world } = this;
+    const session = sessionOf(world, resource);
+    world.isOrderly &&= !world.clients.some(isLive);
+    for (const former of world.clients) if (former.resource === resource) former.phase = 'ended';
+    const isSettled = (message: number): boolean => {
+      const receivers = world.clients.filter((client) => hasReceived(client, message));
+      const isTaken = world.taken.includes(message) && !receivers.some(isLive);
+      return isTaken || receivers.some((client) => client.resource === resource);
+    };
+    const client: Client = {
+      session,
+      resource,
+      phase: 'open',
+      management: 'none',
+      priority: null,
+      done: 0,
+      written: [],
+      received: 0,
+      availableUpTo: 0,
+      eligibleUpTo: 0,
+      overtaken: [],
+      settled: upTo(world.accepted).filter(isSettled),
+    };
+    world.clients = [...world.clients, client];
+    this.#take({ type: 'resource.bound', session, resource });
+    for (const action of begins) this.act(session, action);
+  }
+
+  /** A client does the next action of its script. */
+  proceed(session: string, action: Action): void {
+    this.#client(session).done += 1;
+    this.act(session, action);
+  }
+
+  /** A client does an action beside its script. */
+  choose(session: string, action: Action): void {
+    this.world.choices += 1;
+    this.act(session, action);
+  }
+
+  act(session: string, action: Action): void {
+    const [client, event] = [this.#client(session), actions[action]];
+    const { type } = event;
+    if (type.startsWith('presence.') || type === 'stream.lost' || (type === 'stream.ended' && owesAck(client)))
+      this.world.isOrderly = false;
+    if (type === 'presence.available') client.priority = event.priority;
+    else if (type === 'presence.unavailable') client.priority = null;
+    else if (type === 'acks.enabled') client.management = 'acks';
+    else if (type === 'resumption.enabled') client.management = 'resumption';
+    else if (type === 'stream.lost') client.phase = client.management === 'resumption' ? 'detached' : 'ended';
+    else if (type === 'stream.ended') client.phase = 'ended';
+    else if (type === 'session.resumed') client.phase = 'open';
+    this.#take({ ...event, session });
+  }
+
+  acknowledge(session: string, count: number): void {
+    this.#receive(this.#client(session), count);
+    this.#take({ type: 'messages.received', session, upTo: count });
+  }
+
+  /** The store carries out its oldest request. */
+  answer(): void {
+    const before = this.world.store;
+    const [store, event] = stepStore(before, this.#nextRequest());
+    this.world.store = store;
+    if (store !== before) this.judge.storeChanged(before);
+    this.#take(event);
+  }
+
+  /** The store fails its oldest request, and stays as it is. */
+  fail(): void {
+    const { world } = this;
+    const failed = this.#nextRequest();
+    world.failures += 1;
+    // A message that was to be set aside is delivered already, so nobody hears of this failure.
+    if (failed.type === 'store' && failed.had !== undefined) world.refused = union(world.refused, [failed.message]);
+    this.#take({ type: 'store.failed', request: failed.request }, failed.type === 'store' ? failed.message : undefined);
+  }
+
+  expire(timer: string): void {
+    const { world } = this;
+    world.timers = world.timers.filter((each) => each !== timer);
+    for (const client of world.clients) if (timer === `resumptionTimeout ${client.session}`) client.phase = 'ended';
+    this.#take({ type: 'timer.expired', timer });
+  }
+
+  /** Lets the store answer, the clients acknowledge and the short waits end.
+   *  @throws Error if that goes on for ever */
+  settle(): void {
+    const { world } = this;
+    for (let steps = 0; !isQuiet(world); steps += 1) {
+      if (steps > ENDLESS) throw new Error('the account does not come to rest');
+      const client = world.clients.find(owesAck);
+      if (world.requests.length > 0) this.answer();
+      else if (client !== undefined) this.acknowledge(client.session, client.written.length);
+      else this.expire(world.timers.find(isShort) as string);
+    }
+    this.judge.quiet();
+  }
+
+  /** @param unstored the message that the store has just refused */
+  #take(event: AccountEvent<number>, unstored?: number): void {
+    const { world } = this;
+    for (const client of world.clients.filter(isEligible)) {
+      client.eligibleUpTo = world.accepted;
+      if (isAvailable(client)) client.availableUpTo = world.accepted;
+    }
+    const { effects, ignored, isIdle } = this.#step(event);
+    for (const effect of effects) this.#perform(effect, event, unstored);
+    if ('request' in event) this.#verdict('T12 sound steps', !ignored);
+    if (!world.clients.some(isLive) && isQuiet(world)) this.#verdict('T3 nothing lost', isIdle);
+  }
+
+  #perform(effect: AccountEffect<number>, event: AccountEvent<number>, unstored: number | undefined): void {
+    const { world, judge, shown } = this;
+    if ('request' in effect) {
+      shown.push(`the store is asked to ${wordsOfRequest(effect)}`);
+      world.requests = [...world.requests, effect];
+      if (effect.type === 'store') judge.store(effect.message);
+      if (effect.type === 'store' && effect.had === undefined) judge.withhold(effect.message, 'store', event);
+    } else if (effect.type === 'write') {
+      const client = this.#client(effect.session);
+      shown.push(`${client.session} is sent m${effect.message}`);
+      judge.write(client, effect.message, effect.isDelayed);
+      client.written = [...client.written, effect.message];
+      if (client.management === 'none') this.#receive(client, client.written.length);
+    } else if (effect.type === 'return' || effect.type === 'drop') {
+      shown.push(`m${effect.message} is ${effect.type === 'drop' ? 'dropped' : 'returned'}`);
+      if (effect.type === 'drop' || effect.message !== unstored) judge.withhold(effect.message, effect.type, event);
+      world.refused = union(world.refused, [effect.message]);
+    } else if (effect.type === 'reportOverflow') {
+      shown.push(`${effect.session} is ended, since too much waits for it`);
+      this.#client(effect.session).phase = 'ended';
+      world.isOrderly = false;
+    } else if (effect.type === 'startTimer') world.timers = union(world.timers, [effect.timer]);
+    else if (effect.type === 'cancelTimer') world.timers = world.timers.filter((timer) => timer !== effect.timer);
+  }
+
+  #receive(client: Client, count: number): void {
+    if (isAvailable(client)) this.world.taken = union(this.world.taken, client.written.slice(client.received, count));
+    client.received = count;
+  }
+
+  #nextRequest(): StoreRequest<number> {
+    const [request, ...later] = this.world.requests;
+    this.world.requests = later;
+    return request as StoreRequest<number>;
+  }
+
+  #client(session: string): Client {
+    return this.world.clients.find((client) => client.session === session) as Client;
+  }
+}
+
+/** The id of the next login of a resource, such as `phone`, and then `phone#2`. */
+export function sessionOf({ clients }: World, resource: string): string {
+  const earlier = clients.filter((client) => client.resource === resource).length;
+  return earlier === 0 ? resource : `${resource}#${earlier + 1}`;
+}
+
+export function wordsOfRequest(effect: StoreRequest<number>): string {
+  if (effect.type === 'load') return `read from row ${effect.after + 1}`;
+  if (effect.type === 'store')
+    return `keep m${effect.message}${effect.had ? ` as had by ${effect.had.join(' and ')}` : ''}`;
+  const { ranges = [{ after: 0, upTo: effect.upTo }] } = effect;
+  const rows = ranges
+    .map(({ after, upTo: last }) => (after + 1 === last ? `row ${last}` : `rows ${after + 1} to ${last}`))
+    .join(' and ');
+  return effect.type === 'delete' ? `delete ${rows}` : `mark ${rows} as had by ${effect.resource}`;
+}

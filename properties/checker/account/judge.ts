@@ -1,0 +1,191 @@
+/** What must hold of an account, judged by what its clients read and its store holds. It shares no code with the rules
+ *  of delivery. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0198 §4, DESIGN D10, D17, D19, D20. @module */
+import type { AccountEvent } from '../../../machines/index.ts';
+import type { AccountScope, Message } from './scope.ts';
+import { hasReceived, isAvailable, isEligible, isLive, isOpen, union, upTo } from './world.ts';
+import type { Client, World } from './world.ts';
+
+/** What holds with any store. */
+export const commonStatements = {
+  'T1.a reach':
+    'A message is stored for an absent user, returned or dropped only while no session can take it, whatever presence '
+    + 'the sessions have sent, or when the store has refused it (RFC 6121 §8.5).',
+  'T1.a address':
+    'A message is written only to a session that it names, or, if it may go to the bare JID, to one that has not been '
+    + 'opted out ever since it came. A session that has ended gets none (RFC 6121 §8.5).',
+  'T1.e no wait for presence':
+    'Once the store has answered and the waits are over, some client has received each message that a connected client '
+    + 'can take. One that names a detached session may wait for it, and so may one that is never stored (DESIGN D17).',
+  'T3 nothing lost':
+    'When all sessions have ended, each message is received, stored, returned or dropped, and the account is idle. '
+    + 'A message that can be stored is never dropped (DESIGN D7).',
+  'T3 kept for presence':
+    'A message that only clients without available presence have received goes to the first available one, unless it '
+    + 'names its receiver, or the store has refused it (DESIGN D10).',
+  'T3 true receipts':
+    'The store deletes only what an available client or the named one has received, and notes only resources that have '
+    + 'received a message (DESIGN D20).',
+  'T3 receipts last':
+    'What a session has received goes to no later login of its name; if it was available, to no later login at all. '
+    + 'A failure of the store may repeat it (DESIGN D20).',
+  'T3 once in a session': 'No session is sent a message twice (DESIGN D10).',
+  'T4 order':
+    'A session gets the messages of one sender in their order. One may come late, with a delay stamp, only if a later '
+    + 'one passed it while another session had it, if the later one named a session that had opted out, or after a '
+    + 'failure of the store. Errors have an order of their own (RFC 6120 §10.1).',
+  'T12 sound steps': 'The step never throws, takes every answer of the store, and comes to rest.',
+} as const;
+
+/** What holds in addition where the store takes ranges of sequences. */
+export const exactStatements = {
+  'T1.f once without presence':
+    'Logins follow each other, send no presence, receive what they are sent and log out, while nothing fails. If all '
+    + 'have one name, or each has a new one, no message is written twice (DESIGN D19).',
+  'T3 a name goes on':
+    'A client whose name has had a kept message in an earlier session goes on to the end of the store, also without '
+    + 'presence, unless it opts out or the store fails (DESIGN D19).',
+} as const;
+
+export type Statement = keyof typeof commonStatements | keyof typeof exactStatements;
+
+/** Told whenever the premise of a statement occurs. */
+export type Verdict = (statement: Statement, holds: boolean) => void;
+
+const isStorable = ({ type, isChatState = false }: Message): boolean =>
+  !isChatState && (type === 'chat' || type === 'normal');
+
+/** Whether any session of the user may get a message, if the one that it names is missing. */
+const isForUser = ({ type, to }: Message): boolean =>
+  type === 'chat' || (to === undefined && (type === 'normal' || type === 'headline'));
+
+const canTake = (client: Client, message: Message): boolean =>
+  (isLive(client) && client.resource === message.to) || (isEligible(client) && isForUser(message));
+
+const shareOrder = (one: Message, other: Message): boolean =>
+  one.from === other.from && (one.type === 'error') === (other.type === 'error');
+
+export class Judge {
+  readonly #scope: AccountScope;
+  readonly #world: World;
+  readonly #verdict: Verdict;
+
+  constructor(scope: AccountScope, world: World, verdict: Verdict) {
+    this.#scope = scope;
+    this.#world = world;
+    this.#verdict = verdict;
+  }
+
+  /** A message is about to be written. */
+  write(client: Client, number: number, isDelayed: boolean): void {
+    const { clients, failures, isOrderly } = this.#world;
+    const message = this.#message(number);
+    const isAddressed = message.to === client.resource || (isForUser(message) && number <= client.eligibleUpTo);
+    this.#verdict('T1.a address', isLive(client) && isAddressed);
+    if (client.written.length > 0) {
+      this.#verdict('T3 once in a session', !client.written.includes(number));
+      const isLate = client.written.some((other) => other > number && shareOrder(message, this.#message(other)));
+      this.#verdict('T4 order', !isLate || (isDelayed && !client.overtaken.includes(number)));
+    }
+    const isOvertaken = (earlier: number): boolean =>
+      !client.written.includes(earlier) && !this.#mayOvertake(client, message, earlier);
+    client.overtaken = union(client.overtaken, upTo(number - 1).filter(isOvertaken));
+    const awaitsNamed = (earlier: number): boolean =>
+      clients.some(
+        (other) => other !== client && other.resource === this.#message(earlier).to && this.#holds(other, earlier),
+      );
+    this.#world.bypassed = union(this.#world.bypassed, upTo(number - 1).filter(awaitsNamed));
+    if (failures > 0) return;
+    if (client.settled.length > 0) this.#verdict('T3 receipts last', !client.settled.includes(number));
+    const names = new Set(clients.map(({ resource }) => resource)).size;
+    const before = clients.flatMap(({ written }) => written);
+    if (isOrderly && (names === 1 || names === clients.length) && before.length > client.written.length)
+      this.#verdict('T1.f once without presence', !before.includes(number));
+  }
+
+  #mayOvertake(client: Client, later: Message, number: number): boolean {
+    const { clients, failures, bypassed, store } = this.#world;
+    const earlier = this.#message(number);
+    if (!shareOrder(earlier, later) || failures > 0) return true;
+    if (bypassed.includes(number) || (later.to === client.resource && !isEligible(client))) return true;
+    if (isAvailable(client) && store.rows.some(({ message }) => message === number)) return false;
+    return clients.some((other) => other !== client && (hasReceived(other, number) || this.#holds(other, number)));
+  }
+
+  #holds(client: Client, number: number): boolean {
+    const isGiven = client.written.includes(number) || client.resource === this.#message(number).to;
+    return isLive(client) && isGiven && !hasReceived(client, number);
+  }
+
+  /** The store is asked to keep a message. */
+  store(number: number): void {
+    const world = this.#world;
+    const isHeld = (earlier: number): boolean => world.clients.some((client) => this.#holds(client, earlier));
+    world.bypassed = union(world.bypassed, upTo(number - 1).filter(isHeld));
+  }
+
+  /** A message goes to no session, although the store has not refused it. */
+  withhold(number: number, how: 'store' | 'return' | 'drop', cause: AccountEvent): void {
+    const [message, { clients }] = [this.#message(number), this.#world];
+    // A session that is replaced ends before the new one begins (THEOREMS U7).
+    const present = cause.type === 'resource.bound' ? clients.slice(0, -1) : clients;
+    this.#verdict('T1.a reach', !present.some((client) => canTake(client, message)));
+    if (isStorable(message) && (how === 'drop' || isForUser(message)))
+      this.#verdict('T3 nothing lost', how === 'store');
+  }
+
+  /** The store has carried out a request. */
+  storeChanged(before: World['store']): void {
+    const { rows } = this.#world.store;
+    for (const { message, sequence } of before.rows)
+      if (!rows.some((row) => row.sequence === sequence)) this.#verdict('T3 true receipts', this.#isUsedUp(message));
+    for (const { message, had } of rows) {
+      if (had === undefined) continue;
+      const names = this.#receiversOf(message).map(({ resource }) => resource);
+      this.#verdict('T3 true receipts', had.length > 0 && had.every((name) => names.includes(name)));
+    }
+  }
+
+  /** Nothing more happens unless a client or a sender acts, or a detached session expires. */
+  quiet(): void {
+    const { clients, accepted, refused, store } = this.#world;
+    const [open, detached] = [clients.filter(isOpen), clients.filter(({ phase }) => phase === 'detached')];
+    if (this.#world.failures === 0) for (const client of open.filter(isEligible)) this.#goesOn(client);
+    for (const number of upTo(accepted).filter((each) => !refused.includes(each))) {
+      const message = this.#message(number);
+      const isReceived = this.#receiversOf(number).length > 0;
+      const isStored = store.rows.some((row) => row.message === number);
+      if (!clients.some(isLive)) this.#verdict('T3 nothing lost', isReceived || isStored);
+      if (detached.some((each) => each.resource === message.to || (!isStorable(message) && canTake(each, message))))
+        continue;
+      if (open.some((client) => (isStored ? isEligible(client) : canTake(client, message))))
+        this.#verdict('T1.e no wait for presence', isReceived);
+      if (isReceived && isStorable(message) && open.some(isAvailable))
+        this.#verdict('T3 kept for presence', this.#isUsedUp(number));
+    }
+  }
+
+  #goesOn({ resource, settled }: Client): void {
+    const { rows } = this.#world.store;
+    const hasHad = ({ message }: (typeof rows)[number]): boolean =>
+      this.#receiversOf(message).some((client) => client.resource === resource);
+    if (rows.slice(0, -1).some(({ message }) => settled.includes(message)))
+      this.#verdict('T3 a name goes on', rows.slice(-1).every(hasHad));
+  }
+
+  /** Whether a message needs no further client. The sessions of one resource are one device. */
+  #isUsedUp(number: number): boolean {
+    const wasAvailable = (name: string): boolean =>
+      this.#world.clients.some(({ resource, availableUpTo }) => resource === name && number <= availableUpTo);
+    return this.#receiversOf(number).some(
+      ({ resource }) => resource === this.#message(number).to || wasAvailable(resource),
+    );
+  }
+
+  #receiversOf(number: number): readonly Client[] {
+    return this.#world.clients.filter((client) => hasReceived(client, number));
+  }
+
+  #message(number: number): Message {
+    return this.#scope.messages[number - 1] as Message;
+  }
+}

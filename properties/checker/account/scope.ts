@@ -1,0 +1,80 @@
+/** The bounds within which one account is explored, and these in words. Not here: the list (scopes.ts). @module */
+import type { AccountSettings } from '../../../machines/index.ts';
+import type { MessageType } from '../../../machines/vocabulary.ts';
+import type { CheckScope } from '../check.ts';
+
+/** What a client can do, and the event that its server makes of it. */
+export const actions = {
+  'enables acks': { type: 'acks.enabled' },
+  'enables resumption': { type: 'resumption.enabled' },
+  'is available': { type: 'presence.available', priority: 0 },
+  'raises its priority': { type: 'presence.available', priority: 5 },
+  'opts out': { type: 'presence.available', priority: -1 },
+  'is unavailable': { type: 'presence.unavailable' },
+  'joins a silent room': { type: 'directed.available', room: 'room' },
+  'sends a request': { type: 'request.received' },
+  'logs out': { type: 'stream.ended' },
+  'loses its stream': { type: 'stream.lost' },
+  resumes: { type: 'session.resumed' },
+} as const;
+
+export type Action = keyof typeof actions;
+
+/** One session. The logins of a scope begin in their order, and one replaces another of its resource. */
+export interface Login {
+  readonly resource: string;
+  /** `first`: before the search begins. `alone`: when the others have ended. Otherwise at any moment. */
+  readonly comes?: 'first' | 'alone';
+  /** What it does as it logs in, with nothing in between. */
+  readonly begins?: readonly Action[];
+  /** What it does later, in this order. */
+  readonly does?: readonly Action[];
+  /** What it may do at any moment, while the scope has `choices` left. */
+  readonly may?: readonly Action[];
+}
+
+export interface Message {
+  readonly type: MessageType;
+  /** The resource that it names, if any. */
+  readonly to?: string;
+  /** It has only a chat state, so it is never stored. */
+  readonly isChatState?: boolean;
+  /** Romeo, if it is missing. */
+  readonly from?: string;
+}
+
+export interface AccountScope {
+  readonly name: string;
+  readonly run: CheckScope['run'];
+  readonly logins: readonly Login[];
+  /** They come in this order. */
+  readonly messages: readonly Message[];
+  /** How many of them have come before the first login. */
+  readonly stored?: number;
+  /** How many actions of `may` happen, of all logins together. */
+  readonly choices?: number;
+  /** How many requests the store may fail. */
+  readonly failures?: number;
+  /** The host forgets the state whenever it is idle. */
+  readonly forgets?: boolean;
+  readonly settings?: Partial<AccountSettings>;
+}
+
+export const wordsOfMessage = ({ type, to = 'the bare JID', from, isChatState = false }: Message): string =>
+  `${isChatState ? 'chat state' : type} to ${to}${from === undefined ? '' : ` from ${from}`}`;
+
+function wordsOfLogin({ resource, comes, begins = [], does = [], may = [] }: Login): string {
+  const arrival = { first: 'is there', alone: 'logs in afterwards', any: 'logs in' }[comes ?? 'any'];
+  const script = [[arrival, ...begins].join(' and '), ...does].join(', then ');
+  return `${resource} ${script}${may.length === 0 ? '' : ` (choices: ${may.join(', ')})`}`;
+}
+
+export function boundsOf({ logins, messages, stored, choices, failures, forgets, settings }: AccountScope): string {
+  const counts = { 'stored before': stored, 'choices made': choices, 'failures of the store': failures, ...settings };
+  return [
+    ...logins.map(wordsOfLogin),
+    `messages: ${messages.map(wordsOfMessage).join(', ')}`,
+    ...Object.entries(counts).flatMap(([name, count]) => (count === undefined ? [] : `${name}: ${count}`)),
+    ...(forgets === true ? ['an idle state is forgotten'] : []),
+  ].join('; ');
+}

@@ -1,0 +1,83 @@
+/** All that surrounds an explored account: its clients, its store and its timers. It follows from events and effects,
+ *  and never from the account's state. A message is its number in the scope, from 1. @module */
+import type { Store, StoreRequest } from './store.ts';
+
+export interface Client {
+  readonly session: string;
+  readonly resource: string;
+  phase: 'open' | 'detached' | 'ended';
+  management: 'none' | 'acks' | 'resumption';
+  /** Null without available presence. */
+  priority: number | null;
+  /** How many actions of its script it has done. */
+  done: number;
+  written: readonly number[];
+  /** How many of `written` it has received. */
+  received: number;
+  /** The newest message at the last moment at which it was available, and at which it had not opted out. */
+  availableUpTo: number;
+  eligibleUpTo: number;
+  /** The messages that would be out of order if they came now. */
+  overtaken: readonly number[];
+  /** Those whose receipt, by a session that had ended before this one began, counts for this one too. */
+  settled: readonly number[];
+}
+
+export interface World {
+  stage: 'before' | 'running' | 'over';
+  clients: readonly Client[];
+  /** How many messages have come. */
+  accepted: number;
+  /** Those that were returned or dropped. */
+  refused: readonly number[];
+  /** Those that a client has received while it was available. */
+  taken: readonly number[];
+  /** Those that have lost their place for all sessions: a later one was stored while a session had them, or went to
+   *  another while they awaited the one that they name. */
+  bypassed: readonly number[];
+  store: Store<number>;
+  requests: readonly StoreRequest<number>[];
+  timers: readonly string[];
+  choices: number;
+  failures: number;
+  /** The premise of T1.f: the logins have followed each other, sent no presence, and logged out with all received. */
+  isOrderly: boolean;
+}
+
+export const initialWorld: Readonly<World> = {
+  stage: 'before',
+  clients: [],
+  accepted: 0,
+  refused: [],
+  taken: [],
+  bypassed: [],
+  store: { rows: [], lastSequence: 0 },
+  requests: [],
+  timers: [],
+  choices: 0,
+  failures: 0,
+  isOrderly: true,
+};
+
+export const isLive = ({ phase }: Client): boolean => phase !== 'ended';
+export const isOpen = ({ phase }: Client): boolean => phase === 'open';
+export const isEligible = (client: Client): boolean => isLive(client) && (client.priority ?? 0) >= 0;
+export const isAvailable = (client: Client): boolean => isEligible(client) && client.priority !== null;
+export const owesAck = (client: Client): boolean => isOpen(client) && client.received < client.written.length;
+
+export const hasReceived = ({ written, received }: Client, message: number): boolean =>
+  written.includes(message) && written.indexOf(message) < received;
+
+/** A timer of seconds, unlike the minutes for which a session awaits its client. */
+export const isShort = (timer: string): boolean => !timer.startsWith('resumptionTimeout');
+
+/** The store has answered, the clients have acknowledged, and every short wait is over. */
+export const isQuiet = ({ requests, clients, timers }: World): boolean =>
+  requests.length === 0 && !clients.some(owesAck) && !timers.some(isShort);
+
+/** The numbers from 1 to `last`. */
+export const upTo = (last: number): readonly number[] => Array.from({ length: last }, (_, index) => index + 1);
+
+/** Sets are sorted lists, so that equal sets make equal states. */
+export const union = <T>(set: readonly T[], more: readonly T[]): readonly T[] =>
+  more.length === 0 ? set : [...new Set([...set, ...more])].sort();
