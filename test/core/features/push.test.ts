@@ -90,9 +90,9 @@ test('a headline that the full queue of a sleeping phone gives back is not offer
   phone.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/>');
   await world.settle();
   phone.drop();
-  for (let count = 0; count < 8; count += 1)
-    await say(`<body>${'x'.repeat(50_000)}</body>`, 'type="headline" to="juliet@localhost"');
-  expect(fates).toEqual(Array(8).fill('dropped'));
+  for (let count = 0; count < 24; count += 1)
+    await say(`<body>${'x'.repeat(200_000)}</body>`, 'type="headline" to="juliet@localhost"');
+  expect(fates).toEqual(Array(24).fill('dropped'));
 });
 
 test.each([
