@@ -36,7 +36,7 @@ const beginsLate = (resource: Session, { after = 0 }: Read, { start = 0 }: Page)
 
 function sendPage(host: Host, resource: Session, page: Page, { version, mark }: Read): void {
   const { account, cursor } = resource;
-  const { messages, more, start = cursor.seen } = page;
+  const { messages, more, start = readsBehindCursor(resource) ? cursor.seen : 0 } = page;
   if (passesOverKept(resource)) findLastHad(host, resource, page);
   const had: SequenceRange[] = [];
   for (const [index, message] of messages.entries()) {

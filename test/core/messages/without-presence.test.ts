@@ -166,18 +166,39 @@ test('a phone whose list denies a live message does not use up the copy that is 
   expect(await visit('desk', '<presence/>')).toBe('n1');
 });
 
-test('a stored message that a list takes out of the queue of a sleeping phone has no receipt', async () => {
-  await begin();
-  await say('n1', '2');
-  const phone = await logIn('phone', listAgainst('paris'), privacy('<active name="quiet"/>'), ACKS, '<presence/>');
+/** While a phone is away, another client turns its active list against the nurse. */
+async function resumeUnderList(phone: Client): Promise<Client> {
   const [, id = ''] = /<enabled[^>]* id=\\"([^\\]*)/.exec(JSON.stringify(world.effects)) ?? [];
   phone.drop();
   await visit('editor', '<presence><priority>-1</priority></presence>', listAgainst('nurse'));
   const again = await world.logIn('juliet');
   again.send(`<resume xmlns="urn:xmpp:sm:3" previd="${id}" h="0"/>`);
+  await world.settle();
+  return again;
+}
+
+test('a stored message that a list takes out of the queue of a sleeping phone has no receipt', async () => {
+  await begin();
+  await say('n1', '2');
+  const phone = await logIn('phone', listAgainst('paris'), privacy('<active name="quiet"/>'), ACKS, '<presence/>');
+  const again = await resumeUnderList(phone);
   expect(await heard(again)).toEqual(['', '2']);
   again.send(ack(3));
   expect(await visit('desk', '<presence/>')).toBe('n1');
+});
+
+test('a store that is read from its start gets past a message that was taken out of a queue', async () => {
+  await begin({ offlineRanges: false, asideTime: 0, pageLength: 1 });
+  await say('n1', '2');
+  const phone = await logIn('phone', listAgainst('paris'), privacy('<active name="quiet"/>'), ACKS, '<presence/>');
+  const again = await resumeUnderList(phone);
+  let count = 0;
+  for (let next; (next = await again.next().catch(() => undefined));)
+    if (next !== 'closed' && next.attrs.xmlns === undefined) count += 1;
+  again.send(ack(count));
+  world.now += 10_000;
+  for (const timer of [...world.timers.keys()]) if (timer.startsWith('stored ')) world.fire(timer);
+  expect(await heard(again)).toEqual(['2']);
 });
 
 test.each([
