@@ -2,6 +2,7 @@
  *  a position of the inbox, and waits for whatever is before it with the same sender or for the same session. Spec: RFC
  *  6120 §10.1. Only the inbox has one (inbox.ts). @module */
 import type { EntryOf, Parcel, Recipient } from './entry.ts';
+import { PositionQueue } from './position-queue.ts';
 
 interface Slot {
   readonly position: number;
@@ -61,9 +62,24 @@ export type BacklogView<M extends HeldMessageOf, S extends HeldStanzaOf> = Omit<
 
 const NONE: readonly never[] = [];
 
+/** What waits of one sender, or for one resource. */
+class Queue<T extends Slot> extends PositionQueue<T> {
+  /** A message and its copies share a position. There the older queue, which has the lower rank, goes first. */
+  readonly rank: number;
+
+  constructor(rank: number) {
+    super();
+    this.rank = rank;
+  }
+}
+
 export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
-  /** By sender and by resource, each in the order of positions. */
-  readonly #queues = new Map<string | Recipient, (M | S)[]>();
+  readonly #queues = new Map<string | Recipient, Queue<M | S>>();
+  /** What waits behind nothing else, and not for the archive. A pass looks only at these, however much waits. */
+  #heads: Record<'repeated' | 'other', PositionQueue<M | S>> | undefined;
+  /** During a pass, what has had its turn or has come since the pass began. */
+  #passed: Set<M | S> | undefined;
+  #lastRank = 0;
   #length = 0;
   #repeatedLength = 0;
 
@@ -83,48 +99,73 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
 
   add(held: M | S): void {
     this.#count(held, held.length);
+    this.#passed?.add(held);
     for (const key of keysOf(held)) {
-      const queue = this.#queues.get(key);
-      if (queue === undefined) this.#queues.set(key, [held]);
-      else if ((queue.at(-1)?.position ?? 0) <= held.position) queue.push(held);
-      else queue.splice(indexOf(queue, held.position), 0, held);
+      let queue = this.#queues.get(key);
+      if (queue === undefined) this.#queues.set(key, (queue = new Queue((this.#lastRank += 1))));
+      const { first } = queue;
+      queue.add(held);
+      if (queue.first === held) this.#replaceHead(first, held);
     }
   }
 
   remove(held: M | S): void {
     this.#count(held, -held.length);
     for (const key of keysOf(held)) {
-      const queue = this.#queues.get(key) ?? [];
-      if (queue[0] === held) queue.shift();
-      else queue.splice(queue.indexOf(held), 1);
-      if (queue.length === 0) this.#queues.delete(key);
+      const queue = this.#queues.get(key);
+      const wasFirst = queue?.first === held;
+      queue?.delete(held);
+      if (wasFirst) this.#replaceHead(held, queue.first);
+      if (queue?.first === undefined) this.#queues.delete(key);
     }
+    if (this.isEmpty) this.#heads = undefined;
   }
 
   /** Takes out some of the stanzas for a resource. */
   take(resource: Recipient, isTaken: (parcel: S['parcel']) => boolean): readonly S[] {
-    const [kept, taken]: [S[], S[]] = [[], []];
-    for (const held of this.stanzasFor(resource)) (isTaken(held.parcel) ? taken : kept).push(held);
+    const queue = this.#queues.get(resource);
+    if (queue === undefined) return NONE;
+    const [kept, taken]: [Queue<M | S>, S[]] = [new Queue(queue.rank), []];
+    for (const held of this.stanzasFor(resource))
+      if (isTaken(held.parcel)) taken.push(held);
+      else kept.add(held);
     for (const held of taken) this.#count(held, -held.length);
-    if (kept.length === 0) this.#queues.delete(resource);
+    if (kept.first === undefined) this.#queues.delete(resource);
     else this.#queues.set(resource, kept);
+    this.#replaceHead(queue.first, kept.first);
     return taken;
   }
 
+  /** Goes once through what waits now, by position, and visits each that is behind nothing else when it is reached.
+   *  Messages that the archive takes are left out. A visit may change the backlog, but not begin another pass.
+   *  @param skipsRepeated asked before each visit */
+  pass(visit: (held: M | S) => void, skipsRepeated: () => boolean): void {
+    if (this.#heads === undefined) return;
+    const passed = (this.#passed = new Set());
+    try {
+      for (let held = this.#next(0, 0, skipsRepeated()); held !== undefined;) {
+        const rank = this.#rankOf(held);
+        passed.add(held);
+        visit(held);
+        held = this.#next(held.position, rank, skipsRepeated());
+      }
+    } finally {
+      this.#passed = undefined;
+    }
+  }
+
   stanzasFor(resource: Recipient): readonly S[] {
-    return (this.#queues.get(resource) ?? NONE) as readonly S[];
+    return (this.#queues.get(resource)?.toArray() ?? NONE) as readonly S[];
   }
 
   /** What has waited longest of a sender, or for a resource. */
   first(key: string | Recipient): M | S | undefined {
-    return this.#queues.get(key)?.[0];
+    return this.#queues.get(key)?.first;
   }
 
   /** The last message of a sender that waits before a position. */
   lastBefore(sender: string, position: number): M | undefined {
-    const queue = this.#queues.get(sender) as readonly M[] | undefined;
-    const index = queue === undefined ? 0 : indexOf(queue, position - 1);
-    return index === 0 ? undefined : queue?.[index - 1];
+    return this.#queues.get(sender)?.lastBefore(position) as M | undefined;
   }
 
   /** Whether a message waits at its position. */
@@ -135,12 +176,42 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
 
   /** Whether something waits still, and behind nothing else. */
   isFirst(held: M | S): boolean {
-    return keysOf(held).every((key) => this.#queues.get(key)?.[0] === held);
+    return keysOf(held).every((key) => this.#queues.get(key)?.first === held);
   }
 
   /** All that waits, by position. */
   all(): readonly (M | S)[] {
-    return [...new Set([...this.#queues.values()].flat())].sort((a, b) => a.position - b.position);
+    const all = [...this.#queues.values()].flatMap((queue) => queue.toArray());
+    return [...new Set(all)].sort((a, b) => a.position - b.position);
+  }
+
+  /** The first head from a position and a rank on that the pass has yet to visit. */
+  #next(position: number, rank: number, skipsRepeated: boolean): M | S | undefined {
+    let next: M | S | undefined;
+    for (const heads of [this.#heads?.other, skipsRepeated ? undefined : this.#heads?.repeated])
+      for (const held of heads?.from(position) ?? NONE) {
+        if (next !== undefined && held.position > next.position) break;
+        if (this.#passed?.has(held) === true || (held.position === position && this.#rankOf(held) < rank)) continue;
+        if (next?.position !== held.position || this.#rankOf(held) < this.#rankOf(next)) next = held;
+      }
+    return next;
+  }
+
+  #rankOf(held: M | S): number {
+    return Math.min(...keysOf(held).map((key) => this.#queues.get(key)?.rank ?? Infinity));
+  }
+
+  /** The first of a queue has changed. */
+  #replaceHead(before: M | S | undefined, now: M | S | undefined): void {
+    if (before !== undefined) this.#headsFor(before)?.delete(before);
+    if (now !== undefined && now.type !== 'archiving' && this.isFirst(now)) {
+      this.#heads ??= { repeated: new PositionQueue(), other: new PositionQueue() };
+      this.#headsFor(now)?.add(now);
+    }
+  }
+
+  #headsFor({ type }: M | S): PositionQueue<M | S> | undefined {
+    return type === 'repeated' ? this.#heads?.repeated : this.#heads?.other;
   }
 
   #count(held: M | S, length: number): void {
@@ -151,14 +222,3 @@ export class BacklogOf<M extends HeldMessageOf, S extends HeldStanzaOf> {
 
 const keysOf = (held: HeldMessageOf | HeldStanzaOf): readonly (string | Recipient)[] =>
   held.type === 'stanza' ? [held.resource] : held.senders;
-
-/** The index behind all that is not after a position. */
-function indexOf(queue: readonly { readonly position: number }[], position: number): number {
-  let [low, high] = [0, queue.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((queue[middle]?.position ?? 0) <= position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}

@@ -20,10 +20,12 @@ export const lacks = (session: Session, entry: Entry): boolean =>
 
 /** The further sessions that are to get a message of which others have copies. */
 export function takersOf(host: Host, entry: Entry): readonly Session[] {
-  const { account, copies, position, neededBy } = entry;
+  const { account, copies, position } = entry;
   // Outside its socket, the copy of a session that is ending is about to be received or lost.
   const isEnding = copies.some(({ route, sequence }) => route.isDraining && sequence === undefined);
-  if (copies.length === 0 || neededBy === 'nobody' || isEnding) return [];
+  if (copies.length === 0 || isEnding) return [];
+  const { neededBy } = entry;
+  if (neededBy === 'nobody') return [];
   if (!entry.traits.isStorable && !entry.isArchived) return [];
   // While a client that reads has a copy, the message is not worth coming behind later ones.
   const isStranded = copies.every(({ route }) => route.isAway || route.isHeldBack || route.isDraining);

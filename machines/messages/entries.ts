@@ -6,6 +6,7 @@ import { stepInbox } from '../inbox.ts';
 import type { InboxStep } from './entry.ts';
 import { hold, schedule, scheduleNext } from './held.ts';
 import type { Copy, Entry, Host } from './host.ts';
+import { mayComeBack } from './left-behind.ts';
 import { memoized } from './memoized-step.ts';
 import { setAside } from './stored.ts';
 
@@ -19,7 +20,7 @@ export function advanceEntry(host: Host, entry: Entry, event: AnyInboxEvent, cop
   const { inbox } = account;
   entry.name ??= `${account.jid} ${entry.position}`;
   const step = host.transit('inbox', entry.name, stepEntry, entry.state, event);
-  const wasAwaited = inbox.hasLeftBehind && entry.neededBy === 'next-session';
+  const wasAwaited = inbox.hasLeftBehind && mayComeBack(entry) && entry.neededBy === 'next-session';
   inbox.apply(entry, event, step, copy);
   for (const { type } of step.effects) {
     if (type === 'requeue') requeue(host, entry);

@@ -103,6 +103,12 @@ export const wasAvailable = (session: Recipient, mark: number): boolean =>
 /** Whether the receipt of a copy would leave its message to an available client (DESIGN D10). */
 export const isWithoutPresence = ({ route, mark }: CopyOf): boolean => mark !== undefined && !wasAvailable(route, mark);
 
+/** Unlike `filter`, this reserves no room for more. */
+function without<C>(copies: readonly C[], copy: C): readonly C[] {
+  if (!copies.includes(copy)) return copies;
+  return copies.length === 1 ? NONE : copies.toSpliced(copies.indexOf(copy), 1);
+}
+
 /** One message of an inbox. */
 export abstract class EntryOf<C extends CopyOf = CopyOf> {
   readonly position: number;
@@ -192,11 +198,11 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     this.#state = state;
     if (copy !== undefined && type === 'copy.sent') {
       for (const { route } of this.#copies) invariant(route !== copy.route, 'a session has one copy of a message');
-      this.#copies = this.#copies === NONE ? [copy] : [...this.#copies, copy];
+      this.#copies = this.#copies === NONE ? [copy] : this.#copies.concat(copy);
     } else if (copy !== undefined && type !== 'copy.written') {
       if (type === 'copy.seen' || (type === 'copy.received' && this.siblings !== NONE))
-        this.#receivers = [...this.#receivers, copy.route.resourcepart];
-      if (!this.hasLeft) this.#copies = this.#copies.filter((each) => each !== copy);
+        this.#receivers = this.#receivers.concat(copy.route.resourcepart);
+      if (!this.hasLeft) this.#copies = without(this.#copies, copy);
     }
     // A copy in a sleeping session must not keep the other sessions in memory.
     if (this.hasLeft) this.#copies = NONE;

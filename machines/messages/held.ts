@@ -92,8 +92,8 @@ export function releaseBeforeStored(host: Host, resource: Session): void {
   const { account } = resource;
   withoutReleasing(host, () => {
     for (;;) {
-      const [held] = account.inbox.waiting.stanzasFor(resource);
-      if (held?.precedesStored !== true) return;
+      const held = account.inbox.waiting.first(resource);
+      if (held?.type !== 'stanza' || held.precedesStored !== true) return;
       unhold(host, account, held);
       writeHeld(host, held);
     }

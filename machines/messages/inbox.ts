@@ -15,11 +15,9 @@
 import type { AnyInboxEvent } from '../inbox.ts';
 import { BacklogOf } from './backlog.ts';
 import type { BacklogView, HeldMessageOf, HeldStanzaOf } from './backlog.ts';
-import { isWithoutPresence } from './entry.ts';
 import type { CopyOf, EntryOf, InboxStep, Recipient } from './entry.ts';
 import { invariant } from './invariant.ts';
-
-const NONE: readonly never[] = [];
+import { LeftBehind } from './left-behind.ts';
 
 /** The numbers of an inbox, for a host that keeps it as data. */
 export type InboxCounts = readonly [
@@ -40,8 +38,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   isOfferDue = false;
   readonly #backlog = new BacklogOf<M, S>();
   #newest: E | undefined;
-  /** The entries of which an ended session has had a copy, and whether later ones wait for them to be stored. */
-  #leftBehind: Map<E, boolean> | undefined;
+  #leftBehind: LeftBehind<E> | undefined;
   /** By resourcepart, the position of the newest entry that it has seen. */
   #lastSeen: Map<string, number> | undefined;
   #size = 0;
@@ -126,9 +123,10 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
     entry.follow(event, step, copy);
     this.#noteReceivers(entry);
     if (event.type === 'store.asked') this.#lastStored = Math.max(this.#lastStored, entry.position);
+    this.#leftBehind?.update(entry);
     if (step.state.status !== 'done') return;
     this.#size -= 1;
-    if (this.#leftBehind?.delete(entry) === true && this.#leftBehind.size === 0) this.#leftBehind = undefined;
+    if (this.#leftBehind?.isEmpty === true) this.#leftBehind = undefined;
     const { previous, next } = entry;
     if (previous !== undefined) previous.next = next;
     if (next === undefined) this.#newest = previous;
@@ -162,11 +160,8 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
 
   /** Whether a message of these senders, before a position, may still come back from an ended session. */
   awaitsEnded(senders: readonly string[], position = Infinity): boolean {
-    for (const [entry, isAwaited] of this.#leftBehind ?? NONE) {
-      const isEarlier = entry.position < position && entry.senders.some((sender) => senders.includes(sender));
-      if (isAwaited && isEarlier && entry.neededBy === 'next-session') return true;
-    }
-    return false;
+    const left = this.#leftBehind;
+    return left !== undefined && senders.some((sender) => left.awaits(sender, position));
   }
 
   /** Whether an ended session may have a copy. */
@@ -178,18 +173,14 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
    *  @returns the messages of which it has copies */
   noteEnded(session: Recipient): readonly E[] {
     const entries = this.entries().filter(({ copies }) => copies.some(({ route }) => route === session));
-    for (const entry of entries) (this.#leftBehind ??= new Map()).set(entry, true);
+    for (const entry of entries) (this.#leftBehind ??= new LeftBehind()).add(entry);
     return entries;
   }
 
   /** Later messages no longer wait for those of ended sessions, unless these are bound for the store in any case.
    *  @returns whether any has been awaited */
   stopAwaiting(): boolean {
-    const given = [...(this.#leftBehind ?? NONE)].filter(
-      ([{ receivers, copies }, isAwaited]) => isAwaited && receivers.length === 0 && !copies.some(isWithoutPresence),
-    );
-    for (const [entry] of given) this.#leftBehind?.set(entry, false);
-    return given.length > 0;
+    return this.#leftBehind?.stopAwaiting() === true;
   }
 
   /** What waits for its turn. */
@@ -214,9 +205,13 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
 
   /** The messages in memory, by position. */
   entries(): readonly E[] {
-    const entries = [];
-    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) entries.push(entry);
-    return entries.reverse().sort((a, b) => a.position - b.position);
+    const entries = new Array<E>(this.#size);
+    let [index, isSorted] = [this.#size, true];
+    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) {
+      entries[(index -= 1)] = entry;
+      isSorted &&= entry.next === undefined || entry.position <= entry.next.position;
+    }
+    return isSorted ? entries : entries.sort((a, b) => a.position - b.position);
   }
 
   /** The version of the stored part: it grows whenever the store is asked to keep something. */

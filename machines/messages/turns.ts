@@ -39,15 +39,14 @@ function releaseBacklog(host: Host, account: Account): Returns {
   const [{ inbox }, { inboxes }] = [account, host];
   const returns: Returns = [];
   let slice = host.ports.limits.slice;
+  const visit = (held: HeldMessage | HeldStanza): void => {
+    if (isBlocked(held)) return;
+    if (held.type === 'repeated' && (slice -= 1) < 0) awaitSlice(host, account);
+    else takeTurn(host, account, held, returns);
+  };
   inboxes.phase = 'releasing';
   try {
-    while (inboxes.due.delete(account)) {
-      for (const held of inbox.waiting.all()) {
-        if (!inbox.waiting.isFirst(held) || isBlocked(held)) continue;
-        if (held.type === 'repeated' && (inbox.awaitsSlice || (slice -= 1) < 0)) awaitSlice(host, account);
-        else takeTurn(host, account, held, returns);
-      }
-    }
+    while (inboxes.due.delete(account)) inbox.waiting.pass(visit, () => inbox.awaitsSlice);
   } finally {
     inboxes.phase = 'idle';
   }
@@ -56,7 +55,7 @@ function releaseBacklog(host: Host, account: Account): Returns {
 
 /** A route that drains gives up what is held for it, since those copies are older than the messages that wait. */
 const isBlocked = (held: HeldMessage | HeldStanza): boolean =>
-  held.type === 'stanza' ? held.resource.isHeldBack && !held.resource.isDraining : held.type === 'archiving';
+  held.type === 'stanza' && held.resource.isHeldBack && !held.resource.isDraining;
 
 function takeTurn(host: Host, account: Account, held: HeldMessage | HeldStanza, returns: Returns): void {
   unhold(host, account, held);
@@ -85,7 +84,6 @@ function run(host: Host, work: unknown): void {
 }
 
 function awaitSlice(host: Host, account: Account): void {
-  if (account.inbox.awaitsSlice) return;
   account.inbox.awaitsSlice = true;
   host.ports.awaitSlice?.(account);
 }

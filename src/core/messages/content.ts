@@ -84,9 +84,13 @@ export function passesBy(message: Element): string | undefined {
 export const unstorableKindOf = (message: Element): 'no-store' | 'transient' =>
   childIn(message, 'no-store', NS.hints) === undefined ? 'transient' : 'no-store';
 
+const CHAT: MessageTraits = { isStorable: true, isForTheMoment: false, routingType: 'chat' };
+
 /** Classifies a message as it enters an inbox. A chat state lasts where its sender asks for that (XEP-0334 §4.4). */
 export function traitsOf(message: Element): MessageTraits {
   const isKept = isStorable(message);
+  // Most messages share one object, which lives until they are received.
+  if (isKept && message.attrs.type === 'chat') return CHAT;
   const isForTheMoment = !isKept && (!isOfUser(message) || isPassing(message));
   return { isStorable: isKept, isForTheMoment, routingType: routingTypeOf(message) };
 }

@@ -82,8 +82,12 @@ export function contentOf(
 ): Pick<Parcel, 'xml' | 'kind'> {
   if (!isConnected(host, entry.to)) host.missed.chats.miss(entry.account.jid, message, entry);
   entry.notice = host.push?.reached(entry.account.jid, message, { routes, isForAll: isForAll(message, isForAnybody) });
+  // The entry keeps the `id` until its receipt, and with it the whole read in which the message came.
+  if (message.attrs.id !== undefined) message.attrs.id = detached(message.attrs.id);
   entry.about = aboutOf(host, message, entry.to);
-  return { xml: entry.xml, kind: kindOf(message) };
+  const kind = kindOf(message);
+  entry.mayBeDelayed = kind.isDelayed;
+  return { xml: entry.xml, kind };
 }
 
 /** Has a message that nobody has received say since when it has been on its way (XEP-0203).

@@ -89,9 +89,11 @@ function sinceOf({ at: now, config: { domain } }: InboxHost, message: Element, a
 }
 
 /** Prepares to have the store keep a message for the first client that becomes available; undefined if it can't. */
-export function prepareAside(host: InboxHost, { account, archived, xml: sent, at: accepted }: Entry) {
+export function prepareAside(host: InboxHost, { account, archived, xml: sent, at: accepted, mayBeDelayed }: Entry) {
   const { jid, inbox } = account;
-  const message = parse(sent);
+  // The end of a session may set thousands aside in one step, and mostly nothing below depends on their content.
+  const needsContent = archived === undefined || mayBeDelayed || account.privacy !== undefined;
+  const message = needsContent ? parse(sent) : new Element('message');
   const xml = archived === undefined ? stamped(host, message, accepted) : '';
   const isGone = host.accounts.get(jid) !== account || account.isLeaving;
   if (isGone || inbox.asideLength + xml.length > COPYING_LENGTH) return undefined;

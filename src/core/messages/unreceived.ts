@@ -49,11 +49,9 @@ function updateNotes(host: InboxHost): void {
     sequence !== undefined && socket?.confirms === false && !socket.isAsked;
   for (const [owner, { isStale }] of host.notes?.unreceived ?? []) {
     if (!isStale) continue;
-    const unasked =
-      host.accounts
-        .get(owner)
-        ?.inbox.entries()
-        .flatMap(({ copies }) => copies.filter(isUnasked)) ?? [];
+    const entries = host.accounts.get(owner)?.inbox.entries();
+    const written = entries?.filter(({ copies }) => copies.some(isUnasked)) ?? [];
+    const unasked = written.flatMap(({ copies }) => copies.filter(isUnasked));
     for (const { route } of unasked) host.inboxes.toAsk.add(route);
     if (unasked.length > 0) updateLater(host, owner);
     else updateNote(host, owner);
@@ -73,7 +71,8 @@ export function updateNote({ notes, accounts, sizes }: InboxHost, owner: BareJid
   watch.isStale = false;
   const entries = accounts.get(owner)?.inbox.entries() ?? [];
   const isOwed = ({ siblings }: Entry): boolean => !siblings.some(({ state }) => state.value === 'received');
-  const owed = entries.flatMap((entry) => (isOwed(entry) ? (entry.archived ?? []) : []));
+  const owed: number[] = [];
+  for (const entry of entries) if (entry.archived !== undefined && isOwed(entry)) owed.push(entry.archived);
   owed.sort((a, b) => a - b);
   if (owed.length > 0 || entries.some(({ state }) => state.value === 'accepted'))
     return notes.owe(watch, owner, '', noteOf(watch, owed, sizes.notedMessages));

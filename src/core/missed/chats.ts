@@ -30,7 +30,7 @@ export class Chats {
   miss(account: BareJid, message: Element, entry: Entry | undefined): void {
     if (entry?.isMissed === true || message.attrs.type === 'groupchat') return;
     if (entry !== undefined) entry.isMissed = true;
-    if (entry?.onSettled === undefined && !this.#documents.mayMatter(account)) return;
+    if (!this.#isOfInterest(account, entry)) return;
     const unread = unreadOf(this.#kernel.config, message, account);
     // Only a message that has had copies knows what observers call it.
     const type = entry?.about === undefined ? 'message.missed' : 'copy.lost';
@@ -133,7 +133,16 @@ export class Chats {
 
   /** The messages that wait for sleeping sessions only, now that the last connected one has ended. */
   missHeld(entries: readonly Entry[]): void {
-    for (const entry of entries) if (entry.xml !== '') this.miss(entry.account.jid, parse(entry.xml), entry);
+    for (const entry of entries) {
+      if (entry.xml === '') continue;
+      if (this.#isOfInterest(entry.account.jid, entry)) this.miss(entry.account.jid, parse(entry.xml), entry);
+      else entry.isMissed = true;
+    }
+  }
+
+  /** Whether anybody is told that a message is missed. */
+  #isOfInterest(account: BareJid, entry: Entry | undefined): boolean {
+    return entry?.onSettled !== undefined || this.#documents.mayMatter(account);
   }
 }
 

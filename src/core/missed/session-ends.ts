@@ -25,6 +25,18 @@ const isOpen = ({ traits, state, isMissed, copies }: Entry): boolean =>
   && state.value !== 'seen'
   && !copies.some(({ route, sequence }) => sequence !== undefined && route.presumesReceipt);
 
+type OnSettled = NonNullable<Entry['onSettled']>;
+
+/** Entries with the same listeners share one function, since a session may end with thousands. */
+function addListener(entries: readonly Entry[], listener: OnSettled): void {
+  const combined = new Map<OnSettled | undefined, OnSettled>([[undefined, listener]]);
+  for (const entry of entries) {
+    const before = entry.onSettled;
+    if (!combined.has(before)) combined.set(before, (missed) => [before, listener].forEach((each) => each?.(missed)));
+    entry.onSettled = combined.get(before);
+  }
+}
+
 export class SessionEnds {
   readonly #kernel: Kernel;
   readonly #chats: Chats;
@@ -45,11 +57,9 @@ export class SessionEnds {
     const others = [...resources.values()].filter((each) => each !== session && !each.isDraining && !each.hasOptedOut);
     // A connected client gets what this session has not received.
     const isLast = others.every(({ isDetached }) => isDetached);
-    const entries = isLast && !inbox.isEmpty ? inbox.entries().filter(isOpen) : [];
-    for (const entry of entries) {
-      const [before, settled] = [entry.onSettled, this.#await(session)];
-      entry.onSettled = (missedIn) => [before, settled].forEach((each) => each?.(missedIn));
-    }
+    const isReported = this.#kernel.events.wants('session.ended');
+    const entries = isLast && (isReported || others.length > 0) ? inbox.entries().filter(isOpen) : [];
+    if (isReported && entries.length > 0) addListener(entries, this.#await(session, entries.length));
     for (const whenSettled of this.#receipts.awaitedFrom(session)) whenSettled(this.#await(session));
     if (others.length > 0) this.#chats.missHeld(entries);
   }
@@ -76,11 +86,11 @@ export class SessionEnds {
     for (const report of this.#waiting.get(account) ?? []) report();
   }
 
-  /** @returns takes the outcome of one more message */
-  #await(session: Resource): NonNullable<Entry['onSettled']> {
+  /** @returns takes the outcome of each of `count` more messages */
+  #await(session: Resource, count = 1): OnSettled {
     const end = this.#ends.get(session) ?? { missed: new Set<string>(), open: 0 };
     this.#ends.set(session, end);
-    end.open += 1;
+    end.open += count;
     return (missedIn) => {
       if (missedIn !== undefined) end.missed.add(missedIn);
       if ((end.open -= 1) === 0) end.report?.();

@@ -21,6 +21,8 @@ export class StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> impleme
   readonly at: number;
   /** The message, once it is held or sent. */
   xml = '';
+  /** False where that text is known to have no `<delay/>`. */
+  mayBeDelayed = true;
   about: About | undefined;
   notice: Notice | undefined;
   /** Its number in the account's archive. */

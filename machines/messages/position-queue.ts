@@ -1,0 +1,67 @@
+/** A queue in the order of an inbox's positions. It may have all messages of a flood, so work at either end takes
+ *  constant time, and a search logarithmic time. @module */
+
+export class PositionQueue<T extends { readonly position: number }> {
+  /** Slots before `#start` are empty: `shift` would copy a long array each time. */
+  #items: (T | undefined)[] = [];
+  #start = 0;
+
+  get first(): T | undefined {
+    return this.#items[this.#start];
+  }
+
+  /** Puts an item behind all that have no later position. */
+  add(item: T): void {
+    const items = this.#items;
+    if (items.length === 0) this.#items = [item];
+    else if ((items.at(-1)?.position ?? 0) <= item.position) items.push(item);
+    else if (this.#start > 0 && item.position < (this.first?.position ?? 0)) items[(this.#start -= 1)] = item;
+    else items.splice(this.#indexFrom(item.position + 1), 0, item);
+  }
+
+  has(item: T): boolean {
+    return this.#indexOf(item) >= 0;
+  }
+
+  /** Takes an item out, if it is there. */
+  delete(item: T): void {
+    const index = this.first === item ? this.#start : this.#indexOf(item);
+    if (index === this.#start) this.#items[this.#start++] = undefined;
+    else if (index >= 0) this.#items.splice(index, 1);
+    if (2 * this.#start <= this.#items.length) return;
+    this.#items = this.#items.slice(this.#start);
+    this.#start = 0;
+  }
+
+  lastBefore(position: number): T | undefined {
+    const index = this.#indexFrom(position);
+    return index === 0 ? undefined : this.#items[index - 1];
+  }
+
+  /** The items at a position and behind it. The queue must not change meanwhile. */
+  *from(position: number): Generator<T, void> {
+    for (let index = this.#indexFrom(position); index < this.#items.length; index += 1) yield this.#items[index] as T;
+  }
+
+  toArray(): T[] {
+    return this.#items.slice(this.#start) as T[];
+  }
+
+  #indexOf(item: T): number {
+    for (let index = this.#indexFrom(item.position); this.#items[index]?.position === item.position; index += 1)
+      if (this.#items[index] === item) return index;
+    return -1;
+  }
+
+  /** The index of the first item that is not before a position. */
+  #indexFrom(position: number): number {
+    let low = this.#start;
+    let high = this.#items.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#items[middle]?.position ?? 0) < position) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
