@@ -11,6 +11,7 @@ const solo: Readonly<Record<string, string>> = {
   accounts: '[ACCOUNTS]',
   conversations: '[--messages N,N] [--postgres]',
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
+  bot: '[--before DIR] [--kept N] [--logins N] [--databases LIST]',
   crowd: '[--members N] [--rounds N] [--previous]',
   files: '',
   growth:
@@ -27,7 +28,7 @@ const solo: Readonly<Record<string, string>> = {
   save: '[--saves N]',
   soak: '[--minutes N] [--sessions N] [--rate N] [--seed N]',
   stores: '[MESSAGES]',
-  unacknowledged: '[--checkout DIR] [--messages N] [--resume] [--desktop]',
+  unacknowledged: '[--before DIR] [--messages LIST] [--cases LIST] [--checkout DIR] [--resume] [--desktop]',
 };
 
 export const soloUsage = Object.entries(solo)
