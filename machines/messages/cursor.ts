@@ -59,7 +59,7 @@ export class StoreCursor {
     return this.#seen;
   }
 
-  /** The stored messages that were written to the session, or that it needs no more. Only these can have its receipt. */
+  /** The stored messages that were written to the session, or that it needs no more. A receipt covers no other. */
   get had(): Ranges {
     return this.#had;
   }

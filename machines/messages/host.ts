@@ -67,7 +67,8 @@ export interface Read {
   readonly mark: number;
   /** The last message that the session had read then; a saved state may lack it. */
   readonly after?: number;
-  /** The store may leave out the kept messages up to the last that the session's name has had; all if it has had none. */
+  /** The store may leave out the kept messages up to the last that the session's name has had, or all kept ones
+   *  if it has had none. */
   readonly maySkip?: true;
 }
 

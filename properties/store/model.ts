@@ -168,7 +168,8 @@ const withText = (history: History) => ({ archived, ...message }: OfflineMessage
   return found === undefined ? message : { ...message, xml: found.xml, ...(!found.isGone && { archived: found.id }) };
 };
 
-/** The same messages, some of them set aside, without what is too old then, and without the oldest that are too many. */
+/** The same messages, some of them set aside, without what is too old then, and without the oldest that are
+ *  too many. */
 function setAside(
   messages: readonly OfflineMessage[], isMeant: (sequence: number) => boolean, { had, at, since, limit }: Aside,
 ): OfflineMessage[] {

@@ -14,7 +14,8 @@ type Names = readonly (readonly [name: string, true])[];
 
 /** A cursor on its way to another home. What it lacks costs at most another read, or a repetition. */
 export interface SavedCursor {
-  /** These two end before the first message that the session has not had, since a node of 0.5.0 deletes all up to them. */
+  /** These two end before the first message that the session has not had, since a node of 0.5.0 deletes all up
+   *  to them. */
   readonly seen: number;
   readonly seenAvailable?: number;
   /** Their whole values, where there is such a message. */

@@ -180,16 +180,16 @@ export interface StoreOperations {
    *  its text is there. A number that this archive does not have is refused: the promise rejects. */
   'offline.append': { request: { readonly account: BareJid; readonly at: number; readonly xml: string; readonly limit: number; readonly screened?: boolean; readonly aside?: Aside; readonly archived?: number }; reply: 'stored' | 'full' | 'no-account' | 'guarded' };
   /** The messages that wait, oldest first: as many as have `maxBytes` together (UTF-16 code units will
-   *  do for bytes), and at least one if there is one. With `after` those behind this number, and what is set aside among them.
-   *  Only a store with `offlineRanges` is given `resource`, and may ignore it; see {@link OfflinePage}. */
+   *  do for bytes), and at least one if there is one. With `after` those behind this number, and what is set aside
+   *  among them. Only a store with `offlineRanges` is given `resource`, and may ignore it; see {@link OfflinePage}. */
   'offline.read': {
     request: {
       readonly account: BareJid; readonly maxBytes: number; readonly after?: number; readonly resource?: string;
     };
     reply: OfflinePage;
   };
-  /** Forgets the messages up to and including this one, also what is set aside; with `aside` it sets them aside instead.
-   *  Only a store with `offlineRanges` is given `ranges`; then only the messages within them are meant. */
+  /** Forgets the messages up to and including this one, also what is set aside; with `aside` it sets them aside
+   *  instead. Only a store with `offlineRanges` is given `ranges`; then only the messages within them are meant. */
   'offline.remove': {
     request: {
       readonly account: BareJid; readonly upTo: number; readonly ranges?: readonly SequenceRange[];
