@@ -38,6 +38,9 @@ const unusedParts: Readonly<Record<string, RegExp>> = {
   '.md': / The same as text,[^`]*```mermaid[^`]*```/,
 };
 
+/** A doc comment on lines of its own. The page's scripts keep their types in these, which no browser needs. */
+const docComment = /^ *\/\*\*(?:(?!\*\/)[^])*\*\/\n/gm;
+
 const outdated = `The machine has changed since this page was written, and only its diagram follows. To renew the
 tables, run \`node docs/tools/generate.ts\`.\n\n`;
 
@@ -56,7 +59,8 @@ export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind)
     if (page) files.set(`/machines/${name}.md`, { ...page, body: Buffer.from(`${outdated}${page.body.toString()}`) });
   }
   for (const [path, file] of files) {
-    const unused = path.startsWith('/machines/') ? unusedParts[extname(path)] : undefined;
+    const ofMachine = path.startsWith('/machines/') ? unusedParts[extname(path)] : undefined;
+    const unused = extname(path) === '.js' ? docComment : ofMachine;
     if (unused !== undefined) files.set(path, { ...file, body: Buffer.from(file.body.toString().replace(unused, '')) });
   }
   const first = files.get('/');

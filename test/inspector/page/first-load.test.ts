@@ -1,6 +1,8 @@
 /** How much a browser loads before it shows something, and at the most for each view: compressed, as any server on the way
  *  may send it. What is loaded is found as a browser finds it: from the page's links, and from what each module imports. @module */
+import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
+import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { playCode } from '../../../src/inspector/http/code.ts';
 import { pageFiles } from '../../../src/inspector/http/files.ts';
@@ -33,6 +35,16 @@ test('the first load is under 100 KB compressed: the page, its styles, the live 
   const first = new Set([...shell, ...withImports('/views/live/live.js')]);
   expect([...first]).toEqual(expect.arrayContaining(['/shared/dom.js', '/views/live/opened.js', '/shared/sheets.js']));
   expect(size(first) + machines).toBeLessThan(100 * KB);
+});
+
+test('a script is served without its doc comments, and with all of its code', () => {
+  const printer = ts.createPrinter({ removeComments: true });
+  const codeOf = (text: string): string => printer.printFile(ts.createSourceFile('a.js', text, ts.ScriptTarget.Latest));
+  expect(textOf('/app.js')).not.toContain('@module');
+  for (const path of [...files.keys()].filter((each) => each.endsWith('.js'))) {
+    const source = readFileSync(`${import.meta.dirname}/../../../src/inspector/page${path}`, 'utf8');
+    expect(codeOf(textOf(path)), path).toBe(codeOf(source));
+  }
 });
 
 test('the code that Play runs is loaded by Play alone, and is under 500 KB compressed', async () => {
