@@ -19,12 +19,12 @@ const labelsOf = (messages: readonly Stored[]): string[] => messages.map(({ id }
 
 class Scene extends Stage {
   stored: Stored[] = [];
+  /** At the present login, the messages behind the last that its name had had. */
+  behindOwn: readonly Stored[] = [];
 
   visibleTo({ jid, priority }: Session): Stored[] {
-    const isBehindOwn = (index: number): boolean => this.stored.slice(0, index).some(({ had }) => had.includes(jid));
-    return this.stored.filter(
-      ({ had }, index) => !had.includes(jid) && (had.length === 0 || priority === 0 || isBehindOwn(index)),
-    );
+    const isOwed = (each: Stored): boolean => each.had.length === 0 || priority === 0 || this.behindOwn.includes(each);
+    return this.stored.filter((each) => !each.had.includes(jid) && isOwed(each));
   }
 
   noteRemoved({ jid, priority }: Session, messages: readonly Stored[]): void {
@@ -96,6 +96,8 @@ export const fetchedMessages: Model = {
       const name = random.pick(['bot', 'script', `new${run.stepCount}`]);
       const management = random.pick(['none', 'acks'] as const);
       const session = await scene.logIn(`${JULIET}/${name}`, { presence: null, management });
+      const last = scene.stored.findLastIndex(({ had }) => had.includes(session.jid));
+      scene.behindOwn = last === -1 ? [] : scene.stored.slice(last + 1);
       await (random.chance(0.5) ? scene.fetch(session, random) : scene.pick(session, random));
       if (random.chance(0.2)) await scene.show(session);
       await run.rest(5_000);

@@ -56,7 +56,7 @@ export interface MovedSession extends Plain, SavedCursor, SavedMachines {
   readonly deferred: readonly string[];
   /** Where its device has a push service. */
   readonly push?: { readonly isOverflowed: boolean } | undefined;
-  readonly retrieval?: Pick<Retrieval, 'listed'> | undefined;
+  readonly retrieval?: Pick<Retrieval, 'listed' | 'lastHad'> | undefined;
   readonly requests: readonly string[];
   readonly unanswered: readonly string[] | undefined;
   readonly lastPresence: Packed | undefined;
@@ -98,6 +98,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     resourcepart,
     client,
     outbox,
+    retrieval,
     unanswered,
     lastPresence,
     directed,
@@ -128,7 +129,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     },
     deferred: deferred.map(({ xml }) => xml),
     push: resource.push?.state.context,
-    ...(resource.retrieval && { retrieval: { listed: resource.retrieval.listed } }),
+    ...(retrieval && { retrieval: { listed: retrieval.listed, lastHad: retrieval.lastHad } }),
     requests: [...resource.requests.keys()],
     unanswered: unanswered && [...unanswered],
     lastPresence: lastPresence && pack(lastPresence),

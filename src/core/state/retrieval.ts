@@ -3,6 +3,8 @@
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 
 export interface Retrieval {
+  /** The last kept message that its name had had at its first request; 0 for none. */
+  lastHad?: number | undefined;
   /** The messages of its last count, headers or fetch, until it purges them. */
   listed?: Ranges | undefined;
   /** For each unanswered request, the function that begins it. The first request is at work. */

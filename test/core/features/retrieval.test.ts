@@ -139,6 +139,16 @@ test('a client that purges without looking, to read the archive instead, still g
   expect(await stage.store.perform({ op: 'account.read', account: JULIET })).toMatchObject({ offline: 0, aside: 0 });
 });
 
+test('what one login has removed does not come back when the next removes an older message', async () => {
+  const { run, stage, bot, all, ask, nodes } = await start();
+  await ask(retrieval.remove((await nodes()).slice(1, 2)));
+  await stage.leave(bot);
+  const next = await stage.logIn(`${JULIET}/next`, { presence: null });
+  for (const iq of [retrieval.fetch, retrieval.purge, retrieval.fetch]) stage.request(next, iq);
+  await run.rest();
+  expect(stage.messages(next)).toEqual([all[0], all[2]]);
+});
+
 test('a purge spares what was stored after the fetch', async () => {
   const { run, stage, bot, ask, fetched } = await start();
   await fetched();

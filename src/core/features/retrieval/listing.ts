@@ -3,6 +3,7 @@
 import { parse } from 'ltx';
 import { isAvailableForStored } from '../../../../machines/messages/entry.ts';
 import { isNamedIn } from '../../../../machines/messages/pages.ts';
+import { lastOf } from '../../../../machines/messages/ranges.ts';
 import type { Ranges } from '../../../../machines/messages/ranges.ts';
 import { pageLengthOf } from '../../config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -74,15 +75,28 @@ function mayRead(kernel: Kernel, resource: Resource, message: OfflineMessage): b
   return resource.account.privacy === undefined || admits(kernel, resource, parse(message.xml));
 }
 
-/** What no client has received, and kept messages: all for an available session, and otherwise those behind one that
- *  its name has had. That is the first such, not the last, since a client may remove messages in any order.
+const listHad = (kernel: Kernel, resource: Resource): Listing =>
+  new Listing(kernel, resource, (message) => isNamedIn(message, resource));
+
+/** The last kept message that a session's name has had; 0 if there is none. A store need not say that by itself. */
+export function* findLastHad(kernel: Kernel, resource: Resource): Task<number> {
+  const { account, resourcepart } = resource;
+  const page = yield* ask({ op: 'offline.read', account: account.jid, after: 0, maxBytes: 1, resource: resourcepart });
+  return page.lastHad ?? (page.start === undefined ? lastOf((yield* listHad(kernel, resource).finish()).ranges) : 0);
+}
+
+/** What no client has received, and kept messages: all for an available session, and otherwise those behind `lastHad`.
  *  @param fits a further condition, which is asked last */
 export function listAll(kernel: Kernel, resource: Resource, fits: Filter = () => true): Listing {
-  let getsKept = isAvailableForStored(resource);
-  return new Listing(kernel, resource, (message) => {
-    getsKept ||= hasHad(resource, message);
-    return (getsKept || message.aside === undefined) && mayRead(kernel, resource, message) && fits(message);
-  });
+  const lastHad = resource.retrieval?.lastHad ?? 0;
+  const isAvailable = isAvailableForStored(resource);
+  const isOwed: Filter = ({ aside, sequence }) =>
+    aside === undefined || isAvailable || (lastHad > 0 && sequence > lastHad);
+  return new Listing(
+    kernel,
+    resource,
+    (message) => isOwed(message) && mayRead(kernel, resource, message) && fits(message),
+  );
 }
 
 /** The messages with these sequences. */
@@ -103,7 +117,7 @@ export function* remove(kernel: Kernel, resource: Resource, ranges: Ranges): Tas
 
 /** A session has become available, so what its name has received or removed need not be kept for another client. */
 export function* forgetKept(kernel: Kernel, resource: Resource): Task {
-  const { ranges } = yield* new Listing(kernel, resource, (message) => isNamedIn(message, resource)).finish();
+  const { ranges } = yield* listHad(kernel, resource).finish();
   const upTo = ranges.at(-1)?.upTo;
   if (upTo !== undefined) yield* ask({ op: 'offline.remove', account: resource.account.jid, upTo, ranges });
 }

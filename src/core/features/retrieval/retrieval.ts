@@ -24,7 +24,7 @@ import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
-import { forgetKept, listAll, listSome, remove } from './listing.ts';
+import { findLastHad, forgetKept, listAll, listSome, remove } from './listing.ts';
 import type { Listing } from './listing.ts';
 import { inTurn, retrievalOf, untilRead } from './pacing.ts';
 
@@ -58,7 +58,17 @@ function serve(
   const [kernel, resource] = [kernelOf(host), resourceOf(view)];
   // A client that only purges reads no stored messages itself, and must not keep them from the user's other clients.
   if (action !== purge) beginFetching(kernel, resource);
-  return inTurn(kernel, resource, action(kernel, resource));
+  return inTurn(kernel, resource, perform(kernel, resource, action));
+}
+
+/** The position among the kept messages is found once. If the session's own removals moved it, they would hide messages
+ *  that it has been shown, or show it those that an earlier login has removed. */
+function* perform(kernel: Kernel, resource: Resource, action: Action): Task<IqAnswer> {
+  const state = retrievalOf(resource);
+  // A listing that fails tells the client nothing, so the purge behind it removes nothing.
+  if (action === count || action === headers || action === fetchAll) state.listed = [];
+  state.lastHad ??= yield* findLastHad(kernel, resource);
+  return yield* action(kernel, resource);
 }
 
 /** Reading is allowed with either type, since some versions of Smack send `<fetch/>` as a `set`. */
@@ -77,9 +87,8 @@ function actionOf({ type, payload }: IqRequest): Action | StanzaError {
   return (kernel, resource) => action(kernel, resource, new Set(nodes.map(Number)));
 }
 
-/** Remembers what an answer tells the client, for its purge. An answer that fails tells it nothing. */
+/** Remembers what an answer tells the client, for its purge. */
 function* remembering(resource: Resource, listing: Listing, task: Task<IqAnswer>): Task<IqAnswer> {
-  retrievalOf(resource).listed = [];
   const result = yield* task;
   if (!(result instanceof StanzaError)) retrievalOf(resource).listed = listing.ranges;
   return result;
