@@ -1,6 +1,7 @@
 /** The two guarantees of Waystate. Four clients act at once, on two real servers and in three rooms. fast-check chooses
  *  what they are like and do (guarantees/history.ts) and the order of all packets and store requests, and shrinks what
- *  fails. Only what clients read is judged, each time that everything has come to rest.
+ *  fails. Only what clients read is judged, each time that everything has come to rest. The exceptions are a
+ *  negative priority (`hasOptedOut`), a dead connection (`detached`, `lost`), and filters, which no client here has.
  *
  *      npm run guarantees                  # both hold
  *      npm run guarantees -- --openfire    # both fail, where a route lasts only as long as presence
@@ -8,21 +9,24 @@
 import fc from 'fast-check';
 import { test } from 'vitest';
 import { Obligations, check } from './guarantees/check.ts';
-import { ROOMS, histories, withoutPresence } from './guarantees/history.ts';
+import { ROOMS, histories } from './guarantees/history.ts';
 import type { History } from './guarantees/history.ts';
-import { play } from './guarantees/play.ts';
+import { isOver, play } from './guarantees/play.ts';
 import type { Message, Rest, Session } from './guarantees/play.ts';
-import { contentOf, isDelayed, messagesOf, presenceFrom, readersOf, roomsOf, usersWith } from './guarantees/reading.ts';
+import { contentOf, isDelayed, knows, messagesOf, presenceFrom, readersOf } from './guarantees/reading.ts';
+import { receivedBefore, roomsOf, timesHeard, usersWith, wasWithAnother } from './guarantees/reading.ts';
 import type { ServersOptions } from './guarantees/servers.ts';
 import { SILENT_ROOM } from './guarantees/silent-room.ts';
+import { withoutPresence } from './guarantees/without-presence.ts';
 
-test('Presence may choose which of your resources gets a message; it never decides whether you get it', () =>
+test('Presence may choose which of your clients gets a message. It never decides whether you get it', () =>
   check(first(), delivery));
 
-test("Nobody's route closes before they have been told that they left", () =>
+test('A route closes only after the user has been told that they left', () =>
   check(second(), farewell, second({}, hasLeftAllRooms)));
 
-export const delivery = new Obligations('arrivals', 'unchanged', 'once', 'in order', 'independent');
+const ofMessages = ['arrivals', 'unchanged', 'once', 'not again', 'in order', 'independent'] as const;
+export const delivery = new Obligations(...ofMessages, 'carbons', 'said in rooms');
 
 /** A history is played with its presence and without. Both times all arrives, and the same users have the same. */
 export const first = (options?: ServersOptions) =>
@@ -47,8 +51,11 @@ const deliver = (history: History, options: ServersOptions): Promise<Rest> =>
     atRest(rest) {
       for (const message of rest.messages) arrives(message, rest);
       for (const session of rest.sessions) readsWhatWasSent(session, rest);
+      for (const session of rest.sessions.filter(isReachable)) readsCopies(session, rest);
     },
   });
+
+const isReachable = ({ state }: Session): boolean => state !== 'detached' && state !== 'lost';
 
 /** Whether a message waits for a user who is away (RFC 6121 §8.5). */
 const isStored = ({ type, to, user, content }: Message): boolean =>
@@ -79,12 +86,24 @@ function readsWhatWasSent(session: Session, rest: Rest): void {
     delivery.expect('unchanged', subject, contentOf(stanza)).toEqual(sent && contentOf(sent.stanza));
     delivery.expect('once', subject, read.filter(({ attrs }) => attrs.id === id).length).toBe(1);
     if (sent === undefined || sent.type === 'error') continue;
-    // A message comes late, and says so, if an opt-out has held it back or it is taken over from another session.
-    if (isDelayed(stanza) && (session.hasEverOptedOut || readersOf(sent, rest).length > 1)) continue;
+    // A message comes late, and says so, if an opt-out has held it back or another session has had it first.
+    if (isDelayed(stanza) && (session.hasEverOptedOut || wasWithAnother(sent, session, rest))) continue;
     const last = lastOf.get(sent.sender);
     if (last !== undefined) delivery.expect('in order', subject, sent.number).toBeGreaterThan(last);
     lastOf.set(sent.sender, sent.number);
   }
+  // Without presence, a client gets nothing again at its next login, under the same name or a new one (T1.f).
+  for (const id of session.hasBeenAvailable ? [] : receivedBefore(session, rest))
+    delivery.expect('not again', { id, to: session }, knows(session, id)).toBe(false);
+}
+
+/** A session reads what is said in its rooms. With carbons, it reads the chats of its user's other clients. */
+function readsCopies(session: Session, { messages, speeches }: Rest): void {
+  for (const { id } of speeches.filter(({ listeners }) => listeners.includes(session.nick)))
+    delivery.expect('said in rooms', { id, to: session }, timesHeard(session, id)).toBe(1);
+  for (const { id, type, user, willing, withCarbons } of messages)
+    if (type === 'chat' && withCarbons.includes(session.nick) && (user !== session.user || willing.length > 0))
+      delivery.expect('carbons', { id, to: session }, knows(session, id)).toBe(true);
 }
 
 export const farewell = new Obligations('welcomes', 'goodbyes of rooms', 'echoes', 'own goodbyes', 'closing tags');
@@ -95,8 +114,8 @@ export const second = (options?: ServersOptions, judge = isToldAll) =>
     await play(history, {
       ...options,
       scheduler,
-      lastStep: ({ state }) => (state === 'closed' ? undefined : 'close'),
-      atRest: ({ sessions }) => sessions.filter(({ state }) => state !== 'detached').forEach(judge),
+      lastStep: (session) => (isOver(session) ? undefined : 'close'),
+      atRest: ({ sessions }) => sessions.filter(isReachable).forEach(judge),
     });
   });
 
@@ -104,8 +123,9 @@ function isToldAll(session: Session): void {
   isTold(session, session.jid, ownPresence(session));
   for (const room of ROOMS) isTold(session, `${room}/${session.nick}`, answersOf(room, session));
   if (session.state === 'connected') return;
-  // Only what has come before the closing tag counts as read.
-  farewell.expect('closing tags', { to: session }, session.hasClosingTag).toBe(true);
+  // Only what comes before the closing tag counts as read. A stop sends none to a client that may resume.
+  if (session.state !== 'stopped' || !session.traits.includes('resumes'))
+    farewell.expect('closing tags', { to: session }, session.hasClosingTag).toBe(true);
   hasLeftAllRooms(session);
 }
 
@@ -117,24 +137,24 @@ function hasLeftAllRooms(session: Session): void {
 
 type Answer = 'echoes' | 'own goodbyes' | 'welcomes' | 'goodbyes of rooms';
 
-/** A client reads each presence that it broadcasts, and its goodbye if it is available when its session ends. */
+/** A client reads each presence that it broadcasts, and its goodbye if it is available when it hides or leaves. */
 function ownPresence({ steps }: Session): Answer[] {
   const owed: Answer[] = [];
-  for (const { does } of steps) {
+  for (const { does, isHidden, isEnd } of steps) {
     if (does === 'unavailable' || does === 'invisible') owed.push('own goodbyes');
-    if (does === 'available' || does === 'invisible') owed.push('echoes');
-    if ((does === 'close' || does === 'replace') && owed.at(-1) === 'echoes') owed.push('own goodbyes');
+    if ((does === 'available' || does === 'invisible') && !isHidden) owed.push('echoes');
+    if ((isHidden || isEnd) && owed.at(-1) === 'echoes') owed.push('own goodbyes');
   }
   return owed;
 }
 
 /** A room welcomes each join, and says one goodbye. For a silent room the server says it, when the session ends. */
 function answersOf(room: string, session: Session): Answer[] {
-  const exits = ['close', 'replace', ...(room === SILENT_ROOM ? [] : ['leave', 'unavailable', 'invisible'])];
   const owed: Answer[] = [];
-  for (const { does } of session.steps.filter((step) => !('room' in step) || step.room === room)) {
-    if (does === 'join') owed.push('welcomes');
-    if (exits.includes(does) && owed.at(-1) === 'welcomes') owed.push('goodbyes of rooms');
+  for (const step of session.steps) {
+    if (step.does === 'join' && step.room === room) owed.push('welcomes');
+    const hasLeft = room === SILENT_ROOM ? step.isEnd : !step.rooms.includes(room);
+    if (hasLeft && owed.at(-1) === 'welcomes') owed.push('goodbyes of rooms');
   }
   if (session.state !== 'replaced' || owed.length === 0) return owed;
   // A replaced session waits for no room: one goodbye stands for all the answers that are still under way.

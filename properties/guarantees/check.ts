@@ -113,7 +113,7 @@ export async function check(
     const name = expect.getState().currentTestName ?? '';
     const story = await tell(property, counterexample, {
       name,
-      file: `guarantee-${/^\w*/.exec(name.toLowerCase())?.[0]}-${seed}`,
+      file: `guarantee-${/\w{2,}/.exec(name.toLowerCase())?.[0]}-${seed}`,
       endingOf: (thrown) => obligations.endingOf(thrown),
       hasPart: (client, ending) => hasPart(history, client, ending),
     });

@@ -24,17 +24,23 @@ const profiles = {
   halfCloses: {},
   carbons: { carbons: true },
   sasl2: { login: 'sasl2' },
+  unnamed: { isUnnamed: true },
   websocket: { transport: 'websocket' },
 } satisfies Record<string, Partial<Profile>>;
 
 /** How a client differs from one that has TLS, PLAIN and no extension. A `slow` one reads 10 kB a second, and
- *  waits before each act. One that `halfCloses` shuts down its side of the socket behind its closing tag. */
+ *  waits before each act. One that `halfCloses` shuts down its side of the socket behind its closing tag. An
+ *  `unnamed` one gets a new resourcepart from the server at each login. */
 export type Trait = keyof typeof profiles;
 
 /** What one session has brought. A resumption continues it. */
 export interface Stream {
+  /** The full JID that the server has bound. */
+  readonly jid: string;
   /** The stanzas before the server's closing tag. */
   readonly read: Element[];
+  /** Of how many of them the server surely knows that they have arrived. */
+  received: number;
   hasClosingTag: boolean;
   /** The server has sent its closing tag, or has hung up. */
   hasEnded: boolean;
@@ -49,9 +55,9 @@ interface Act {
 /** A client that sends no presence by itself. It acts while its servers settle, and logs in first if need be. */
 export class Client {
   readonly jid: string;
+  readonly traits: readonly Trait[];
   readonly #world: World;
   readonly #device: Device;
-  readonly #traits: readonly Trait[];
   readonly #streams = new Map<Session, Stream>();
   readonly #acts: Act[] = [];
   readonly #narrator: Narrator | undefined;
@@ -65,7 +71,7 @@ export class Client {
     const profile = traits.reduce<Profile>((sum, trait) => ({ ...sum, ...profiles[trait] }), plainProfile);
     this.jid = jid;
     this.#world = world;
-    this.#traits = traits;
+    this.traits = traits;
     this.#narrator = narrator;
     this.#device = new Device(world, account, resourcepart, profile);
     world.judges = [
@@ -75,7 +81,13 @@ export class Client {
           if (session === undefined || session !== this.#device.sessions.at(-1)) return;
           narrator?.meet(jid, traits, session.jid);
           if (!this.#streams.has(session))
-            this.#streams.set(session, { read: [], hasClosingTag: false, hasEnded: false });
+            this.#streams.set(session, {
+              jid: session.jid,
+              read: [],
+              received: 0,
+              hasClosingTag: false,
+              hasEnded: false,
+            });
           if (traits.includes('slow')) stream.readAt(speeds.crawling);
         },
         heard: (session, heard) => this.#hear(session, heard),
@@ -84,7 +96,7 @@ export class Client {
     this.logIn();
   }
 
-  /** The full JID that the server has bound. It is `jid`, unless the server chooses the resourcepart (`sasl2`). */
+  /** The full JID that the server has bound. It is `jid`, unless the server chooses it (`sasl2`, `unnamed`). */
   get address(): string {
     return this.#device.jid;
   }
@@ -109,6 +121,8 @@ export class Client {
 
   /** Nothing is under way, so the server has handled all that the client has sent. */
   noteRest(): void {
+    const stream = this.#device.session && this.#streams.get(this.#device.session);
+    if (stream !== undefined) stream.received = stream.read.length;
     this.#isUnconfirmed = false;
   }
 
@@ -139,7 +153,7 @@ export class Client {
   close(): void {
     this.#enqueue('closes the stream', (session) => {
       this.#closing = session;
-      close(this.#world, session, this.#traits.includes('halfCloses') ? 'half-close' : 'tag');
+      close(this.#world, session, this.traits.includes('halfCloses') ? 'half-close' : 'tag');
     });
   }
 
@@ -189,6 +203,8 @@ export class Client {
     else if (heard === 'disconnected') stream.hasEnded ||= !session.stream.wasDeaf;
     else if (!stream.hasEnded && isStanza(heard.name)) stream.read.push(heard);
     if (heard !== 'disconnected' || session !== this.#closing) return;
+    // A client that acknowledges can't do so behind its closing tag.
+    if (session.counts === undefined) stream.received = stream.read.length;
     this.#closing = undefined;
     this.#isUnconfirmed = false;
     this.#finishAct();
@@ -200,7 +216,7 @@ export class Client {
 
   #beginAct(): void {
     const [act] = this.#acts;
-    const isSlow = this.#traits.includes('slow');
+    const isSlow = this.traits.includes('slow');
     if (act !== undefined) this.#world.loop.io(isSlow ? SLOW_ACT_MS : 1, () => this.#perform(act), isSlow);
   }
 

@@ -21,21 +21,36 @@ const message = fc.record({
   // A `burst` is several long messages, more than the socket of a slow client takes.
   content: fc.oneof({ weight: 3, arbitrary: fc.constant('text') }, fc.constantFrom('no-store', 'no-store', 'burst')),
 });
+const show = fc.constantFrom<{ show?: string }>(
+  {},
+  {},
+  ...['away', 'xa', 'dnd', 'chat'].map((each) => ({ show: each })),
+);
+const available = fc.record({ by, does: fc.constant('available'), priority: fc.constantFrom(0, 1, -1) });
 const presence = fc.oneof(
-  fc.record({ by, does: fc.constant('available'), priority: fc.constantFrom(0, 1, -1) }),
+  fc.tuple(available, show).map(([step, more]) => ({ ...step, ...more })),
   // `invisible` is the article's way: unavailable presence, a privacy list, and presence that nobody is shown.
-  fc.record({ by, does: fc.constantFrom('unavailable', 'invisible') }),
+  // `hide` and `reveal` are the commands of XEP-0186.
+  fc.record({ by, does: fc.constantFrom('unavailable', 'unavailable', 'invisible', 'hide', 'hide', 'reveal') }),
 );
 const visit = fc.record({ by, does: fc.constantFrom('join', 'join', 'leave'), room: fc.constantFrom(...ROOMS) });
+const speech = fc.record({
+  by,
+  does: fc.constant('speak'),
+  room: fc.constantFrom(...ROOMS.filter((room) => room !== SILENT_ROOM)),
+});
 /** Each is a method of `Client`, or its argument. After `close` or `disconnect`, the next step connects again. */
 const connection = fc.record({
   by,
   does: fc.constantFrom('logIn', 'close', 'close', 'replace', 'disconnect', 'reconnect', 'inactive', 'active'),
 });
+/** The server stops in order, and starts again. That is a round of its own. */
+const stop = fc.record({ by: fc.constant('verona.test'), does: fc.constant('stop') });
 
 type ValueOf<Arbitrary> = Arbitrary extends fc.Arbitrary<infer Value> ? Value : never;
 export type MessageStep = ValueOf<typeof message>;
-export type Step = MessageStep | ValueOf<typeof presence | typeof visit | typeof connection>;
+export type Step =
+  MessageStep | ValueOf<typeof presence | typeof visit | typeof speech | typeof connection | typeof stop>;
 
 export interface History {
   /** By full JID. */
@@ -48,13 +63,25 @@ const traits = fc
   .tuple(
     fc.constantFrom<Trait[]>([], ['acknowledges'], ['resumes'], ['resumes']),
     fc.constantFrom<Trait[]>([], ['slow']),
-    ...(['carbons', 'sasl2', 'websocket', 'halfCloses'] as const).map((trait) => fc.constantFrom([], [], [trait])),
+    fc.constantFrom<Trait[]>([], ['unnamed'], ['sasl2']),
+    ...(['carbons', 'websocket', 'halfCloses'] as const).map((trait) => fc.constantFrom([], [], [trait])),
   )
   .map((lists) => lists.flat());
 
-/** Only a client that resumes loses its connection, since another may lose messages with it. */
-const isPossible = ({ by, does }: Step, { traits }: History): boolean =>
-  (does !== 'disconnect' && does !== 'reconnect') || traits[by]?.includes('resumes') === true;
+/** Only a client that resumes loses its connection, since another may lose messages with it. One that gets a new name
+ *  at each login can't replace its session, and logs out first. */
+export function possibleFor(step: Step, traits: readonly Trait[] = []): Step[] {
+  const { by, does } = step;
+  if (does === 'replace' && traits.includes('unnamed'))
+    return [
+      { by, does: 'close' },
+      { by, does: 'logIn' },
+    ];
+  return (does === 'disconnect' || does === 'reconnect') && !traits.includes('resumes') ? [] : [step];
+}
+
+/** Only an occupant is heard. */
+const joinAndSpeak = speech.map((step): Step[] => [{ ...step, does: 'join' }, step]);
 
 /** Goodbyes must also reach a client whose socket is full. */
 const exitAfterBurst = fc
@@ -69,39 +96,27 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
   const step = fc.oneof(
     { weight: mostly === 'messages' ? 7 : 1, arbitrary: message },
     { weight: mostly === 'messages' ? 1 : 6, arbitrary: visit },
-    { weight: 3, arbitrary: presence },
+    { weight: 4, arbitrary: presence },
     { weight: 4, arbitrary: connection },
   );
   const steps = fc.oneof(
     { weight: 14, arbitrary: step.map((each): Step[] => [each]) },
     { weight: mostly === 'visits' ? 1 : 0, arbitrary: exitAfterBurst },
+    { weight: 1, arbitrary: joinAndSpeak },
   );
-  const round = fc.array(steps, { maxLength: 12 }).map((lists) => lists.flat());
+  const round = fc.oneof(
+    { weight: 7, arbitrary: fc.array(steps, { maxLength: 12 }).map((lists) => lists.flat()) },
+    fc.tuple(stop),
+  );
   return fc
     .record({
-      rounds: fc.array(round, { maxLength: 6 }),
+      rounds: fc.array(round, { maxLength: 7 }),
       traits: fc.record(Object.fromEntries(CLIENTS.map((jid) => [jid, traits]))),
     })
-    .map((all) => ({ ...all, rounds: all.rounds.map((steps) => steps.filter((each) => isPossible(each, all))) }));
-}
-
-/** Whether a client has a negative priority after a step of its own. */
-export function optsOut(hadOptedOut: boolean, step: Step): boolean {
-  if (step.does === 'available') return step.priority < 0;
-  return hadOptedOut && !['unavailable', 'invisible', 'close', 'replace'].includes(step.does);
-}
-
-/** The same history, in which clients send presence only to opt out, and unavailable presence to opt in again. */
-export function withoutPresence({ traits, rounds }: History): History {
-  const hasOptedOut = new Map<string, boolean>();
-  const erase = (step: Step): Step => {
-    const before = hasOptedOut.get(step.by) ?? false;
-    hasOptedOut.set(step.by, optsOut(before, step));
-    if (step.does === 'join' || step.does === 'leave') return { by: step.by, does: 'logIn' };
-    if (!['available', 'unavailable', 'invisible'].includes(step.does) || optsOut(before, step)) return step;
-    return before ? { by: step.by, does: 'unavailable' } : { by: step.by, does: 'logIn' };
-  };
-  return { traits, rounds: rounds.map((steps) => steps.map(erase)) };
+    .map((all) => ({
+      ...all,
+      rounds: all.rounds.map((steps) => steps.flatMap((each) => possibleFor(each, all.traits[each.by]))),
+    }));
 }
 
 /** A history in words: a line for each client with traits, and one for each round. */

@@ -49,6 +49,16 @@ const words = {
   ),
   unchanged: { sentence: ({ who, id }) => `${who} was owed only what was sent, and message ${id} is not that.` },
   once: { sentence: ({ who, id, actual }) => `${who} was owed message ${id} once, and read it ${actual} times.` },
+  'not again': {
+    sentence: ({ who, id }) => `${who} was owed message ${id} once, and read it again at a login without presence.`,
+  },
+  carbons: never(
+    ({ id }) => `a copy of message ${id}`,
+    ({ id }) => `A copy of message ${id}`,
+  ),
+  'said in rooms': {
+    sentence: ({ who, id, actual }) => `${who} was owed the room’s message ${id} once, and read it ${actual} times.`,
+  },
   'in order': { sentence: ({ who, id }) => `${who} was owed messages in order, and read ${id} behind a later one.` },
   independent: {
     sentence: ({ who, id, actual }) =>

@@ -1,167 +1,147 @@
 /** Plays a history, and tells at each rest what the clients have sent and read. Nothing is judged here. @module */
-import { parse } from 'ltx';
-import type { Element } from 'ltx';
-import { addressOf, roomOf } from '../../src/core/traces/stanza-words.ts';
-import { NS } from '../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../src/judges/presence.ts';
-import type { Client, Stream } from './client.ts';
-import { CLIENTS, optsOut } from './history.ts';
+import type { Client, Stream, Trait } from './client.ts';
+import { CLIENTS, possibleFor } from './history.ts';
 import type { History, MessageStep, Step } from './history.ts';
 import { startServers } from './servers.ts';
-import type { Servers, ServersOptions } from './servers.ts';
-
-const BURST = { messages: 5, characters: 20_000 };
-
-/** Hides presence from all but rooms (XEP-0126). */
-const INVISIBLE = ['rooms.verona.test', 'rooms.mantua.test', 'gateway.mantua.test']
-  .map((domain, order) => `<item type="jid" value="${domain}" action="allow" order="${order}"/>`)
-  .concat('<item action="deny" order="9"><presence-out/></item>')
-  .join('');
+import type { ServersOptions } from './servers.ts';
+import { AT_LOGIN, ends, outcomesOf } from './status.ts';
+import type { Outcome, Status } from './status.ts';
+import { perform, send } from './steps.ts';
+import type { Sent } from './steps.ts';
 
 /** One connected resource, from its login to its end. */
-export interface Session extends Stream {
-  /** The client's name in the history, and the full JID that the server has bound. */
+export interface Session extends Stream, Status {
+  /** The client's name in the history. */
   readonly client: string;
-  readonly jid: string;
+  readonly traits: readonly Trait[];
   readonly user: string;
   /** No other session has it, so a room's late answer to a former session is told from one to this. */
   readonly nick: string;
-  /** What its client has done in it. The last may be `close` or `replace`. */
-  readonly steps: readonly Step[];
-  /** `detached`: it has lost its connection, and has not resumed yet. */
-  readonly state: 'connected' | 'detached' | 'closed' | 'replaced';
-  /** Whether it has a negative priority now, and whether it has had one at any time. */
-  readonly hasOptedOut: boolean;
+  /** What its client has done in it, and the stops of servers meanwhile. */
+  readonly steps: readonly Outcome[];
+  /** `detached`: it has lost its connection, and has not resumed yet. `lost`: its server has stopped meanwhile. */
+  readonly state: 'connected' | 'detached' | 'closed' | 'replaced' | 'stopped' | 'lost';
+  readonly hasBeenAvailable: boolean;
   readonly hasEverOptedOut: boolean;
 }
 
 /** A message that a client has sent. */
-export interface Message extends MessageStep {
-  /** Messages are counted from 1; the id of the first is `m1`. */
-  readonly number: number;
-  readonly id: string;
+export interface Message extends MessageStep, Sent {
   readonly user: string;
   /** The nick of the session that has sent it. */
   readonly sender: string;
-  /** As its recipient must read it, with `from`. */
-  readonly stanza: Element;
   /** The user's clients that had one session throughout the message's round, and those of them without an opt-out. */
   readonly steady: readonly string[];
   readonly willing: readonly string[];
+  /** The other sessions of its sender and its recipient that had carbons throughout that round, by their nicks. */
+  readonly withCarbons: readonly string[];
   /** In that round a session of the user began, ended or was detached, or changed its opt-out. */
   readonly hasRaced: boolean;
+}
+
+/** What a client has said in a room. */
+export interface Speech {
+  readonly id: string;
+  /** The nicks of the sessions that were surely in the room then; none unless the speaker was. */
+  readonly listeners: readonly string[];
 }
 
 /** All that has happened before a rest. */
 export interface Rest {
   readonly messages: readonly Message[];
+  readonly speeches: readonly Speech[];
   readonly sessions: readonly Session[];
 }
 
-const isEnd = (step: Step | undefined): boolean => step?.does === 'close' || step?.does === 'replace';
+export const isOver = ({ state }: Session): boolean => state !== 'connected' && state !== 'detached';
+const latestOf = ({ sessions }: Rest, jid: string) => sessions.findLast(({ client }) => client === jid) as Session;
 const nickOf = (client: string, session: number): string => `${client.replace(/@.*\//, '-')}-${session}`;
 
 /** The steps of a client, session by session. A replacement begins the next session at once. */
-function stepsBySession(steps: readonly Step[], client: string): Step[][] {
-  const sessions: Step[][] = [[]];
-  for (const step of steps.filter(({ by }) => by === client)) {
-    if (isEnd(sessions.at(-1)?.at(-1))) sessions.push([]);
+function stepsBySession(steps: readonly Step[], client: string): Outcome[][] {
+  const sessions: Outcome[][] = [[]];
+  for (const step of outcomesOf(steps, client)) {
+    const isAway = sessions.at(-1)?.at(-1)?.isEnd === true;
+    if (step.by !== client && (step.does !== 'stop' || isAway)) continue;
+    if (isAway) sessions.push([]);
     sessions.at(-1)?.push(step);
     if (step.does === 'replace') sessions.push([]);
   }
   return sessions;
 }
 
-function sessionsOf(client: Client, done: readonly Step[]): Session[] {
-  const states = { close: 'closed', replace: 'replaced', disconnect: 'detached' } as const;
-  return stepsBySession(done, client.jid).map((steps, number) => ({
-    ...(client.streams[number] as Stream),
-    client: client.jid,
-    jid: client.address,
-    user: bareOf(client.jid),
-    nick: nickOf(client.jid, number),
-    steps,
-    state: (states as Partial<Record<string, Session['state']>>)[steps.at(-1)?.does ?? ''] ?? 'connected',
-    hasOptedOut: steps.reduce(optsOut, false),
-    hasEverOptedOut: steps.some((step) => optsOut(false, step)),
-  }));
+function stateAfter(steps: readonly Outcome[]): Session['state'] {
+  const last = steps.findLast(({ does }) => does !== 'stop')?.does;
+  if (last === 'close') return 'closed';
+  if (last === 'replace') return 'replaced';
+  if (steps.at(-1)?.isEnd === true) return last === 'disconnect' ? 'lost' : 'stopped';
+  return last === 'disconnect' ? 'detached' : 'connected';
 }
 
-/** What the sessions of a user go through in a round. */
-function circumstancesOf(user: string, before: Rest, round: readonly Step[]) {
-  const clients = CLIENTS.filter((jid) => bareOf(jid) === user).map((jid) => {
-    const { state, hasOptedOut } = before.sessions.findLast(({ client }) => client === jid) as Session;
-    const steps = round.filter(({ by }) => by === jid);
-    const isSteady = state !== 'closed' && !steps.some(isEnd);
-    const changesOptOut = steps.some((step) => optsOut(hasOptedOut, step) !== hasOptedOut);
-    const isAway = state === 'closed' && steps.length === 0;
+function sessionsOf(client: Client, done: readonly Step[]): Session[] {
+  return stepsBySession(done, client.jid).map((steps, number) => {
+    const { hasOptedOut, isHidden, rooms } = steps.at(-1) ?? AT_LOGIN;
     return {
-      jid,
-      isSteady,
-      isWilling: isSteady && !hasOptedOut && !changesOptOut,
-      isCalm: isAway || (isSteady && !changesOptOut),
+      ...(client.streams[number] as Stream),
+      client: client.jid,
+      traits: client.traits,
+      user: bareOf(client.jid),
+      nick: nickOf(client.jid, number),
+      steps,
+      state: stateAfter(steps),
+      hasOptedOut,
+      isHidden,
+      rooms,
+      hasBeenAvailable: steps.some(({ does }) => does === 'available' || does === 'invisible'),
+      hasEverOptedOut: steps.some((step) => step.hasOptedOut),
     };
   });
+}
+
+/** What the sessions that a message concerns go through in its round. */
+function circumstancesOf({ by, to }: MessageStep, before: Rest, round: readonly Step[]) {
+  const all = CLIENTS.map((jid) => {
+    const session = latestOf(before, jid);
+    const outcomes = outcomesOf(round, jid, session);
+    const isSteady = !isOver(session) && !outcomes.some(({ isEnd }) => isEnd);
+    const isSame = isSteady && outcomes.every(({ hasOptedOut }) => hasOptedOut === session.hasOptedOut);
+    return { ...session, isSteady, isSame, isAway: isOver(session) && round.every((step) => step.by !== jid) };
+  });
+  const own = all.filter(({ user }) => user === bareOf(to));
+  const others = all.filter(({ client, user }) => client !== by && (user === bareOf(to) || user === bareOf(by)));
   return {
-    steady: clients.filter(({ isSteady }) => isSteady).map(({ jid }) => jid),
-    willing: clients.filter(({ isWilling }) => isWilling).map(({ jid }) => jid),
-    hasRaced: !clients.every(({ isCalm }) => isCalm),
+    steady: own.filter(({ isSteady }) => isSteady).map(({ client }) => client),
+    willing: own.filter(({ isSame, hasOptedOut }) => isSame && !hasOptedOut).map(({ client }) => client),
+    withCarbons: others
+      .filter(({ isSteady, traits }) => isSteady && traits.includes('carbons'))
+      .map(({ nick }) => nick),
+    hasRaced: !own.every(({ isAway, isSame }) => isAway || isSame),
   };
 }
 
-function xmlOf({ type, content }: MessageStep, id: string, to: string): string {
-  const body = `<body>${id} &lt;è&gt; 🌹${content === 'burst' ? 'x'.repeat(BURST.characters) : ''}</body>`;
-  const hint = content === 'no-store' ? `<no-store xmlns="${NS.hints}"/>` : '';
-  const error = type === 'error' ? `<error type="cancel"><gone xmlns="${NS.stanzas}"/></error>` : '';
-  const extension = '<seal xmlns="urn:example:seal" wax="red"/>';
-  return `<message to="${to}" type="${type}" id="${id}">${body}${extension}${hint}${error}</message>`;
+/** The clients that stay in a room while one speaks there: the speaker from that step on, others for the whole round. */
+function listenersOf(room: string, before: Rest, round: readonly Step[], index: number): string[] {
+  const speaker = (round[index] as Step).by;
+  const staysOf = (jid: string): boolean[] => {
+    const session = latestOf(before, jid);
+    return [session, ...outcomesOf(round, jid, session)].map(({ rooms }) => rooms.includes(room));
+  };
+  if (staysOf(speaker)[index] !== true) return [];
+  return CLIENTS.filter((jid) => !staysOf(jid).includes(false, jid === speaker ? index : 0));
 }
 
-function perform(client: Client, step: Exclude<Step, MessageStep>, nick: string): void {
-  const privacy = (id: string, xml: string): void =>
-    client.send(`<iq type="set" id="${id}"><query xmlns="${NS.privacy}">${xml}</query></iq>`, '');
-  switch (step.does) {
-    case 'available':
-      return client.send(`<presence><priority>${step.priority}</priority></presence>`);
-    case 'unavailable':
-      return client.send('<presence type="unavailable"/>');
-    case 'invisible':
-      client.send('<presence type="unavailable"/>', 'goes invisible');
-      privacy('list', `<list name="invisible">${INVISIBLE}</list>`);
-      privacy('activate', '<active name="invisible"/>');
-      return client.send('<presence/>', '');
-    case 'join':
-      return client.send(`<presence to="${step.room}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
-    case 'leave':
-      return client.send(`<presence to="${step.room}/${nick}" type="unavailable"/>`, `leaves ${roomOf(step.room)}`);
-    case 'active':
-    case 'inactive':
-      return client.indicate(step.does);
-    default:
-      return client[step.does]();
-  }
+/** A stop ends a detached session, which may have had the only copy of a message. From then on that message is owed
+ *  like one to a user who was away. */
+function afterStop(message: Message, stop: Step, { sessions }: Rest): Message {
+  const isLost = ({ user, client, state }: Session) =>
+    user === message.user && state === 'detached' && ends(stop, client);
+  return sessions.some(isLost) ? { ...message, steady: [], willing: [], hasRaced: true } : message;
 }
 
-function wordsOf({ to, type, content }: MessageStep, number: number): string {
-  const what = content === 'burst' ? `the long messages m${number} to m${number + BURST.messages - 1}` : `m${number}`;
-  const details = [...(type === 'chat' ? [] : [`type ${type}`]), ...(content === 'no-store' ? [content] : [])];
-  return `writes ${what} to ${addressOf(to)}${details.length > 0 ? ` (${details.join(', ')})` : ''}`;
-}
-
-/** Sends the messages of a step, whose ids go on from a number. */
-function send(servers: Servers, step: MessageStep, count: number): Pick<Message, 'number' | 'id' | 'stanza'>[] {
-  const client = servers.client(step.by);
-  const to = CLIENTS.includes(step.to) ? servers.client(step.to).address : step.to;
-  return Array.from({ length: step.content === 'burst' ? BURST.messages : 1 }, (_, index) => {
-    const number = count + index + 1;
-    const id = `m${number}`;
-    const xml = xmlOf(step, id, to);
-    client.send(xml, index === 0 ? wordsOf(step, number) : '');
-    const stanza = parse(xml);
-    stanza.attrs.from = client.address;
-    return { number, id, stanza };
-  });
-}
+/** Where a server can't be stopped, its clients log out instead. */
+const withoutStop = (step: Step): Step[] =>
+  step.does === 'stop' ? CLIENTS.filter((by) => ends(step, by)).map((by) => ({ by, does: 'close' })) : [step];
 
 export interface PlayOptions extends ServersOptions {
   /** What a client does in a last round after those of the history, given its latest session. */
@@ -175,28 +155,38 @@ export async function play({ traits, rounds }: History, { lastStep, atRest, ...o
   const rooms = [...new Set(rounds.flat().flatMap((step) => ('room' in step ? step.room : [])))];
   await using servers = await (options.start ?? startServers)(CLIENTS, { ...options, traits, rooms });
   const done: Step[] = [];
-  const messages: Message[] = [];
-  const restOf = (): Rest => ({ messages, sessions: servers.clients.flatMap((client) => sessionsOf(client, done)) });
-  const lastRound = ({ sessions }: Rest): Step[] =>
+  let messages: Message[] = [];
+  const speeches: Speech[] = [];
+  const nickNow = (client: string): string => nickOf(client, stepsBySession(done, client).length - 1);
+  const restOf = (): Rest => ({
+    messages,
+    speeches,
+    sessions: servers.clients.flatMap((client) => sessionsOf(client, done)),
+  });
+  const lastRound = (rest: Rest): Step[] =>
     CLIENTS.flatMap((by) => {
-      const does = lastStep(sessions.findLast(({ client }) => client === by) as Session);
-      return does === undefined ? [] : { by, does };
+      const does = lastStep(latestOf(rest, by));
+      return does === undefined ? [] : possibleFor({ by, does }, traits[by]);
     });
   for (let number = 0; number <= rounds.length; number += 1) {
     const before = restOf();
-    const round = rounds[number] ?? lastRound(before);
-    for (const step of round) {
+    const round = (rounds[number] ?? lastRound(before)).flatMap((step) => (servers.stop ? step : withoutStop(step)));
+    for (const [index, step] of round.entries()) {
       done.push(step);
-      const nick = nickOf(step.by, stepsBySession(done, step.by).length - 1);
-      if (step.does !== 'message') perform(servers.client(step.by), step, nick);
-      else {
-        const user = bareOf(step.to);
-        const facts = { ...step, user, sender: nick, ...circumstancesOf(user, before, round) };
+      const [nick, id] = [nickNow(step.by), `s${speeches.length + 1}`];
+      if (step.does === 'message') {
+        const facts = { ...step, user: bareOf(step.to), sender: nick, ...circumstancesOf(step, before, round) };
         messages.push(...send(servers, step, messages.length).map((each) => ({ ...facts, ...each })));
-      }
+      } else perform(servers, step, nick, id);
+      if (step.does === 'speak')
+        speeches.push({ id, listeners: listenersOf(step.room, before, round, index).map(nickNow) });
+      if (step.does === 'stop') messages = messages.map((message) => afterStop(message, step, before));
     }
     await servers.settle();
-    atRest(restOf());
+    const rest = restOf();
+    for (const { stanza, sender } of messages)
+      stanza.attrs.from = rest.sessions.find(({ nick }) => nick === sender)?.jid ?? '';
+    atRest(rest);
   }
   return restOf();
 }

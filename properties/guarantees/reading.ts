@@ -5,7 +5,7 @@ import { bareOf, presenceOf } from '../../src/judges/presence.ts';
 import { messageIn } from '../world/copies.ts';
 import type { Message, Rest, Session } from './play.ts';
 
-/** Whether a message is neither a room's subject nor one that a server has returned (RFC 6121 §8.5). */
+/** Whether a message is neither a room's nor one that a server has returned (RFC 6121 §8.5). */
 const isOfUser = (message: Element): boolean =>
   !message.attrs.from?.includes('@rooms.') && message.getChild('error')?.getChild('service-unavailable') === undefined;
 
@@ -20,8 +20,31 @@ const has = ({ read, user }: Session, id: string): boolean =>
     return heard?.message.attrs.id === id && heard.how !== 'sent' && isOfUser(heard.message);
   });
 
+/** Whether a session has read a message in any form, also as a carbon of what its user has sent. */
+export const knows = ({ read, user }: Session, id: string): boolean =>
+  read.some((stanza) => messageIn(stanza, user)?.message.attrs.id === id && stanza.attrs.type !== 'error');
+
+/** How often a session has read what was said in a room, apart from the room's history. */
+export const timesHeard = ({ read }: Session, id: string): number =>
+  read.filter((stanza) => stanza.attrs.id === id && stanza.attrs.type === 'groupchat' && !isDelayed(stanza)).length;
+
+/** The ids of the messages that a session's client has received at its earlier logins. */
+export const receivedBefore = (session: Session, { sessions }: Rest): string[] =>
+  sessions
+    .slice(0, sessions.indexOf(session))
+    .filter(({ client }) => client === session.client)
+    .flatMap((earlier) => messagesOf({ ...earlier, read: earlier.read.slice(0, earlier.received) }))
+    .map(({ attrs }) => String(attrs.id));
+
 /** The sessions that have a message. */
 export const readersOf = ({ id }: Message, { sessions }: Rest): Session[] => sessions.filter((each) => has(each, id));
+
+/** Whether another session has read a message too, or was its addressee and has lost a connection. */
+export const wasWithAnother = ({ id, to }: Message, reader: Session, { sessions }: Rest): boolean =>
+  sessions.some((each) => {
+    const wasCut = each.steps.some(({ does }) => does === 'disconnect');
+    return each !== reader && (has(each, id) || (each.client === to && wasCut));
+  });
 
 /** The bare JIDs of the users who have a message. */
 export const usersWith = (message: Message, rest: Rest): string[] => [

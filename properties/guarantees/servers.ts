@@ -39,6 +39,8 @@ export interface Servers extends AsyncDisposable {
   /** Runs until each client has done what it was told, and nothing is under way. Time is simulated.
    *  @throws (rejects) Error if a client waits in vain for a login, an answer or the end of its stream */
   settle(): Promise<void>;
+  /** Stops the server of a domain in order, and starts it again, while the servers settle. */
+  readonly stop?: (domain: string) => void;
 }
 
 const recordings = new AsyncLocalStorage<Recording[]>();
@@ -91,7 +93,13 @@ export async function startServers(
   if (rooms.includes(SILENT_ROOM)) connectSilentRoom(world);
   const options = { traits, ...(scheduler && { scheduler }) };
   // A drain is the longest wait without I/O; that for stored messages is shorter.
-  return logInClients(world, jids, options, world.config.drainTimeoutMs, recording?.narrator);
+  const servers = await logInClients(world, jids, options, world.config.drainTimeoutMs, recording?.narrator);
+  const stop = (domain: string): void => {
+    const site = world.siteOf(domain);
+    if (site === undefined) throw new Error(`${domain} is neither verona.test nor mantua.test`);
+    site.restart('SIGTERM', () => recording?.narrator.begin(`The server of ${domain} stops, and starts again`));
+  };
+  return { ...servers, stop };
 }
 
 /** Logs a client in for each full JID, and gives the world to the scheduler.

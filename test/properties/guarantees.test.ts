@@ -7,9 +7,10 @@ import { wires } from '../../machines/wires.ts';
 import { delivery, farewell, first, second } from '../../properties/guarantees.property.ts';
 import { Obligations, check } from '../../properties/guarantees/check.ts';
 import type { Property } from '../../properties/guarantees/check.ts';
-import { histories, withoutPresence } from '../../properties/guarantees/history.ts';
+import { histories } from '../../properties/guarantees/history.ts';
 import type { History, Step } from '../../properties/guarantees/history.ts';
 import type { ServersOptions } from '../../properties/guarantees/servers.ts';
+import { withoutPresence } from '../../properties/guarantees/without-presence.ts';
 import { createServer } from '../../src/embedded/create-server.ts';
 import { Connection } from '../world/connection.ts';
 import { skipping, source, variant } from '../examples/xmpp-server/source.ts';
@@ -62,9 +63,9 @@ const visit: Step[][] = [
 ];
 
 /** The message with which a property fails for one history of plain clients. */
-async function faultOf(property: Property, rounds: Step[][]): Promise<string | undefined> {
+async function faultOf(property: Property, rounds: Step[][], traits: History['traits'] = {}) {
   const [scheduler] = fc.sample(fc.scheduler(), { seed: 1, numRuns: 1 }) as [fc.Scheduler];
-  const examples: [History, fc.Scheduler][] = [[{ traits: {}, rounds }, scheduler]];
+  const examples: [History, fc.Scheduler][] = [[{ traits, rounds }, scheduler]];
   const { errorInstance } = await fc.check(property, { examples, numRuns: 1, endOnFailure: true });
   return (errorInstance as Error | null)?.message;
 }
@@ -90,6 +91,32 @@ test.for<[string, typeof first, Tamper, RegExp]>([
   expect(await faultOf(property({ tamper }), visit)).toMatch(fault);
 });
 
+const [desk, romeo, room] = ['juliet@verona.test/desk', 'romeo@verona.test/phone', 'garden@rooms.verona.test'];
+const order: Step = { by, does: 'message', to: 'romeo@verona.test', type: 'chat', content: 'text' };
+const join: Step = { by, does: 'join', room };
+const stop: Step = { by: 'verona.test', does: 'stop' };
+
+/** Sends the first message again, before each later one. */
+function repeating(): Tamper {
+  const seen: string[] = [];
+  return (xml) => (seen.push(xml) > 1 ? [...seen.slice(0, 1), xml] : [xml]);
+}
+
+const noCarbons: Tamper = (xml) => (parse(xml).getChild('sent') === undefined ? [xml] : []);
+const noGoodbye = where(isPresence('unavailable', true), never);
+
+test.for<[string, typeof first, Step[][], Tamper]>([
+  ['not again', first, [[order], [{ by: romeo, does: 'close' }], [order]], where(isFromUser, repeating())],
+  ['carbons', first, [[order]], noCarbons],
+  ['said in rooms', first, [[join, { by, does: 'speak', room }]], where(({ id }) => id === 's1', never)],
+  ['goodbyes of rooms', second, [[join], [stop]], noGoodbye],
+  ['goodbyes of rooms', second, [[join], [{ by, does: 'hide' }]], noGoodbye],
+])('the obligation "%s" refutes a wrong server where the real one passes (%$)', async ([kind, property, rounds, tamper]) => {
+  const traits = { [desk]: ['carbons'], [romeo]: ['unnamed'] } as const;
+  expect(await faultOf(property(), rounds, traits)).toBeUndefined();
+  expect(await faultOf(property({ tamper }), rounds, traits)).toMatch(new RegExp(`^${kind}:`));
+});
+
 test.for(['unavailable', 'invisible', 'close'] as const)('Openfire loses a goodbye after %s', async (does) => {
   vi.stubEnv('WAYSTATE_OPENFIRE', '1');
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -105,7 +132,8 @@ test.for([
   ['second', second, farewell],
 ] as const)('the %s guarantee holds on docs/examples/xmpp-server.ts', async ([, property, obligations]) => {
   await check(property({ start: asServers(source) }), obligations, undefined, 15);
-  expect([...obligations.counts.values()]).not.toContain(0);
+  // The example has no carbons.
+  expect([...obligations.counts].filter(([kind, count]) => count === 0 && kind !== 'carbons')).toEqual([]);
 });
 
 const toAbsent = "effect.type === 'write' && !hearsPresence(stateOf({ id: effect.session, user }))";

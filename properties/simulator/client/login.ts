@@ -108,7 +108,7 @@ async function bySasl(stream: ClientStream, request: LoginRequest): Promise<Logi
   if (request.resume !== undefined) stream.send(request.resume);
   const resumption = request.resume === undefined ? undefined : await stream.next();
   if (resumption?.name === 'resumed') return { ...outcome, resumption };
-  const resource = `<resource>${request.resourcepart}</resource>`;
+  const resource = request.profile.isUnnamed === true ? '' : `<resource>${request.resourcepart}</resource>`;
   stream.send(`<iq type="set" id="bind"><bind xmlns="${NS.bind}">${resource}</bind></iq>`);
   const jid = (await stream.next()).getChild('bind')?.getChildText('jid');
   if (jid == null) throw new StreamEnded();

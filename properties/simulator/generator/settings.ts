@@ -21,6 +21,8 @@ export interface Profile {
   readonly bosh?: BoshManner;
   /** `sasl2` binds in the same round trip (XEP-0386); `token` does too, with a token once it has one (XEP-0484). */
   readonly login: 'plain' | 'scram' | 'sasl2' | 'token';
+  /** It asks for no resourcepart, so the server names each of its sessions (RFC 6120 §7.6). Not with Bind 2. */
+  readonly isUnnamed?: boolean;
   /** It has JWTs that last so long in place of the password; that needs `Settings.hasJwt`. */
   readonly jwtSeconds?: number;
   /** Stream management (XEP-0198). */

@@ -53,7 +53,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         expect(steps).toBeLessThanOrEqual(6);
       }
       await check(page, 'exercise');
-      await expect.poll(() => copy.said()).toContain("Broken: Nobody's route closes");
+      await expect.poll(() => copy.said()).toContain('Broken: A route closes only');
 
       copy.save(WIRES);
       await page.locator('.tie', { hasText: 'no influence' }).waitFor();

@@ -44,7 +44,7 @@ describe.runIf(isInstalled)('the story of a failure in a browser', () => {
     directory = mkdtempSync(join(tmpdir(), 'waystate-story-'));
     vi.stubEnv('WAYSTATE_TRACES', directory).stubEnv('WAYSTATE_OPENFIRE', '1');
     const ending = endingOf({ kind: 'goodbyes of rooms', subject: { to: JULIET, from: ROOM }, actual: undefined });
-    const name = "Nobody's route closes before they have been told that they left";
+    const name = 'A route closes only after the user has been told that they left';
     await tell(goodbye, [0], { name, file: 'given', endingOf: () => ending }).finally(vi.unstubAllEnvs);
     given = readFileSync(join(directory, 'given.jsonl'), 'utf8');
     inspector = await startInspector({ host: '127.0.0.1', port: 0, traces: { given: async () => given } });

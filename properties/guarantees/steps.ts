@@ -1,0 +1,92 @@
+/** What a client sends for each step of a history, and what a story calls it. @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import { actionOf, addressOf, roomOf } from '../../src/core/traces/stanza-words.ts';
+import { NS } from '../../src/core/xml/namespaces.ts';
+import { CLIENTS } from './history.ts';
+import type { MessageStep, Step } from './history.ts';
+import type { Servers } from './servers.ts';
+
+const BURST = { messages: 5, characters: 20_000 };
+
+/** Hides presence from all but rooms (XEP-0126). */
+const INVISIBLE = ['rooms.verona.test', 'rooms.mantua.test', 'gateway.mantua.test']
+  .map((domain, order) => `<item type="jid" value="${domain}" action="allow" order="${order}"/>`)
+  .concat('<item action="deny" order="9"><presence-out/></item>')
+  .join('');
+
+function xmlOf({ type, content }: MessageStep, id: string, to: string): string {
+  const body = `<body>${id} &lt;è&gt; 🌹${content === 'burst' ? 'x'.repeat(BURST.characters) : ''}</body>`;
+  const hint = content === 'no-store' ? `<no-store xmlns="${NS.hints}"/>` : '';
+  const error = type === 'error' ? `<error type="cancel"><gone xmlns="${NS.stanzas}"/></error>` : '';
+  const extension = '<seal xmlns="urn:example:seal" wax="red"/>';
+  return `<message to="${to}" type="${type}" id="${id}">${body}${extension}${hint}${error}</message>`;
+}
+
+/** @param nick that of the client's session
+ *  @param id that of what it says in a room */
+export function perform(servers: Servers, step: Exclude<Step, MessageStep>, nick: string, id: string): void {
+  if (step.does === 'stop') return servers.stop?.(step.by);
+  const client = servers.client(step.by);
+  const command = (name: string): string => `<iq type="set" id="${name}"><${name} xmlns="${NS.invisible}"/></iq>`;
+  const privacy = (name: string, xml: string): void =>
+    client.send(`<iq type="set" id="${name}"><query xmlns="${NS.privacy}">${xml}</query></iq>`, '');
+  switch (step.does) {
+    case 'available': {
+      const show = step.show === undefined ? '' : `<show>${step.show}</show>`;
+      const xml = `<presence>${show}<priority>${step.priority}</priority></presence>`;
+      return client.send(xml, step.show && `${actionOf(xml)}, and shows “${step.show}”`);
+    }
+    case 'unavailable':
+      return client.send('<presence type="unavailable"/>');
+    case 'invisible':
+      client.send('<presence type="unavailable"/>', 'goes invisible');
+      privacy('list', `<list name="invisible">${INVISIBLE}</list>`);
+      privacy('activate', '<active name="invisible"/>');
+      return client.send('<presence/>', '');
+    case 'hide':
+      return client.send(command('invisible'), 'sends the invisible command');
+    case 'reveal':
+      return client.send(command('visible'), 'sends the visible command');
+    case 'speak': {
+      const xml = `<message to="${step.room}" type="groupchat" id="${id}"><body>${id}</body></message>`;
+      return client.send(xml, `says ${id} in ${roomOf(step.room)}`);
+    }
+    case 'join':
+      return client.send(`<presence to="${step.room}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
+    case 'leave':
+      return client.send(`<presence to="${step.room}/${nick}" type="unavailable"/>`, `leaves ${roomOf(step.room)}`);
+    case 'active':
+    case 'inactive':
+      return client.indicate(step.does);
+    default:
+      return client[step.does]();
+  }
+}
+
+function wordsOf({ to, type, content }: MessageStep, number: number): string {
+  const what = content === 'burst' ? `the long messages m${number} to m${number + BURST.messages - 1}` : `m${number}`;
+  const details = [...(type === 'chat' ? [] : [`type ${type}`]), ...(content === 'no-store' ? [content] : [])];
+  return `writes ${what} to ${addressOf(to)}${details.length > 0 ? ` (${details.join(', ')})` : ''}`;
+}
+
+export interface Sent {
+  /** Messages are counted from 1; the id of the first is `m1`. */
+  readonly number: number;
+  readonly id: string;
+  /** As its recipient must read it. It gets its `from` at the next rest, when its sender's address is known. */
+  readonly stanza: Element;
+}
+
+/** Sends the messages of a step, whose ids go on from a number. */
+export function send(servers: Servers, step: MessageStep, count: number): Sent[] {
+  const client = servers.client(step.by);
+  const to = CLIENTS.includes(step.to) ? servers.client(step.to).address : step.to;
+  return Array.from({ length: step.content === 'burst' ? BURST.messages : 1 }, (_, index) => {
+    const number = count + index + 1;
+    const id = `m${number}`;
+    const xml = xmlOf(step, id, to);
+    client.send(xml, index === 0 ? wordsOf(step, number) : '');
+    return { number, id, stanza: parse(xml) };
+  });
+}

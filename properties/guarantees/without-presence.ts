@@ -1,0 +1,18 @@
+/** The twin of a history, with which the first guarantee compares it. @module */
+import type { History, Step } from './history.ts';
+import { outcomesOf } from './status.ts';
+
+/** The same history, in which clients send presence only to opt out, and unavailable presence to opt in again. */
+export function withoutPresence({ traits, rounds }: History): History {
+  const done: Step[] = [];
+  const hasOptedOut = (client: string): boolean => outcomesOf(done, client).at(-1)?.hasOptedOut === true;
+  const erase = (step: Step): Step => {
+    const { by, does } = step;
+    const hadOptedOut = hasOptedOut(by);
+    done.push(step);
+    const isPresence = 'room' in step || ['available', 'unavailable', 'invisible', 'hide', 'reveal'].includes(does);
+    if (!isPresence || (does === 'available' && hasOptedOut(by))) return step;
+    return hadOptedOut && !hasOptedOut(by) ? { by, does: 'unavailable' } : { by, does: 'logIn' };
+  };
+  return { traits, rounds: rounds.map((steps) => steps.map(erase)) };
+}
