@@ -119,8 +119,9 @@ async function printRun(): Promise<string[]> {
 
 console.log(`seed ${seed}
 
-T1  Presence may choose which of your resources gets a message; it never decides whether you get it.
-T2  Nobody's route closes before they have been told that they left.`);
+T1  Presence may choose which of your clients gets a message. It never decides whether you get it.
+T2  A route closes only after the user has been told that they left.
+    The exceptions are a negative priority, the client's own filters, and a dead connection.`);
 await campaign.play(
   (function* untilFailure() {
     for (const job of jobs) if (campaign.failed === 0) yield job;

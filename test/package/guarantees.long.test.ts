@@ -10,8 +10,8 @@ import { inSight } from '../inspector/browser/in-sight.ts';
 import { Project } from './installed.ts';
 
 const GOODBYE = 'You have left the room';
-const DELIVERY = 'Presence never decides whether you get a message.';
-const TOLD = 'Your route closes only after you have been told that you left.';
+const DELIVERY = 'Presence may choose which of your clients gets a message. It never decides whether you get it.';
+const TOLD = 'A route closes only after the user has been told that they left.';
 const ONLINE = 'connected available open';
 const thrice = (states: string): string[] => [states, states, states];
 
@@ -82,7 +82,7 @@ describe.runIf(isInstalled)(
     }
 
     test('it opens on the bug and its cure, with every state in sight', async () => {
-      const page = await opened('', { viewport: { width: 1440, height: 790 } });
+      const page = await opened('', { viewport: { width: 1440, height: 836 } });
       expect(await inSight(page.locator('strong'))).toEqual([`Juliet reads “${GOODBYE}”.`, `“${GOODBYE}” is lost.`]);
       expect(await inSight(page.locator('.guarantees-wires'))).toEqual([
         'Wires: none leads from presence to the route.',

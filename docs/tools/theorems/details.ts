@@ -64,8 +64,12 @@ const guarantees: Section = {
   about: '`npm run guarantees`: four clients race on two whole servers, and nothing fails.',
   way: 'the two guarantees',
   entries: [
-    { name: 'T1', text: 'Presence never decides whether a message is delivered.', numbers: ['T1'] },
-    { name: 'T2', text: 'A route closes only after its user has been told that they left.', numbers: ['T2'] },
+    {
+      name: 'T1',
+      text: 'Presence may choose which of your clients gets a message. It never decides whether you get it.',
+      numbers: ['T1'],
+    },
+    { name: 'T2', text: 'A route closes only after the user has been told that they left.', numbers: ['T2'] },
   ],
 };
 

@@ -19,8 +19,9 @@ export const numbered: readonly Numbered[] = [
   {
     number: 'T1',
     statement:
-      'Whether a message reaches a user does not depend on presence, except for the opt-out by a negative '
-      + 'priority. A stored message that no client has received waits for presence for at most `offline.waitMs`. '
+      'Presence may choose which of your clients gets a message. It never decides whether you get it. '
+      + 'The exceptions are a negative priority, the client’s own filters, and a dead connection. A stored message '
+      + 'waits only until a client has been quiet for `offline.waitMs`. '
       + 'A client without presence gets each message once, under the conditions of '
       + '[T1.f](../explanation/what-is-proved.md#every-order-of-an-accounts-events).',
     bounds: 'two users with two resources each in every order; three users and two servers at random',
@@ -30,8 +31,8 @@ export const numbered: readonly Numbered[] = [
   {
     number: 'T2',
     statement:
-      'Before its stream closes, a resource receives its own unavailable presence and the goodbyes of its rooms. '
-      + 'After the closing tag it receives nothing.',
+      'A route closes only after the user has been told that they left. The exception is a dead connection. A client '
+      + 'reads its own unavailable presence, the goodbyes of its rooms, and last the closing tag.',
     bounds: 'two users with two resources each and two rooms in every order; three users and two servers at random',
     ofCore: ['a stream ends with'],
   },

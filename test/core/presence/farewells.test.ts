@@ -1,4 +1,4 @@
-/** Nobody's route closes before they have been told that they left: rooms on another server, which answer when the test
+/** A route closes only after the user has been told that they left: rooms on another server, which answer when the test
  *  says so. @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';

@@ -75,6 +75,8 @@ function screenOf(code, sheets, signal) {
     'p.hint',
     {},
     'Two real servers run on this page. Step with ← and →, or take over with the users’ buttons.',
+    h('br', {}),
+    'The guarantees have three exceptions: a negative priority, the client’s own filters, and a dead connection.',
   );
   left.append(hint);
   return { open, parts: [cases.element, steps.element, limit, rules.element, stage] };

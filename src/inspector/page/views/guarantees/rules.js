@@ -12,8 +12,8 @@ const rules = /** @type {const} */ ([
 ]);
 
 const guarantees = /** @type {const} */ ([
-  ['delivery', 'Presence never decides whether you get a message.'],
-  ['goodbye', 'Your route closes only after you have been told that you left.'],
+  ['delivery', 'Presence may choose which of your clients gets a message. It never decides whether you get it.'],
+  ['goodbye', 'A route closes only after the user has been told that they left.'],
 ]);
 
 /** @param {Code} code

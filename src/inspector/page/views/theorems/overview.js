@@ -34,7 +34,8 @@ export function overviewPage(sheet, open) {
     h(
       'p.hint',
       {},
-      h('a', { href: '#/guarantees' }, 'Watch them hold'),
+      'The exceptions are a negative priority, the client’s own filters, and a dead connection. ',
+      h('a', { href: '#/guarantees' }, 'Watch the guarantees hold'),
       ', or test them with ',
       h('code', {}, 'npm run guarantees'),
       '.',
