@@ -120,7 +120,7 @@ function circumstancesOf({ by, to }: MessageStep, before: Rest, round: readonly 
   };
 }
 
-/** The clients that stay in a room while one speaks there: the speaker from that step on, others for the whole round. */
+/** The clients that stay in a room while one speaks: the speaker from that step on, others for the whole round. */
 function listenersOf(room: string, before: Rest, round: readonly Step[], index: number): string[] {
   const speaker = (round[index] as Step).by;
   const staysOf = (jid: string): boolean[] => {

@@ -100,8 +100,8 @@ export class StoreFaults {
     const size = this.pageSize;
     if (request.op === 'archive.read') return store.perform({ ...request, limit: Math.min(request.limit, size) });
     if (request.op !== 'offline.read') return (store.perform as Perform)(request);
-    const { messages, more } = await store.perform(request);
-    return (this.lastPage = { messages: messages.slice(0, size), more: more || messages.length > size });
+    const { messages, more, ...rest } = await store.perform(request);
+    return (this.lastPage = { ...rest, messages: messages.slice(0, size), more: more || messages.length > size });
   }
 
   /** The oldest rule that is not used up decides. */

@@ -158,7 +158,10 @@ function disordered(facts: Facts): string | undefined {
         .slice(message.sent, reading.moment)
         .flatMap(({ sessions }) => sessions.flatMap((each, place) => (isAway(each) && place !== session ? place : [])));
       const others = [...new Set([...readers, ...holders])].sort();
-      order.sent([message.by, hasOptedOut || others.length > 0 ? message.to : '', ...others].join(' '), message.id);
+      // What others have had may be passed over until the session's first presence (DESIGN D19).
+      const isAfterPresence = readers.length > 0 && readerOf(facts, reading).hasBeenAvailable;
+      const address = hasOptedOut || others.length > 0 ? message.to : '';
+      order.sent([message.by, address, isAfterPresence, ...others].join(' '), message.id);
     }
     for (const { message } of own.sort((one, other) => one.reading.item - other.reading.item)) {
       const fault = order.read(jid, message.id);

@@ -10,6 +10,9 @@ import { mayFindNobody } from './reach.ts';
 import { isAvailable, isEligible } from './sessions.ts';
 import type { Session } from './sessions.ts';
 
+/** Requests prolong the wait for stored messages to at most so many times its length (DESIGN D19). */
+const MOST_WAITS = 10;
+
 const isSettled = ({ itself, error }: Tracked): boolean => itself.readings.length + error.readings.length > 0;
 
 /** Whether a server has returned a message, or has had a reason to. An error for a sender who has left is on no
@@ -95,7 +98,9 @@ const isThere = ({ itself }: Tracked, session: Session): boolean =>
 
 /** Whether a session has taken messages, and nothing has failed, for as long as stored ones may wait (DESIGN D17). */
 function hasWaited({ premises, sessions }: Context, { message }: Tracked, session: Session): boolean {
-  const start = sessions.restBefore(premises.offlineWaitMs + premises.timerLatenessMs);
+  const waitMs = premises.offlineWaitMs + premises.timerLatenessMs;
+  const isQuiet = (session.requested?.step ?? 0) <= (sessions.restBefore(waitMs)?.step ?? 0);
+  const start = sessions.restBefore(isQuiet ? waitMs : MOST_WAITS * waitMs);
   return (
     start !== undefined
     && !start.stalled.has(session.connection)

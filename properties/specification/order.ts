@@ -54,6 +54,25 @@ export function judgeOnce(context: Context, tracked: Tracked, copy: Copy): void 
   });
 }
 
+/** T1.f, once all is read: a login without presence gets nothing that its name has confirmed before. Under a new name
+ *  it gets nothing that any client has confirmed (DESIGN D19). */
+export function judgeLaterLogins(context: Context, tracked: Tracked): void {
+  const { message, account, itself } = tracked;
+  const [own, readings] = [context.sessions.of(account), liveReadingsOf(itself)];
+  for (const later of own) {
+    const isNewName = own.find(({ jid }) => jid === later.jid) === later;
+    const first = readings.find(
+      ({ session, confirmed }) =>
+        (isNewName || session.jid === later.jid) && (confirmed?.step ?? Infinity) < later.begun.step,
+    );
+    if (first === undefined) continue;
+    const again = readings.find(({ session }) => session === later);
+    if (later.statesIn(0, again?.written.step ?? Infinity).some(isAvailable)) continue;
+    const fault = again && `${message.name} is read by ${first.session.name}, and again by ${later.name}`;
+    context.ledgers.laterLogins.check(fault, () => citing('repeated', doubtOf(context, tracked, first)));
+  }
+}
+
 /** The outage in which the sender's server has returned a message that it had handed to the other all the same. */
 export function abandonmentOf({ premises }: Context, { message, error }: Tracked): Failure | undefined {
   const consumed = [...error.consumptions.values()].reduce((sum, count) => sum + count, 0);

@@ -81,6 +81,13 @@ function isRead({ sessions }: Context, { message, account, itself }: Tracked): b
   return itself.readings.some(({ session }) => session === (addressee ?? session));
 }
 
+/** Whether a session that may get a message has been eligible since it arrived. The message then outlasts the session
+ *  that was chosen first, whatever its type (DESIGN D20). A chat state for one session was never a matter of choice. */
+const hasFallback = ({ sessions }: Context, { message, account, itself }: Tracked): boolean =>
+  isForAnySession(message)
+  && !(message.isChatState && message.to !== account)
+  && sessions.of(account).some((session) => session.statesIn(itself.arrived?.step ?? 0, Infinity).every(isEligible));
+
 /** Whether the server may have yet to decide about a message, or a client to read it. */
 function isUnderWay(context: Context, tracked: Tracked): boolean {
   const { premises, sessions, custodies } = context;
@@ -92,11 +99,14 @@ function isUnderWay(context: Context, tracked: Tracked): boolean {
     || !premises.failures.isHealed([message.from, message.to], sessions.rest.at)
     || sessions.of(account).some((session) => sessions.isStalled(session))
     || itself.copies.some((copy) => custodies.isInSocket(copy))
+    || (!message.isDurable && sessions.of(account).some(({ latest }) => latest.route === 'detached'))
   );
 }
 
 /** Why a message that has not reached its recipient gets no verdict. */
-function skipOf({ premises, sessions }: Context, { message, account, itself, isAccepted }: Tracked): Skip | undefined {
+function skipOf(context: Context, tracked: Tracked): Skip | undefined {
+  const { premises, sessions } = context;
+  const { message, account, itself, isAccepted } = tracked;
   const { from, sentAt } = message;
   const statesOf = (session: Session): State[] => session.statesIn((itself.arrived ?? sessions.rest).step, Infinity);
   const hasEnded = (session: Session): boolean =>
@@ -110,7 +120,8 @@ function skipOf({ premises, sessions }: Context, { message, account, itself, isA
         .of(account)
         .flatMap(statesOf)
         .some(({ isActive }) => !isActive),
-    'session-ended': !message.isDurable && !itself.diverted && sessions.of(account).some(hasEnded),
+    'session-ended':
+      !message.isDurable && !itself.diverted && sessions.of(account).some(hasEnded) && !hasFallback(context, tracked),
     'not-accepted': !isAccepted && !itself.diverted,
   });
 }

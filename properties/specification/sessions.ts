@@ -41,6 +41,8 @@ export class Session {
   stopped: { readonly connection: Connection; readonly at: number } | undefined;
   /** With stream management. */
   counting: { readonly token: string | undefined } | undefined;
+  /** When it last sent a request other than a ping. */
+  requested: Moment | undefined;
   /** When it last asked for another presence. */
   presence: Moment | undefined;
   /** A store has failed meanwhile, so that the server may have kept the former one. */
@@ -140,6 +142,11 @@ export class Sessions {
         return this.#consumed(this.#currentOn(entry.connection), entry.item, entry);
       case 'written':
         return this.#written(entry.connection, entry.item, entry);
+      case 'requested': {
+        const session = this.on(entry.connection);
+        if (session !== undefined) session.requested = entry;
+        return;
+      }
       case 'slowed':
         return void this.#paces.set(entry.connection, entry.pace);
       case 'blocked':

@@ -8,7 +8,7 @@ import { Custodies } from './custody.ts';
 import type { Tracked } from './custody.ts';
 import { judgeOutcome, judgePromptness } from './delivery.ts';
 import type { Entry, Premises } from './log.ts';
-import { Order, judgeOnce } from './order.ts';
+import { Order, judgeLaterLogins, judgeOnce } from './order.ts';
 import { judgeReach, misdeliveryOf } from './reach.ts';
 import { Sessions } from './sessions.ts';
 import { Visits } from './visits.ts';
@@ -47,8 +47,11 @@ export class Specification {
     const context = this.context;
     for (const tracked of this.#unreached) if (judgeReach(context, tracked, isLast)) this.#unreached.delete(tracked);
     for (const tracked of this.#waiting) if (judgePromptness(context, tracked, isLast)) this.#waiting.delete(tracked);
-    for (const tracked of isLast ? context.custodies.all.values() : [])
-      if (tracked.message.isDurable) judgeOutcome(context, tracked);
+    for (const tracked of isLast ? context.custodies.all.values() : []) {
+      if (!tracked.message.isDurable) continue;
+      judgeOutcome(context, tracked);
+      judgeLaterLogins(context, tracked);
+    }
     for (const copy of context.custodies.unjudged.splice(0)) {
       const tracked = context.custodies.get(copy.item.message.id);
       judgeOnce(context, tracked, copy);

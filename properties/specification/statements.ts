@@ -27,9 +27,9 @@ export const statements = {
       + 'resource, at some step between its arrival and that decision.',
     unless:
       'one of the two blocks the other, or is removed; it is a chat state for an inactive client; it is not of a kind '
-      + 'that is stored, and its session ends',
+      + 'that is stored, and its session ends while no other that may get it stays',
     excuses: LOSSES,
-    spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.3.1', 'DESIGN D3'],
+    spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.3.1', 'DESIGN D3', 'DESIGN D20'],
   },
   stored: {
     number: 'T1.e',
@@ -37,10 +37,20 @@ export const statements = {
     statement:
       'A chat or normal message that no client has received is read or bounced once a client of its recipient has been '
       + 'connected, and has not opted out, for `offline.waitMs` since the failures on its way have healed. That client '
-      + 'need not send presence, and nobody need write to it.',
+      + 'need not send presence, and nobody need write to it. Its requests other than pings start that time anew, '
+      + 'up to ten times its length in all.',
     unless: `the wait is switched off; another session may hold the message, as T3 says; ${GIVEN_UP}`,
     excuses: [...LOSSES, 'error-not-kept', 'expired'],
-    spec: ['RFC 6121 §1.3', 'XEP-0160 §2', 'DESIGN D17'],
+    spec: ['RFC 6121 §1.3', 'XEP-0160 §2', 'DESIGN D17', 'DESIGN D19'],
+  },
+  laterLogins: {
+    number: 'T1.f',
+    name: 'a client without presence gets each message once',
+    statement:
+      'Until it becomes available, a session reads no message that a session of its name has confirmed before its '
+      + 'login. Under a new name, it reads none that any client has confirmed by then.',
+    excuses: ['repeated'],
+    spec: ['DESIGN D19'],
   },
   firstPresence: {
     number: 'T1',

@@ -111,11 +111,14 @@ test.for<[string, typeof first, Step[][], Tamper]>([
   ['said in rooms', first, [[join, { by, does: 'speak', room }]], where(({ id }) => id === 's1', never)],
   ['goodbyes of rooms', second, [[join], [stop]], noGoodbye],
   ['goodbyes of rooms', second, [[join], [{ by, does: 'hide' }]], noGoodbye],
-])('the obligation "%s" refutes a wrong server where the real one passes (%$)', async ([kind, property, rounds, tamper]) => {
-  const traits = { [desk]: ['carbons'], [romeo]: ['unnamed'] } as const;
-  expect(await faultOf(property(), rounds, traits)).toBeUndefined();
-  expect(await faultOf(property({ tamper }), rounds, traits)).toMatch(new RegExp(`^${kind}:`));
-});
+])(
+  'the obligation "%s" refutes a wrong server where the real one passes (%$)',
+  async ([kind, property, rounds, tamper]) => {
+    const traits = { [desk]: ['carbons'], [romeo]: ['unnamed'] } as const;
+    expect(await faultOf(property(), rounds, traits)).toBeUndefined();
+    expect(await faultOf(property({ tamper }), rounds, traits)).toMatch(new RegExp(`^${kind}:`));
+  },
+);
 
 test.for(['unavailable', 'invisible', 'close'] as const)('Openfire loses a goodbye after %s', async (does) => {
   vi.stubEnv('WAYSTATE_OPENFIRE', '1');

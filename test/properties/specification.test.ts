@@ -20,10 +20,10 @@ const idle: Event = { type: 'idle', site };
 const rest = (phase: 'acts' | 'last login' = 'acts'): Event => ({ type: 'rest', phase, stalled: new Set() });
 const closingTag: Item = { is: 'closing tag' };
 
-function messageOf(isLasting = true) {
+function messageOf(isLasting = true, more: Partial<Message> = {}) {
   const kind = { target: 'account', type: 'chat', isChatState: false, isDurable: true, isLasting } as const;
   const way = { from: ROMEO, to: JULIET, origin: site, home: site, isFromProgram: false, sentAt: 0 };
-  const message: Message = { id: 'm', name: 'm', ...kind, ...way };
+  const message: Message = { id: 'm', name: 'm', ...kind, ...way, ...more };
   const item = {
     is: 'message',
     message,
@@ -93,12 +93,44 @@ describe('a stored message', () => {
   const absent = [consumed(phone, closingTag), idle, sent, stored, written(desk, { is: 'bound', jid: `${JULIET}/b` })];
   // Each event takes a millisecond, and the wait three.
   const waited = [rest(), idle, idle, idle, rest()];
+  const busy = (requests: number): Event[] =>
+    Array.from({ length: requests }, (): Event[] => [{ type: 'requested', connection: desk }, rest()]).flat();
   test.each<[string, (Event | Event[])[], string[]]>([
     ['read without presence', [rest(), idle, told(desk, item), rest()], ['judged']],
     ['read only after a late presence', [waited, consumed(desk, presence(0)), told(desk, item)], ['violated']],
     ['read after an early presence', [rest(), consumed(desk, presence(0)), told(desk, item), waited], []],
+    ['kept while a client sends requests', [busy(10), told(desk, item)], ['judged']],
+    ['kept after its last request', [busy(3), waited, told(desk, item)], ['violated']],
+    ['kept for more than ten waits', [busy(17), told(desk, item)], ['violated']],
     ['kept from a client that has opted out', [consumed(desk, presence(-1)), waited], []],
   ])('%s', (_what, log, verdicts) => expect(verdictsOf('stored', [...absent, ...log])).toEqual(verdicts));
+});
+
+describe('a message that a client without presence has confirmed', () => {
+  const had = [sent, told(phone, item), rest(), consumed(phone, closingTag), idle];
+  const login = (name: string) => written(desk, { is: 'bound', jid: `${JULIET}/${name}` });
+  test.each<[string, (Event | Event[])[], string[]]>([
+    ['not sent to the next login', [login('b')], ['judged']],
+    ['sent to the same name again', [login('a'), told(desk, item)], ['violated']],
+    ['sent to a new name', [login('b'), told(desk, item)], ['violated']],
+    [
+      'sent to a new name before its presence',
+      [login('b'), told(desk, item), consumed(desk, presence(0))],
+      ['violated'],
+    ],
+    ['sent to a new name after its presence', [login('b'), consumed(desk, presence(0)), told(desk, item)], []],
+  ])('%s', (_what, log, verdicts) => expect(verdictsOf('laterLogins', [...had, ...log])).toEqual(verdicts));
+});
+
+describe('a headline whose only copy is lost with its session', () => {
+  const alert = messageOf(false, { type: 'headline', isDurable: false });
+  const ends = (['released', 'disconnected'] as const).map((type): Event => ({ type, connection: phone }));
+  const lost = [counting, alert.sent, written(phone, alert.item), ends].flat();
+  const other = written(desk, { is: 'bound', jid: `${JULIET}/b` });
+  test.each<[string, (Event | Event[])[], string[]]>([
+    ['goes to another client', [other, lost, told(desk, alert.item)], ['judged']],
+    ['is dropped beside another client', [other, lost], ['violated']],
+  ])('%s', (_what, log, verdicts) => expect(verdictsOf('reach', log)).toEqual(verdicts));
 });
 
 describe('the second guarantee', () => {

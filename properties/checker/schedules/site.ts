@@ -78,7 +78,7 @@ export class Site {
 }
 
 function configOf(domain: string, programme: Programme): CoreConfig {
-  const { roomsAre, hasArchives } = programme;
+  const { roomsAre, hasArchives, setsAside } = programme;
   const rooms = roomsOf(programme);
   const isHost = rooms?.endsWith(`.${domain}`) === true;
   return {
@@ -86,6 +86,7 @@ function configOf(domain: string, programme: Programme): CoreConfig {
     ...defaultConfig,
     secret: `the secret of ${domain}`.padEnd(32, '.'),
     ...(hasNetwork(programme) && { federation: defaultFederation }),
+    ...(setsAside && { offlineRanges: true }),
     ...(hasArchives && { archive: {} }),
     ...(isHost && roomsAre === 'real' && { rooms: { domain: rooms } }),
     ...(isHost && roomsAre !== 'real' && { components: [{ domain: rooms, secret: componentSecret }] }),

@@ -1,6 +1,6 @@
 /** One user of a program that embeds `stepAccount`: clients that come and go, two senders, and a store that is slow or
  *  fails. What is expected follows from what the clients were sent and have acknowledged, never from the account's
- *  state. Spec: RFC 6120 §10.1, XEP-0198 §4, DESIGN D8, D10, D11, D17. @module */
+ *  state. Spec: RFC 6120 §10.1, XEP-0198 §4, DESIGN D8, D10, D11, D17, D19, D20. @module */
 import type { AccountEffect, AccountEvent } from '../../../machines/index.ts';
 import type { Random } from '../../world/random.ts';
 import type { ModelRun } from '../run.ts';
@@ -19,6 +19,8 @@ interface Client {
   readonly written: string[];
   /** How many of these it has received. */
   received: number;
+  /** What was received before its login: under its name, or by any client if the name is new. */
+  readonly old: ReadonlySet<string>;
 }
 
 interface Message {
@@ -48,6 +50,7 @@ class User {
     this.#account = new EmbeddedAccount(machines, {
       pageSize: run.random.pick([1, 2, 5]),
       queueLimit: run.random.pick([5, 1_000]),
+      storeRanges: run.has('ranges'),
     });
     this.#account.onStep = (event, effects) => {
       run.say(`${JSON.stringify(event)} → ${effects.map((effect) => Object.values(effect).join(' ')).join(', ')}`);
@@ -96,6 +99,7 @@ class User {
       [client.management === 'none' ? 4 : 0, () => enable(random.pick(['acks', 'resumption', 'resumption']))],
       [3, () => this.#acknowledge(client, random.between(client.received, client.written.length))],
       [1.5, lose],
+      [0.5, () => tell('request.received')],
       [1, () => tell('stream.ended')],
     ])();
   }
@@ -103,7 +107,10 @@ class User {
   #bind(resource: string): Client {
     const session = `${resource}#${this.#clients.length + 1}`;
     const fresh = { phase: 'open', management: 'none', priority: undefined, wasAvailable: false, received: 0 } as const;
-    const client: Client = { session, resource, written: [], ...fresh };
+    const namesakes = this.#clients.filter((each) => each.resource === resource);
+    const earlier = namesakes.length === 0 && this.#run.has('ranges') ? this.#clients : namesakes;
+    const old = new Set(earlier.flatMap(({ written, received }) => written.slice(0, received)));
+    const client: Client = { session, resource, written: [], old, ...fresh };
     this.#clients.push(client);
     this.#account.take({ type: 'resource.bound', session, resource });
     return client;
@@ -151,6 +158,8 @@ class User {
     run.check(client.phase === 'closed' && `${name} is written to ${client.session}, whose route has closed`);
     // Another session's copy may come back through the store, which does not know who else has had one.
     run.check(holders.includes(client) && holders.length === 1 && `${client.session} is sent ${name} twice`);
+    const isRepeated = client.old.has(name) && !client.wasAvailable && !this.#hasFailed;
+    run.check(isRepeated && `${client.session} has no presence, and is sent the old ${name}`);
     const isOvertaking = (other: string): boolean => {
       const later = this.#named(other);
       return later.from === from && later.resource === resource && Number(other.slice(1)) > Number(name.slice(1));
@@ -187,6 +196,7 @@ class User {
     this.rest();
     run.expect('the account is idle', [account.isIdle, account.state.timers], [true, []]);
     const last = this.#bind('tablet');
+    last.wasAvailable = true;
     account.take({ type: 'presence.available', session: last.session });
     account.settle();
     for (const name of this.#owed()) {
@@ -196,7 +206,7 @@ class User {
         own === resource || this.#clients.some((each) => each.resource === own && each.wasAvailable);
       const isRead = last.written.includes(name);
       run.check(!isRead && !this.#receiversOf(name).some(this.#hasFailed ? () => true : isItsOwn) && `${name} is lost`);
-      run.check(isRead && isTaken && !wasStored && `${name} comes again`);
+      run.check(isRead && isTaken && !(wasStored && this.#hasFailed) && `${name} comes again`);
     }
     run.expect('the store', account.store, []);
   }
@@ -216,11 +226,12 @@ export const accountKeepsMessages = decision({
   statement:
     'Each message is received by an available client or by the resource that it names, or stays stored for the next '
     + 'client with presence. While a client is connected that has not opted out, each reaches some client. Messages of '
-    + 'one sender to the bare JID first come in their order, and a session is not sent its own copy again.',
+    + 'one sender to the bare JID first come in their order, and a session is not sent its own copy again. A login '
+    + 'without presence gets nothing that its name has received; with `storeRanges`, a new name nothing that any has.',
   unless:
     'the store has failed; then a message may be returned, come late, or stay with a client without presence. One '
     + 'that waits may also come late if a client opts out meanwhile',
-  spec: ['RFC 6120 §10.1', 'XEP-0160 §2', 'XEP-0198 §4', 'DESIGN D10', 'DESIGN D17'],
+  spec: ['RFC 6120 §10.1', 'XEP-0160 §2', 'XEP-0198 §4', 'DESIGN D10', 'DESIGN D17', 'DESIGN D19', 'DESIGN D20'],
   histories: 200,
   exports: ['initialAccount', 'stepAccount'],
   judge(run, machines) {

@@ -1,12 +1,7 @@
 /** The least server around `stepAccount`, for one user: it keeps the state as JSON, has a store in memory whose answers
  *  come when they are asked for, and records all else. It has no rule of delivery. @module */
-import type {
-  AccountEffect,
-  AccountEvent,
-  AccountSettings,
-  AccountState,
-  AccountStoredMessage,
-} from '../../../machines/index.ts';
+import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../../machines/index.ts';
+import { stepStore } from '../../checker/account/store.ts';
 import type { Machines } from './decision.ts';
 
 type Steps = Pick<Machines, 'initialAccount' | 'stepAccount'>;
@@ -25,7 +20,7 @@ export class EmbeddedAccount {
   readonly #steps: Steps;
   #sequence = 0;
 
-  constructor(steps: Steps, settings: Partial<AccountSettings>) {
+  constructor(steps: Steps, settings: Parameters<Steps['initialAccount']>[0]) {
     this.#steps = steps;
     this.state = steps.initialAccount(settings);
   }
@@ -55,23 +50,9 @@ export class EmbeddedAccount {
     if (effect === undefined) return;
     const { request } = effect;
     if (this.isFailing) return this.take({ type: 'store.failed', request });
-    if (effect.type === 'load') {
-      const rest = this.store.filter(({ sequence }) => sequence > effect.after);
-      return this.take({
-        type: 'store.loaded',
-        request,
-        messages: rest.slice(0, effect.limit),
-        more: rest.length > effect.limit,
-      });
-    }
-    if (effect.type === 'store')
-      this.store.push({ sequence: (this.#sequence += 1), message: effect.message, had: effect.had });
-    else if (effect.type === 'delete') this.store = this.store.filter(({ sequence }) => sequence > effect.upTo);
-    else
-      this.store = this.store.map((each) =>
-        each.sequence > effect.upTo ? each : { ...each, had: [...(each.had ?? []), effect.resource] },
-      );
-    this.take({ type: 'store.done', request });
+    const [{ rows, lastSequence }, answer] = stepStore({ rows: this.store, lastSequence: this.#sequence }, effect);
+    [this.store, this.#sequence] = [[...rows], lastSequence];
+    this.take(answer);
   }
 
   settle(): void {

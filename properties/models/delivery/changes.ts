@@ -83,9 +83,10 @@ export const decidedAgain: Model = {
   number: 'T3',
   name: 'what nobody has acknowledged goes where it would go without that client',
   statement:
-    'When a session ends, each message that no other client has had, itself or as a copy, is decided about again, '
-    + 'unless it was for the moment. An error that returns an archived message is kept for the user.',
-  spec: ['XEP-0198 §5', 'decision 0025', 'decision 0033'],
+    'When a session ends, each message that no other client has had, itself or as a copy, is decided about again. '
+    + 'One for the moment goes on only if it does not name that session, and another client can take it now. '
+    + 'An error that returns an archived message is kept for the user.',
+  spec: ['XEP-0198 §5', 'DESIGN D20', 'decision 0025', 'decision 0033'],
   histories: 30,
   async play(run) {
     const config = run.random.pick([{}, {}, { 'offline.limit': 1 }, { 'archive.accounts': false }]);

@@ -112,12 +112,14 @@ export class Prediction {
 
   /** The session of the deaf client has ended (XEP-0198 §5). What was for the moment goes to no other. */
   decideAgain(): void {
+    const ended = this.deaf?.jid;
     this.deaf = undefined;
     for (const { message, archiving } of this.#unreceived) {
       const isForTheMoment = !isConversation(message) || (isPassing(message) && !isStorable(message));
       const account = this.#accountOf(message.to) as Account;
+      const isChosenAgain = message.to !== ended && verdictOf(account, message).reach === 'eligible';
       if (this.#keepsError(account, message)) this.deliver(account, message, 'due');
-      else if (!isForTheMoment) this.deliver(account, message, archiving);
+      else if (!isForTheMoment || isChosenAgain) this.deliver(account, message, archiving);
     }
   }
 

@@ -138,7 +138,8 @@ export class Receipts {
       if (isBack && receivers.delete(holder))
         reports.push(`returned by ${holder.jid}${receivers.size > 0 ? '' : ', withdrawn'}`);
       if (!isBack || receivers.size + open.size > 0) this.#offer(message);
-      else if (message.kind === 'headline') reports.push('dropped session-ended');
+      else if (message.kind === 'headline' && this.holders.size === 0)
+        reports.push('dropped session-ended');
       else this.#decide(message, ' delayed');
     }
   }

@@ -15,7 +15,7 @@ export const setAside: Model = {
   statement:
     'However late each client acknowledges, a message stays in the store until an available client has had it, and no '
     + 'longer. No session reads it twice.',
-  spec: ['DESIGN D10', 'XEP-0198 §4'],
+  spec: ['DESIGN D10', 'DESIGN D19', 'XEP-0198 §4'],
   histories: 70,
   async play(run) {
     const hasArchive = run.random.chance(0.6);
@@ -94,7 +94,14 @@ export const setAside: Model = {
       const stored = (await storedIds()).filter((each) => !taken.includes(each));
       const id = scene.post(JULIET, { content: hasFullSocket ? 'long' : 'text' });
       sent.push(id);
-      for (const { jid } of sessions.values()) owed.set(jid, [...stored, id]);
+      for (const { jid } of sessions.values()) {
+        // A name goes on behind the last that it has had. A new one is owed only what nobody has had (DESIGN D19).
+        const last = stored.findLastIndex((each) => names.get(jid)?.read.has(each) === true && !stuck.has(each));
+        const isOwed = (each: string, index: number): boolean =>
+          (last >= 0 && index > last)
+          || (paused.length === 0 && ![...names.values()].some(({ read }) => read.has(each)));
+        owed.set(jid, [...stored.filter(isOwed), id]);
+      }
     }
 
     async function logIn(random: Random, device: Device): Promise<void> {

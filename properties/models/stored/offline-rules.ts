@@ -1,6 +1,6 @@
 /** The rules for one account's offline messages, where each thing is over before the next begins. Spec: XEP-0160,
- *  XEP-0016 §2.2, DESIGN D17, docs/explanation/delivery.md, decision 0022. Not here: the histories (offline.ts).
- *  @module */
+ *  XEP-0016 §2.2, DESIGN D17, D19, D20, docs/explanation/delivery.md, decision 0022. Not here: the histories
+ *  (offline.ts). @module */
 import { chosenOf, hasOptedOut, isAvailable } from '../delivery/verdict.ts';
 
 /** A session of the account. */
@@ -25,7 +25,10 @@ export interface Message {
 }
 
 interface Stored extends Message {
-  /** Since when it is set aside, and the names of the clients that are not to get it. */
+  readonly number: number;
+  /** The sessions whose lists have withheld it since the last change of a list. */
+  readonly withheldBy: Set<Client>;
+  /** Since when its time runs, if it is set aside, and the names of the clients that have had it. */
   aside?: { readonly at: number; readonly had: Set<string> };
 }
 
@@ -39,13 +42,19 @@ export class OfflineRules {
   /** What follows, for the caller to take: what clients and senders read, and what observers are told. */
   readonly reads: (readonly [reader: Client | 'sender', summary: string])[] = [];
   readonly followUps: string[] = [];
-  /** The clients that get what is stored when their wait is over, in the order in which it began. */
+  /** The clients that get what is stored when their wait is over, in the order in which it ends. */
   readonly #waiting = new Set<Client>();
+  /** The number behind which a session gets what is set aside: 0 once it has been available, none for a new name. */
+  readonly #goesOnBehind = new Map<Client, number>();
   readonly #limit: number;
   readonly #asideMs: number;
+  readonly #expiresStored: boolean;
   #now = 0;
+  #count = 0;
 
-  constructor(limit: number, asideMs: number) {
+  /** @param expiresStored a message that has waited for an absent user expires too, once it is set aside */
+  constructor(limit: number, asideMs: number, expiresStored: boolean) {
+    this.#expiresStored = expiresStored;
     this.#limit = limit;
     this.#asideMs = asideMs;
   }
@@ -63,9 +72,22 @@ export class OfflineRules {
   setPriority(client: Client, priority: number | undefined): void {
     const hadOptedOut = hasOptedOut(client);
     client.priority = priority;
+    if (priority === 0) this.#goesOnBehind.set(client, 0);
     if (priority === 0) this.#sendStored([client]);
     else if (hasOptedOut(client)) this.#waiting.delete(client);
     else if (hadOptedOut) this.#beginWait(client);
+  }
+
+  /** A request starts a client's wait anew. */
+  request(client: Client): void {
+    if (this.#waiting.delete(client)) this.#waiting.add(client);
+  }
+
+  /** A list has changed, so each client is offered again what was withheld from it. */
+  reviewWithheld(): void {
+    const clients = new Set(this.stored.flatMap(({ withheldBy }) => [...withheldBy]));
+    for (const { withheldBy } of this.stored) withheldBy.clear();
+    for (const client of this.clients) if (clients.has(client)) this.#offer(client);
   }
 
   /** The waits of all clients run out. */
@@ -74,7 +96,12 @@ export class OfflineRules {
   }
 
   #beginWait(client: Client): void {
-    if (this.stored.some(({ aside }) => aside === undefined)) this.#waiting.add(client);
+    if (this.stored.length > 0) this.#waiting.add(client);
+  }
+
+  #offer(client: Client): void {
+    if (isAvailable(client)) this.#sendStored([client]);
+    else if (!hasOptedOut(client)) this.#beginWait(client);
   }
 
   readArchive(client: Client): void {
@@ -90,16 +117,20 @@ export class OfflineRules {
     const receivers = this.#send(message, chosenOf(admitting));
     if (to !== undefined || receivers.some(isAvailable) || !message.isStored || this.#denies(undefined, message))
       return;
-    const denying = [...this.clients].filter((each) => this.#denies(each, message));
-    const entry = { ...message };
-    this.stored.push(entry);
-    this.#setAside([entry], [...receivers, ...denying]);
+    this.#setAside(this.#append(message), receivers, this.#now);
+    this.#trim();
+    for (const client of this.clients) if (!receivers.includes(client)) this.#offer(client);
+  }
+
+  #append(message: Message): Stored {
+    this.stored.push({ ...message, number: (this.#count += 1), withheldBy: new Set() });
+    return this.stored.at(-1) as Stored;
   }
 
   #store(message: Message): void {
     const isFull = this.stored.filter(({ aside }) => aside === undefined).length >= this.#limit;
     if (!message.isStored || isFull || this.#denies(undefined, message)) return this.#refuse(message);
-    this.stored.push({ ...message });
+    this.#append(message);
     for (const client of this.#send(message, [])) if (message.isArchived) client.has.add(message.id);
   }
 
@@ -122,26 +153,48 @@ export class OfflineRules {
     return receivers;
   }
 
+  /** Each receipt covers what its client has had, and nothing else. */
   #sendStored(readers: readonly Client[]): void {
-    for (const client of readers) {
-      this.#waiting.delete(client);
-      for (const message of this.stored) {
-        if (client.has.has(message.id) || message.aside?.had.has(client.name) === true) continue;
-        const isDenied = this.#denies(client, message);
-        this.followUps.push(`${message.id} ${isDenied ? 'blocked-in-store' : 'sent-from-store'} ${client.name}`);
-        if (!isDenied) this.reads.push([client, `${summaryOf(message)} delayed`]);
-      }
+    const receipts = readers.map((client) => [client, this.#read(client)] as const);
+    for (const [client, had] of receipts) {
+      if (isAvailable(client)) this.stored = this.stored.filter((message) => !had.includes(message));
+      else for (const message of had) this.#setAside(message, [client], this.#expiresStored ? this.#now : Infinity);
     }
-    if (readers.some(isAvailable)) this.stored = [];
-    else if (readers.length > 0) this.#setAside(this.stored, readers);
+    this.#trim();
+  }
+
+  /** @returns the messages that the client has had then */
+  #read(client: Client): Stored[] {
+    this.#waiting.delete(client);
+    const isNamed = ({ aside }: Stored): boolean => aside?.had.has(client.name) === true;
+    const known = this.#goesOnBehind.get(client);
+    const behind = known === 0 ? 0 : (this.stored.findLast(isNamed)?.number ?? known ?? Infinity);
+    const had = this.stored.filter((message) => {
+      if (client.has.has(message.id) || isNamed(message)) return true;
+      return (message.aside === undefined || message.number > behind) && this.#write(client, message);
+    });
+    const last = had.at(-1);
+    if (known !== 0 && last !== undefined) this.#goesOnBehind.set(client, last.number);
+    return had;
+  }
+
+  /** @returns false if only the client's own list denies the message, which then stays for others */
+  #write(client: Client, message: Stored): boolean {
+    if (message.withheldBy.has(client)) return false;
+    const isDenied = this.#denies(client, message);
+    this.followUps.push(`${message.id} ${isDenied ? 'blocked-in-store' : 'sent-from-store'} ${client.name}`);
+    if (!isDenied) this.reads.push([client, `${summaryOf(message)} delayed`]);
+    else if (!this.#denies(undefined, message)) message.withheldBy.add(client);
+    return !message.withheldBy.has(client);
+  }
+
+  #setAside(message: Stored, had: readonly Client[], at: number): void {
+    message.aside ??= { at, had: new Set() };
+    for (const { name } of had) message.aside.had.add(name);
   }
 
   /** Only the newest of what is set aside stay. */
-  #setAside(messages: readonly Stored[], had: readonly Client[]): void {
-    for (const message of messages) {
-      message.aside ??= { at: this.#now, had: new Set() };
-      for (const { name } of had) message.aside.had.add(name);
-    }
+  #trim(): void {
     const newestFirst = this.stored.filter(({ aside }) => aside !== undefined).reverse();
     const surplus = newestFirst.slice(this.#asideMs > 0 ? this.#limit : 0);
     this.stored = this.stored.filter((message) => !surplus.includes(message));

@@ -19,6 +19,10 @@ const SENDERS_DELAY = `<delay xmlns="${NS.delay}" from="mantua.test" stamp="2020
 /** Longer than all steps together, so that a wait ends only in the step that lets it. */
 const WAIT_MS = 240_000;
 
+/** A withheld message stays stored, and is reported whenever its session looks at it. */
+const comparable = (reports: readonly string[]): string[] =>
+  reports.filter((each, index) => !each.includes('blocked-in-store') || reports.indexOf(each) === index).sort();
+
 type Connected = Client & { readonly session: Session };
 
 export const offlineMessages: Model = {
@@ -26,9 +30,11 @@ export const offlineMessages: Model = {
   name: 'offline messages wait for an available client',
   statement:
     'Up to the limit, messages for an absent user are stored, and go out once, stamped and before newer ones. What '
-    + 'only clients without presence have had is set aside. Such a client gets the stored ones after a wait, if no '
-    + 'client had received one when it came. A client is spared what it has had or its lists deny.',
-  spec: ['XEP-0160 §2', 'XEP-0203', 'XEP-0016 §2.2', 'DESIGN D10', 'DESIGN D17'],
+    + 'only clients without presence have had is set aside. Such a client gets the stored ones after a quiet wait: '
+    + 'those that no client has received, and those behind the last that its name has had. A client is spared what it '
+    + 'has had or its lists deny. What only its active list denies stays stored. By default, a message that has waited '
+    + 'for an absent user does not expire.',
+  spec: ['XEP-0160 §2', 'XEP-0203', 'XEP-0016 §2.2', 'DESIGN D10', 'DESIGN D17', 'DESIGN D19', 'DESIGN D20'],
   histories: 85,
   async play(run) {
     const limit = run.random.pick([0, 1, 2, 2, 3, 3, 1_000, 1_000]);
@@ -36,13 +42,18 @@ export const offlineMessages: Model = {
     const hasArchive = run.random.chance(0.6);
     const hasLists = run.random.chance(0.4);
     const waitMs = run.vary<number | false>('wait', WAIT_MS, false);
-    const offline = { 'offline.limit': limit, 'offline.asideDays': asideDays, 'offline.waitMs': waitMs };
-    const config = { ...offline, 'archive.accounts': hasArchive };
+    const isDefault = asideDays === 30;
+    const offline = {
+      'offline.limit': limit,
+      ...(!isDefault && { 'offline.asideDays': asideDays }),
+      'offline.waitMs': waitMs,
+    };
+    const config = { ...offline, 'archive.accounts': hasArchive, 'archive.days': false };
     const sizes = run.sizes('clientWindow', 'socketCopies');
     const scene = await new Scene(run).start({ config, sizes, store: run.vary('store', 'memory', 'batched') });
     const { romeo, site, world } = scene;
     const nurse = scene.device(`${NURSE}/desk`);
-    const rules = new OfflineRules(limit, asideDays * DAY_MS);
+    const rules = new OfflineRules(limit, asideDays * DAY_MS, !isDefault);
     const clients = new Map<string, Connected>();
 
     async function judge(): Promise<void> {
@@ -57,7 +68,7 @@ export const offlineMessages: Model = {
         if (!('event' in report) || !report.event.code.endsWith('-store') || !('session' in report.event)) return [];
         return `${report.id} ${report.event.code} ${report.event.session.slice(JULIET.length + 1)}`;
       });
-      run.expect('observers are told', followUps.sort(), rules.followUps.toSorted());
+      run.expect('observers are told', comparable(followUps), comparable(rules.followUps));
     }
 
     function send(random: Random, to?: Connected): void {
@@ -100,7 +111,7 @@ export const offlineMessages: Model = {
       };
       clients.set(name, client);
       rules.connect(client);
-      if (hasLists && random.chance(0.6)) changeLists(random, client);
+      if (hasLists && random.chance(0.6)) await changeLists(random, client);
       if (random.chance(0.4)) show(client, random.pick([0, -1, -1]));
     }
 
@@ -114,13 +125,17 @@ export const offlineMessages: Model = {
       run.say(`${session.name} ${isOn ? 'blocks' : 'unblocks'} the nurse`);
       world.blocks.command(session, NURSE, isOn);
       rules.deniesNurse = isOn;
+      rules.reviewWithheld();
     }
 
-    function changeLists(random: Random, client: Connected): void {
+    async function changeLists(random: Random, client: Connected): Promise<void> {
       const { session } = client;
       block(session, random.chance(0.4));
+      rules.request(client);
       if (random.chance(0.4)) return;
+      await judge();
       client.deniesNurse = !rules.deniesNurse;
+      rules.reviewWithheld();
       const item = `<item type="jid" value="${NURSE}" action="${client.deniesNurse ? 'deny' : 'allow'}" order="1"/>`;
       run.say(`${session.name} activates a list with ${item}`);
       for (const child of [`<list name="${client.name}">${item}</list>`, `<active name="${client.name}"/>`])
@@ -130,6 +145,7 @@ export const offlineMessages: Model = {
     function readArchive(client: Connected): void {
       run.say(`${client.session.name} reads the archive`);
       client.session.request(requests['read the archive']());
+      rules.request(client);
       rules.readArchive(client);
     }
 
@@ -159,7 +175,7 @@ export const offlineMessages: Model = {
       const name = random.pick(NAMES);
       const client = clients.get(name);
       if (random.chance(0.4)) send(random);
-      else if (asideDays === 1 && random.chance(0.2)) passHours(random.pick([15, 30]));
+      else if (asideDays > 0 && random.chance(0.2)) passHours(asideDays * random.pick([15, 30]));
       else if (client === undefined) await logIn(random, name);
       else {
         await random.weighted<() => unknown>([

@@ -77,6 +77,10 @@ function claimIn(element: Element): Item | undefined {
   return id == null ? undefined : { is: 'claim', id };
 }
 
+/** Whether a stanza is a request other than a ping. */
+export const isRequest = (element: Element): boolean =>
+  element.name === 'iq' && ['get', 'set'].includes(element.attrs.type ?? '') && !element.getChild('ping', NS.ping);
+
 /** The room in which a stanza may grant an affiliation: by a request, or by an invitation (XEP-0045 §7.8.2, §9). */
 export function administeredBy({ name, attrs: { to = '', type } }: Element): string | undefined {
   const mayGrant = name === 'iq' ? type === 'set' : name === 'message' && type !== 'groupchat';

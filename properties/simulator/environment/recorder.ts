@@ -15,7 +15,7 @@ import type { ClientStream, Heard, StreamWatcher } from '../client/stream.ts';
 import type { Failures } from '../failures.ts';
 import type { EventLoop } from './event-loop.ts';
 import { Holdings } from './holdings.ts';
-import { administeredBy, itemsIn, messageItemOf, requestIn } from './items.ts';
+import { administeredBy, isRequest, itemsIn, messageItemOf, requestIn } from './items.ts';
 
 interface Recorded extends Connection {
   jid?: string | undefined;
@@ -194,6 +194,7 @@ export class Recorder {
     if (resume !== undefined) connection.handled = Number(resume.attrs['h']);
     if (element.name === 'a' && !isClosed && Number(element.attrs['h']) >= (counts?.lastMessage ?? Infinity))
       this.record({ type: 'acknowledged', connection });
+    if (isRequest(element)) this.record({ type: 'requested', connection });
     const room = administeredBy(element);
     if (room !== undefined) this.record({ type: 'administered', room });
     const item =
