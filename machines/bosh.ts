@@ -9,8 +9,8 @@ import type { Cite } from './step.ts';
 export type BoshEvent =
   /** The request with the next `rid` has come. */
   | { readonly type: 'request.received' }
-  /** The same with `type='terminate'`. */
-  | { readonly type: 'terminate.received' }
+  /** The same with `type='terminate'`. `keepsHeld`: a held request is to carry the goodbyes, so it stays held. */
+  | { readonly type: 'terminate.received'; readonly keepsHeld?: boolean }
   /** Every HTTP connection of the held request has closed. */
   | { readonly type: 'request.abandoned' }
   /** The request that has no answer yet has come again. */
@@ -68,14 +68,18 @@ export const boshMachine = setup({
     answerOutput: () => {},
     /** Tell the connection that the output has left. */
     releaseOutput: () => {},
-    /** Answer every open request, and every later one, with `type='terminate'`. */
+    /** Answer every open request, and every later one, with `type='terminate'`. One that was kept for the goodbyes
+     *  gets those instead. */
     answerLast: () => {},
     /** Tell the connection that it is gone. It gives the core back all output that was not released. */
     reportLoss: () => {},
     /** Forget the session and its answers. */
     forget: () => {},
   },
-  guards: { needsAck: ({ event }) => event.type === 'output.ready' && event.needsAck },
+  guards: {
+    needsAck: ({ event }) => event.type === 'output.ready' && event.needsAck,
+    keepsHeld: ({ event }) => event.type === 'terminate.received' && event.keepsHeld === true,
+  },
   delays: { waitTimeout: 0, inactivityTimeout: 0, lingerTimeout: 0 },
 }).createMachine({
   id: 'bosh',
@@ -109,7 +113,7 @@ export const boshMachine = setup({
               meta: sending,
               actions: ['answerEmpty', 'forwardPayload'],
             },
-            'terminate.received': terminateBehind,
+            'terminate.received': [{ ...terminate, guard: 'keepsHeld' }, terminateBehind],
             'request.abandoned': { target: 'abandoned', meta: repeating },
             'output.ready': [
               { target: 'unacknowledged', guard: 'needsAck', meta: acknowledging, actions: 'answerOutput' },
@@ -151,7 +155,7 @@ export const boshMachine = setup({
           },
         },
         terminating: {
-          description: "The client has ended its stream; its request is held until it can carry the server's goodbyes.",
+          description: "The client has ended its stream; its requests are held until the server's goodbyes are there.",
           meta: { spec: ['XEP-0124 §13', 'DESIGN D5'] },
           after: expire,
           on: { 'stream.closed': { ...end, meta: terminating } },

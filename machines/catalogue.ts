@@ -241,7 +241,7 @@ export const catalogue: readonly CatalogueEntry[] = [
     alphabet: [
       { type: 'request.received' }, { type: 'terminate.received' }, { type: 'request.abandoned' }, { type: 'request.repeated' },
       { type: 'output.ready', needsAck: true }, { type: 'output.ready', needsAck: false },
-      { type: 'answer.repeated' },
+      { type: 'answer.repeated' }, { type: 'terminate.received', keepsHeld: true },
       { type: 'answer.acknowledged' }, { type: 'stream.closed' }, { type: 'session.failed' }, { type: 'listener.closed' },
       { type: 'xstate.after.inactivityTimeout.bosh.open.idle' },
       { type: 'xstate.after.waitTimeout.bosh.open.holding' },

@@ -254,7 +254,7 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
     params: { reportFault: fault },
     events: [{ ...failed, type: 'peer.failed' }],
   },
-  bosh: { guards: { needsAck: all(on('output.ready'), event('needsAck')) } },
+  bosh: { guards: { needsAck: all(on('output.ready'), event('needsAck')), keepsHeld: flag('keepsHeld') } },
   room: {
     guards: {
       isPersistent: all(on('configuration.submitted'), event('persistent')),

@@ -31,7 +31,9 @@ const statements = {
   'no output for nobody':
     'A request that has waited its time is answered empty. One that is abandoned takes no output until it is '
     + 'repeated (XEP-0124 §8, §14.3).',
-  goodbyes: 'A request that terminates is held until the stream has closed (XEP-0124 §13, DESIGN D5).',
+  goodbyes:
+    'A request that terminates is held until the stream has closed, and so is one that is kept for the goodbyes '
+    + '(XEP-0124 §13, DESIGN D5).',
   end:
     'A session ends once: its requests are answered, and then the connection learns of the loss. A stream that the '
     + 'server closes waits for a request that can say so (XEP-0124 §10, §17.2).',
@@ -52,6 +54,11 @@ const output = (needsAck: boolean) => ({ type: 'output.ready', needsAck }) as { 
 const occurrences: readonly Occurrence<Field>[] = [
   { label: 'client: request', event: { type: 'request.received' }, may: mayAsk },
   { label: 'client: terminate', event: { type: 'terminate.received' }, may: mayAsk },
+  {
+    label: 'client: terminate, and the held request is kept',
+    event: { type: 'terminate.received', keepsHeld: true } as { type: string },
+    may: mayAsk,
+  },
   { label: 'client: abandons its request', event: { type: 'request.abandoned' }, may: ({ open }) => open > 0 },
   { label: 'client: repeats its request', event: { type: 'request.repeated' }, may: ({ open }) => open > 0 },
   { label: 'client: asks for an answer again', event: { type: 'answer.repeated' }, may: ({ over }) => over < 2 },
@@ -95,6 +102,7 @@ function dutyOf({ label, event: { type } }: Occurrence<Field>, before: Memory<Fi
       if (open + isOwed > 0) return due('request', 'answerEmpty', 'forwardPayload');
       return due('request', 'forwardPayload', 'requestOutput');
     case 'terminate.received':
+      if (label.endsWith('kept') && isHolding(before)) return due('goodbyes', 'forwardPayload', 'requestOutput');
       return due('goodbyes', ...(open === 1 ? ['answerEmpty'] : []), 'forwardPayload', 'requestOutput');
     case 'output.ready':
       return due('output', 'answerOutput', ...(label.endsWith('message') ? [] : ['releaseOutput']));
@@ -120,7 +128,7 @@ export const boshCheck = checkAlone<Field, Statement>({
   about: 'One BOSH session, from its first request until it is forgotten.',
   statements,
   bounds: 'one session; requests in the order of their rid, at any time',
-  pinned: [27, 91, 6],
+  pinned: [28, 103, 6],
   memory: initially,
   occurrences,
   remember(memory, { event: { type } }, orders) {

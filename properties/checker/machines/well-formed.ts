@@ -158,7 +158,7 @@ function scopeOf(entry: CatalogueEntry, pinned: CheckScope['pinned']): CheckScop
 const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
   stream: [185, 5735, 14], session: [18, 180, 4], presence: [13, 91, 3], 'directed-presence': [3, 15, 1], subscription: [15, 120, 4], roster: [9, 24, 8], iq: [3, 9, 1], farewell: [1533, 8827, 32], route: [72, 680, 9], acknowledged: [613, 9195, 12],
   notification: [10, 110, 4], visit: [292, 4780, 12],
-  link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3], bosh: [8, 144, 2],
+  link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3], bosh: [8, 152, 2],
   delivery: [10, 160, 3], inbox: [34, 434, 8], room: [4, 28, 1], occupant: [4, 108, 1],
   residence: [5, 55, 2], missed: [4, 44, 2], home: [11, 44, 5], shutdown: [6, 30, 2], stall: [4, 20, 2],
   receiver: [5, 20, 1],

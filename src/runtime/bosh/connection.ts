@@ -235,11 +235,12 @@ export class BoshConnection extends Connection {
     return frames.some((frame) => isMessage(frame) || (this.#isClosed && elementNameOf(frame) === 'presence'));
   }
 
-  /** No request can acknowledge this answer, so it carries no message. Its batches are never released, and the core
-   *  decides about their messages again. The goodbyes may be in the answer before it, which the client may lack. */
+  /** No request can acknowledge these answers, so they carry no message. Their batches are never released, and the
+   *  core decides about the messages again. The goodbyes may be in an earlier answer, which the client may lack. */
   #answerTerminate(): void {
     this.writer.writeAll();
-    this.session.close(this.#lastAnswer(withoutMessages(this.#waiting)), withoutMessages(this.#answered));
+    const lastOf = (elements: readonly string[]): string => this.#lastAnswer(elements);
+    this.session.closeWith(withoutMessages(this.#waiting), lastOf, withoutMessages(this.#answered));
   }
 
   #lastAnswer(elements: readonly string[]): string {

@@ -50,6 +50,9 @@ export class BoshSession {
   readonly #carried: Carried;
   readonly #lifecycle: BoshLifecycle;
   readonly #usesAcks: boolean;
+  /** The client has asked for `hold` above 1, as StanzaJS does. It throws on any element in an answer that terminates,
+   *  and polls until it gets such an answer. */
+  readonly #needsEmptyEnd: boolean;
   /** The requests without an answer, each with those of its copies whose HTTP connections are open. */
   readonly #open = new Map<number, { readonly request: BoshRequest; readonly copies: Set<BoshRequest['respond']> }>();
   /** The answers that were not empty. */
@@ -67,11 +70,13 @@ export class BoshSession {
   #output: readonly string[] = [];
   #last = terminalOf('item-not-found');
   #remainder: readonly string[] = [];
+  #goodbyes: readonly string[] = [];
 
   /** @param first the head of the request that creates the session; {@link receive} gets that request next */
   constructor(carried: Carried, first: Head, greeting: Attributes, clock: Clock) {
     this.#carried = carried;
     this.#usesAcks = first.ack === 1;
+    this.#needsEmptyEnd = (first.hold ?? 1) > 1;
     this.#received = this.#answered = this.#dropped = first.rid - 1;
     this.#greeting = greeting;
     this.#lifecycle = new BoshLifecycle(
@@ -119,7 +124,9 @@ export class BoshSession {
       if (next === undefined) return;
       this.#received += 1;
       this.#forwarded = next;
-      this.#lifecycle.advance({ type: next.head.isTerminate ? 'terminate.received' : 'request.received' });
+      this.#lifecycle.advance(
+        next.head.isTerminate ? { type: 'terminate.received', keepsHeld: true } : { type: 'request.received' },
+      );
       this.#reportAbandoned();
     }
   }
@@ -138,6 +145,25 @@ export class BoshSession {
     this.#last = last;
     this.#remainder = remainder;
     this.#lifecycle.advance({ type: 'stream.closed' });
+  }
+
+  /** Ends a session that the client has terminated. Clients skip the elements in an answer that terminates, so the
+   *  goodbyes go into the answer before it, if the client waits for one.
+   *  @param lastOf makes the answer that terminates
+   *  @param remainder as for {@link close} */
+  closeWith(
+    goodbyes: readonly string[],
+    lastOf: (elements: readonly string[]) => string,
+    remainder: readonly string[],
+  ): void {
+    const isApart = this.#isHeldAwaited || this.#needsEmptyEnd;
+    if (isApart) this.#goodbyes = goodbyes;
+    this.close(lastOf(isApart ? [] : goodbyes), remainder);
+  }
+
+  /** Whether the client still waits for the request before its last. */
+  get #isHeldAwaited(): boolean {
+    return (this.#open.get(this.#received - 1)?.copies.size ?? 0) > 0;
   }
 
   /** Ends the session at once.
@@ -203,17 +229,21 @@ export class BoshSession {
         this.#unacknowledged = undefined;
         return this.#carried.releaseOutput();
       case 'answerLast':
-        // The core is about to get these messages back, so the client must not get them as well.
-        if (this.#unacknowledged !== undefined)
-          this.#answers.set(
-            this.#unacknowledged,
-            this.#remainder.length === 0 ? this.#last : bodyOf({}, this.#remainder),
-          );
-        for (const rid of [...this.#open.keys()]) this.#respond(rid, this.#last);
-        return;
+        return this.#answerLast();
       default:
         return this.#carried[type]();
     }
+  }
+
+  #answerLast(): void {
+    // The core is about to get these messages back, so the client must not get them as well.
+    if (this.#unacknowledged !== undefined)
+      this.#answers.set(this.#unacknowledged, this.#remainder.length === 0 ? this.#last : bodyOf({}, this.#remainder));
+    const hasGoodbyes = this.#goodbyes.length > 0;
+    const isKept = this.#open.has(this.#received - 1) && this.#open.get(this.#received)?.request.head.isTerminate;
+    if (isKept === true && !(hasGoodbyes && this.#isHeldAwaited)) this.#answer([]);
+    if (hasGoodbyes) this.#answer(this.#goodbyes);
+    for (const rid of [...this.#open.keys()]) this.#respond(rid, this.#last);
   }
 
   #forward(): void {

@@ -382,12 +382,33 @@ describe('requests (XEP-0124 §14)', () => {
 });
 
 describe('the two guarantees', () => {
-  test('the answer to terminate carries the goodbye of a room, also when it is asked for again', async () => {
+  test('at terminate a held request carries the goodbye of a room, also when it is asked for again', async () => {
     const juliet = await (await start()).web('juliet');
     await juliet.until('<subject', joining('hall', 'Juliet'));
-    const [held, terminate] = [juliet.send(), juliet.next('', "type='terminate'")];
+    const requests = [juliet.next(), juliet.next('', "type='terminate'")];
+    const ask = () => Promise.all(requests.map((body) => juliet.post(body)));
+    const [held, last] = await ask();
+    expect(held?.getChild('presence')?.attrs).toMatchObject({
+      from: 'hall@rooms.localhost/Juliet',
+      type: 'unavailable',
+    });
+    expect([held?.attrs['type'], last?.attrs['type'], last?.children]).toEqual([undefined, 'terminate', []]);
+    expect(String(await ask())).toBe(String([held, last]));
+  });
+
+  test('a client that has asked to hold two requests gets an empty last answer, though none is held', async () => {
+    const juliet = await (await start()).web('juliet', "wait='30' hold='2'");
+    await juliet.until('<presence', '<presence/>');
+    const [goodbye, last] = [await juliet.send('', "type='terminate'"), await juliet.send()];
+    expect(goodbye.getChild('presence')?.attrs['type']).toBe('unavailable');
+    expect([goodbye.attrs['type'], last.attrs['type'], last.children]).toEqual([undefined, 'terminate', []]);
+  });
+
+  test('where none is held, the answer to terminate carries the goodbye, also when it is asked for again', async () => {
+    const juliet = await (await start()).web('juliet');
+    await juliet.until('<subject', joining('hall', 'Juliet'));
+    const terminate = juliet.next('', "type='terminate'");
     const answer = await juliet.post(terminate);
-    expect((await held).children).toEqual([]);
     expect(answer.attrs['type']).toBe('terminate');
     expect(answer.getChild('presence')?.attrs).toMatchObject({
       from: 'hall@rooms.localhost/Juliet',
