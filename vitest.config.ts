@@ -16,6 +16,7 @@ const waiting = [
   'hostile/slow.long.test.ts',
   'data/readiness.long.test.ts',
   'clients/archive.long.test.ts',
+  'clients/libraries.long.test.ts',
   'faults/faults.long.test.ts',
   'peers/told.long.test.ts',
   'clients/returning.long.test.ts',

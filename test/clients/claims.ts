@@ -28,7 +28,9 @@ export const referenceProgram = [process.execPath, fileURLToPath(new URL('progra
 export const strophe = [process.execPath, fileURLToPath(new URL('programs/strophe.ts', import.meta.url))];
 export const slixmpp = ['/usr/bin/python3', fileURLToPath(new URL('programs/slixmpp_client.py', import.meta.url))];
 
-const transports = { starttls: 'TCP with STARTTLS', tls: 'TCP with direct TLS', ws: 'WebSocket', wss: 'WebSocket over TLS', bosh: 'BOSH' };
+export const transports = {
+  starttls: 'TCP with STARTTLS', tls: 'TCP with direct TLS', ws: 'WebSocket', wss: 'WebSocket over TLS', bosh: 'BOSH',
+};
 
 /** What the title of a test that may be skipped ends with. */
 export const reasonOf = (lacks: string | undefined): string => (lacks === undefined ? '' : ` (skipped: ${lacks} is not installed)`);

@@ -16,7 +16,11 @@ export interface Login {
   readonly domain?: string;
   readonly username: string;
   readonly password: string;
-  readonly resource: string;
+  /** The server names it unless it is given. */
+  readonly resource?: string;
+  /** Leaves the library at its default settings, and says whether the login ends with presence. `acknowledges` adds
+   *  XEP-0198 where that is a plugin. */
+  readonly defaults?: { readonly presence: boolean; readonly acknowledges?: boolean };
   /** Whether it is to come back to its session when its transport is lost, where the library leaves the choice (XEP-0198). */
   readonly resumes?: boolean;
 }
@@ -87,7 +91,18 @@ export interface AdHocCommands {
   run(node: string, values?: Readonly<Record<string, string | readonly string[]>>): Promise<readonly string[]>;
 }
 
-/** What every program can be told to do. */
+/** What a program can be told to do when its library fetches stored messages (XEP-0013). */
+export interface RetrievalCommands {
+  canRetrieve(): Promise<boolean>;
+  countStored(): Promise<number>;
+  listStored(): Promise<readonly { readonly node: string; readonly from: string }[]>;
+  /** The bodies at these nodes; without a node, all. */
+  readStored(...nodes: readonly string[]): Promise<readonly string[]>;
+  /** Removes the messages at these nodes; without a node, all. */
+  removeStored(...nodes: readonly string[]): Promise<void>;
+}
+
+/** What the programs of claims.ts can be told to do. Every program can connect, send a message and disconnect. */
 export interface Commands {
   connect(login: Login): Promise<Session>;
   /** Loses the transport without a word, and logs in again in the way of the library. */
@@ -126,10 +141,13 @@ export interface PersonalCommands {
 }
 
 /** A client under control. */
-export interface Client extends Commands, HistoryCommands, FileCommands, AdHocCommands, PersonalCommands {
+export interface Client
+  extends Commands, HistoryCommands, FileCommands, AdHocCommands, PersonalCommands, RetrievalCommands {
   /** Waits for something that fits; what has been waited for once is not found again.
    *  @throws after a while, with all that was seen instead. */
   see(wanted: Partial<Sight>): Promise<Sight>;
+  /** How often it has seen something that fits, whether or not that was waited for. */
+  count(wanted: Partial<Sight>): number;
   /** Ends the program. */
   end(): Promise<void>;
 }
@@ -151,17 +169,21 @@ export function startClient(command: readonly string[], env: Readonly<Record<str
     enableCopies: ask('enableCopies'), history: ask('history'), enter: ask('enter'), keep: ask('keep'), say: ask('say'), upload: ask('upload'),
     commands: ask('commands'), run: ask('run'),
     hear: ask('hear'), publish: ask('publish'), read: ask('read'), bookmark: ask('bookmark'), bookmarks: ask('bookmarks'), showPicture: ask('showPicture'), pictureOf: ask('pictureOf'),
+    canRetrieve: ask('canRetrieve'), countStored: ask('countStored'), listStored: ask('listStored'),
+    readStored: ask('readStored'), removeStored: ask('removeStored'),
+    count: (wanted) => clientProcess.sights.filter((sight) => fits(sight, wanted)).length,
     see: (wanted) => clientProcess.see(wanted),
     end: () => clientProcess.end(),
   };
 }
 
 class ClientProcess {
+  readonly sights: Sight[] = [];
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
   readonly #patienceMs: number;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   #seen: Sight[] = [];
-  #look = (): void => {};
+  readonly #looks = new Set<() => void>();
   #errors = '';
   #commands = 0;
 
@@ -182,14 +204,16 @@ class ClientProcess {
 
   async see(wanted: Partial<Sight>): Promise<Sight> {
     const found = Promise.withResolvers<Sight>();
-    this.#look = () => {
+    const look = (): void => {
       const at = this.#seen.findIndex((sight) => fits(sight, wanted));
       if (at < 0) return;
-      this.#look = () => {};
+      this.#looks.delete(look);
       found.resolve(this.#seen.splice(at, 1)[0] as Sight);
     };
-    this.#look();
-    return await bounded(found.promise, this.#patienceMs, () => `Nothing fits ${JSON.stringify(wanted)} in ${JSON.stringify(this.#seen)}. ${this.#errors}`);
+    this.#looks.add(look);
+    look();
+    const complaint = () => `Nothing fits ${JSON.stringify(wanted)} in ${JSON.stringify(this.#seen)}. ${this.#errors}`;
+    return await bounded(found.promise, this.#patienceMs, complaint).finally(() => this.#looks.delete(look));
   }
 
   async end(): Promise<void> {
@@ -201,7 +225,8 @@ class ClientProcess {
   #hear({ command, result, problem, saw }: Line): void {
     if (saw !== undefined) {
       this.#seen.push(saw);
-      this.#look();
+      this.sights.push(saw);
+      for (const look of this.#looks) look();
     }
     if (command === undefined) return;
     const answer = this.#waiting.get(command);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseJid } from '../../src/core/stanzas/jid.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
+import { postgresStore } from '../../src/stores/postgres.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { spawnServer, type Facts } from '../cli/server-process.ts';
 
@@ -59,7 +60,8 @@ export async function startServer(
 ): Promise<TestServer> {
   const data = await mkdtemp(join(tmpdir(), 'waystate-clients-'));
   const place = { ...given, settings: { ...given.settings, ...(await prepare?.(data)) } };
-  await createAccounts(data, accounts.map((local) => `${local}@${place.domain}`));
+  const { store } = place.settings as { readonly store?: { readonly url?: string } };
+  await createAccounts(data, accounts.map((local) => `${local}@${place.domain}`), store?.url);
   const log: Facts[] = [];
   let running = await run(data, place, log);
   let stopped: Promise<Stopped> | undefined;
@@ -107,10 +109,11 @@ async function run(data: string, { domain, host, port, settings = {} }: Place, l
   };
 }
 
-/** As `account add` does it, without a process for each. */
-export async function createAccounts(directory: string, accounts: readonly string[]): Promise<void> {
+/** As `account add` does it, without a process for each.
+ *  @param url of PostgreSQL, where the store is not in the directory */
+export async function createAccounts(directory: string, accounts: readonly string[], url?: string): Promise<void> {
   const credentials = await deriveCredentials(password, 4096);
-  const store = await sqliteStore({ directory, synchronous: 'normal' });
+  const store = await (url === undefined ? sqliteStore({ directory, synchronous: 'normal' }) : postgresStore({ url }));
   for (const jid of accounts) {
     const account = parseJid(jid)?.bare;
     if (account !== undefined) await store.perform({ op: 'account.create', account, credentials });

@@ -14,7 +14,7 @@ const say = (line: object): void => void process.stdout.write(`${JSON.stringify(
 /** Tells the test what the client sees. */
 export const saw = (sight: Sight): void => say({ saw: sight });
 
-type Known = Commands & Partial<HistoryCommands>;
+type Known = Pick<Commands, 'connect' | 'message' | 'disconnect'> & Partial<Commands & HistoryCommands>;
 
 /** Carries out commands until standard input ends. */
 export function obey(commands: Known): void {

@@ -30,13 +30,20 @@ def saw(kind, **facts):
 class Client(ClientXMPP):
     def __init__(self, login):
         domain = login.get("domain", "localhost")
-        super().__init__(f"{login['username']}@{domain}/{login['resource']}", login["password"])
+        resource = f"/{login['resource']}" if "resource" in login else ""
+        super().__init__(f"{login['username']}@{domain}{resource}", login["password"])
         self.service = urlsplit(login["service"])
         self.ca_certs = os.environ["SSL_CERT_FILE"]
-        # Requests are the test's to answer.
-        self.auto_authorize = self.auto_subscribe = None
-        for plugin in ("xep_0045", "xep_0050", "xep_0059", "xep_0203", "xep_0280", "xep_0313", "xep_0359"):
-            self.register_plugin(plugin)
+        defaults = login.get("defaults", {})
+        if not defaults:
+            # Requests are the test's to answer.
+            self.auto_authorize = self.auto_subscribe = None
+            for plugin in ("xep_0045", "xep_0050", "xep_0059", "xep_0203", "xep_0280", "xep_0313", "xep_0359"):
+                self.register_plugin(plugin)
+        if defaults.get("acknowledges"):
+            self.register_plugin("xep_0198")
+        if defaults.get("presence"):
+            self.add_event_handler("session_start", lambda _: self.send_presence())
         self.here = asyncio.Event()
         self.resumes = login.get("resumes", False)
         # What it can come back to begins a little after the session.

@@ -34,16 +34,17 @@ function countStanzas(counted: XmppClient): void {
 }
 
 const commands: Commands & HistoryCommands = {
-  async connect({ service, domain = 'localhost', username, password, resource, resumes }) {
+  async connect({ service, domain = 'localhost', username, password, resource, resumes, defaults }) {
     // PLAIN needs fewer bytes, and a line that breaks has few.
     const credentials = resumes && ((authenticate: Authenticate) => authenticate({ username, password }, 'PLAIN'));
-    entity = client({ service, domain, resource, username, password, userAgent, timeout: 10_000, ...(credentials && { credentials }) });
-    entity.reconnect.delay = 10;
+    const chosen = { ...(resource && { resource }), ...(credentials && { credentials }), userAgent };
+    entity = client({ service, domain, username, password, timeout: 10_000, ...(defaults === undefined && chosen) });
+    if (defaults === undefined) entity.reconnect.delay = 10;
     // A transport that is lost is an error to the library as well as a reason to come back.
     entity.on('error', () => {});
     entity.on('send', (sent: Element) => (mechanism = sent.attrs['mechanism'] ?? mechanism));
     entity.on('stanza', tell);
-    countStanzas(entity);
+    if (defaults === undefined) countStanzas(entity);
     entity.iqCallee.set(rosterNs, 'query', ({ element }) => {
       for (const { attrs } of element.getChildElements()) saw({ kind: 'push', ...attrs });
       return true;
@@ -51,6 +52,7 @@ const commands: Commands & HistoryCommands = {
     // On loopback the answer to its header may come before it waits for one; then `start` says nothing though it is online.
     const online = once(entity, 'online');
     await Promise.race([entity.start(), online]);
+    if (defaults?.presence === true) await commands.presence();
     return session();
   },
   async relapse() {
