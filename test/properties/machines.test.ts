@@ -109,7 +109,7 @@ const wrong: readonly (readonly [about: string, mutant: string, statement: strin
   ['loses what is left', 'acknowledged: waiting on queue.released: drop dealOut', 'T9.d dealt out', 4],
   ['counts nothing while the stream is lost', 'acknowledged: waiting on stanza.handled: drop the transition', 'answers', 6],
   ['asks twice', 'acknowledged: asking on stanza.written: retarget to due', 'one question', 5],
-  ['forgets an awaited receipt', 'acknowledged: asking on receipt.awaited: drop noteAwaited', 'at once', 5],
+  ['forgets an awaited receipt', 'acknowledged: asking on receipt.awaited: drop noteAwaited', 'at once', 6],
   ['never asks for the last few', 'acknowledged: due after ackDelay: drop the timer', 'a moment', 3],
   ['tells the client that comes back too little', 'acknowledged: waiting on stanza.handled: drop noteHandled', 'what the core reads', 4],
   ['wakes nobody when a connection drops', 'notification: pending on session.detached: drop notify', 'T16 notified', 3],
