@@ -11,6 +11,8 @@ import { asideOf } from './stored.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
 import { OFFLINE_STORAGE } from '../stanzas/kind.ts';
+import type { Outbox } from '../state/outbox.ts';
+import { isCopy } from '../state/resources.ts';
 import type { Entry, Resource } from '../state/resources.ts';
 import { timeOf } from '../stanzas/time.ts';
 import type { StoreOperations, StoreReply } from '../store/store.ts';
@@ -88,10 +90,22 @@ function sinceOf({ at: now, config: { domain } }: InboxHost, message: Element, a
   return timeOf(message.getChildren('delay', NS.delay).find(({ attrs: { from } }) => from === domain)?.attrs.stamp) ?? at;
 }
 
+/** A session is about to give up its outbox. Of the messages that are then set aside, the store is spared those that
+ *  exceed its limit: thousands of them would take one commit of seconds, for which all other users wait. */
+export function markDisplaced(host: InboxHost, { written, waiting }: Outbox): void {
+  const aside = [...written, ...waiting]
+    .filter(isCopy)
+    .filter(({ entry }) => entry.state.value === 'seen' && entry.copies.length === 1 && entry.isArchived);
+  const kept = Math.max(host.config.offlineLimit, host.sizes.releaseBatch);
+  for (const { entry } of aside.slice(0, -kept)) entry.isDisplaced = true;
+}
+
 /** Prepares to have the store keep a message for the first client that becomes available; undefined if it can't. */
-export function prepareAside(host: InboxHost, { account, archived, xml: sent, at: accepted, mayBeDelayed }: Entry) {
+export function prepareAside(host: InboxHost, entry: Entry) {
+  if (entry.isDisplaced) return undefined;
+  const { account, archived, xml: sent, at: accepted, mayBeDelayed } = entry;
   const { jid, inbox } = account;
-  // The end of a session may set thousands aside in one step, and mostly nothing below depends on their content.
+  // The end of a session may set a thousand aside in one step, and mostly nothing below depends on their content.
   const needsContent = archived === undefined || mayBeDelayed || account.privacy !== undefined;
   const message = needsContent ? parse(sent) : new Element('message');
   const xml = archived === undefined ? stamped(host, message, accepted) : '';

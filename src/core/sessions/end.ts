@@ -11,6 +11,7 @@ import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } f
 import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
 import { releasePresence } from '../messages/held.ts';
+import { markDisplaced } from '../messages/offline.ts';
 import { askIfAwaited } from '../messages/receipts.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import type { Resource } from '../state/resources.ts';
@@ -99,6 +100,7 @@ export function releaseOutbox(kernel: Kernel, resource: Resource): void {
   if (route.value !== 'closed') kernel.missed.losing(resource);
   if (outbox === undefined) return;
   if (outbox.resumption !== undefined) kernel.resumable.delete(outbox.resumption.id);
+  markDisplaced(kernel, outbox);
   releaseCopies(kernel, resource, () => advanceOutbox(kernel, resource, { type: 'queue.released' }));
 }
 

@@ -27,6 +27,8 @@ export class StanzaEntry<R extends Owned> extends EntryOf<StanzaCopy<R>> impleme
   notice: Notice | undefined;
   /** Its number in the account's archive. */
   archived: number | undefined;
+  /** So many are set aside behind it in the same step that the store would forget it at once. */
+  isDisplaced = false;
   /** No client was connected to get it, and its conversation has been told. */
   isMissed = false;
   /** Told once: of its conversation when it is missed, or else when it leaves the inbox. */

@@ -69,3 +69,23 @@ test('a stop waits for them: a request to the store is pending until the last is
   await world.settle();
   expect(world.core.census().held).toBe(0);
 });
+
+test('of those that a client without presence has had, the store is asked only for as many as it keeps', async () => {
+  const limit = SLICE + 20;
+  await world.dispose();
+  world = new InProcess({ config: { archive: {}, offlineLimit: limit } });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  romeo = await world.connect('romeo', 'orchard');
+  const [phone, bot] = [await world.connect('juliet', 'phone'), await world.connect('juliet', 'bot')];
+  phone.send('<enable xmlns="urn:xmpp:sm:3"/>');
+  const all = ids(3 * limit);
+  for (const id of all) romeo.send(`<message id="${id}" to="juliet@localhost" type="chat"><body>.</body></message>`);
+  expect(await heard(bot)).toEqual(all);
+  stream = world.core.standing().find(({ jid }) => jid === 'juliet@localhost/phone')?.stream ?? '';
+  world.feed({ type: 'stream.lost', stream });
+  expect(world.core.census().requests).toBe(limit);
+  await world.settle();
+  const desktop = await world.connect('juliet', 'desktop');
+  desktop.send('<presence/>');
+  expect(await heard(desktop)).toEqual(all.slice(-limit));
+});
