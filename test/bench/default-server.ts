@@ -31,8 +31,9 @@ export async function withServer<T>(
   const clients: StreamClient[] = [];
   try {
     const port = Number((await server.addresses)['c2sTls']?.split(':').at(-1));
+    // The work would reuse the memory in which the sources were compiled, and seem to need 40 MB less.
     if (readFileSync(`/proc/${server.pid}/cmdline`, 'utf8').includes(program))
-      console.error(`careful: ${checkout} runs its sources, which need more memory. Run "npm run build" there.`);
+      throw new Error(`The build of ${checkout} is missing or old. Run "npm run build" there.`);
     return await work({
       pid: server.pid,
       register: (name) => register(port, name),
