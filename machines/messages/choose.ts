@@ -42,8 +42,8 @@ export function isOutdated({ ports }: Host, entry: Entry): boolean {
   const { account, traits, isForOneSession } = entry;
   if (!traits.isForTheMoment || isForOneSession) return isForOneSession;
   const [type, admits] = [traits.routingType, ports.filterOf?.(entry)];
-  const routes = [...account.resources.values()].filter((route) => admits?.(route) !== false);
-  const reach = whetherToBare(type, routes);
+  const mayTake = (route: Session): boolean => admits?.(route) !== false && ports.isDisconnected?.(route) !== true;
+  const reach = whetherToBare(type, [...account.resources.values()].filter(mayTake));
   // An overflowed session would give its copy back at once, and be chosen again without end.
   return reach.reach !== 'eligible' || chosenIn(type, reach).every((route) => ports.isOverflowed?.(route) === true);
 }

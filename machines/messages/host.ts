@@ -181,6 +181,8 @@ export interface Ports<Work = unknown> {
   filterOf?(entry: Entry): ((session: Session) => boolean) | undefined;
   /** Whether a session's queue is too long to take what is for the moment. */
   isOverflowed?(session: Session): boolean;
+  /** Whether a session's connection is gone for good, though its route is still open. */
+  isDisconnected?(session: Session): boolean;
   /** A copy is about to be put on its route.
    *  @returns false if the host has seen to its receipt in another way */
   sending?(copy: Copy, isLate: boolean): boolean;

@@ -74,7 +74,8 @@ export function forgetSocket(kernel: InboxHost, stream: StreamId): void {
 
 /** A stored message is still in the store, and a carbon or a result of the archive has had its own fate. */
 function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
-  const { account } = resource;
+  const { account, socket } = resource;
+  if (socket !== undefined) socket.isLost = true;
   exemptNext(kernel, resource);
   if (resource.route.value !== 'closed' && resource.outbox === undefined) kernel.missed.losing(resource);
   const lost = takeWritten(kernel, resource, Infinity).filter(

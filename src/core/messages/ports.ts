@@ -95,6 +95,7 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
     return message && ((session) => admits(host, session as Resource, message));
   },
   isOverflowed: ({ push }: Resource) => push?.state.context.isOverflowed === true,
+  isDisconnected: ({ socket, outbox }: Resource) => socket?.isLost === true && outbox === undefined,
   sending: isToBeSent,
   // An error whose session has ended while it was held back goes to the archive (returned.ts).
   takeBack({ to }: Entry, message: Element) {

@@ -10,6 +10,8 @@ export class SocketQueue {
   readonly confirms: boolean;
   /** The core has asked for the count, and has no answer yet. */
   isAsked = false;
+  /** The connection is gone, and has given back what it had. */
+  isLost = false;
   /** Only messages/stall.ts advances it, and calls the methods that change what is overdue. */
   stall = stepStall.initial;
   readonly #parcels: Parcel[] = [];
