@@ -180,7 +180,7 @@ export async function perform(world: World, act: Act, id: string): Promise<void>
   if (!('by' in act)) return performers[act.do](world, act as never, id);
   const device = deviceOf(world, act.by);
   if (act.do === 'cut') return device.session?.stream.cut('reset');
-  if (act.do === 'begin anew') return device.logIn(false);
+  if (act.do === 'begin anew') return beginAnew(world, device);
   // What follows a login at once would race with the answers of other homes.
   if (device.session === undefined) {
     device.logIn(true);
@@ -222,4 +222,16 @@ function waitForStore(world: World, { session }: Device, closes: boolean): void 
   session?.request(readCard);
   session?.request(['set', `<query xmlns="${NS.roster}"><item jid="tybalt@verona.test"/></query>`]);
   if (session !== undefined && closes) close(world, session, 'tag');
+}
+
+/** The account's other clients don't read meanwhile. Their receipts of the old session's messages would race with the
+ *  new one's presence, and decide whether it gets these too. */
+async function beginAnew(world: World, device: Device): Promise<void> {
+  const others = world.devices
+    .flatMap((each) => (each !== device && each.account === device.account && each.session?.stream) || [])
+    .filter(({ deafSince }) => deafSince === undefined);
+  for (const stream of others) stream.readAt(0);
+  device.logIn(false);
+  await world.loop.pass(LOGIN_MS);
+  for (const stream of others) stream.readAt(Infinity);
 }
