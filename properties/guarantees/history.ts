@@ -11,7 +11,11 @@ export const ROOMS = ['hall@rooms.mantua.test', 'garden@rooms.verona.test', SILE
 
 /** The first client does most and gets most, so that its steps meet. */
 const by = fc.oneof(fc.constant(PHONE), fc.constantFrom(...CLIENTS));
-const to = fc.oneof(fc.constantFrom(...USERS, ...CLIENTS), fc.constantFrom(PHONE, bareOf(PHONE)));
+const to = fc.oneof(
+  { withCrossShrink: true },
+  fc.constantFrom(...USERS, ...CLIENTS),
+  fc.constantFrom(PHONE, bareOf(PHONE)),
+);
 
 const message = fc.record({
   by: fc.constantFrom(...CLIENTS),
@@ -21,11 +25,7 @@ const message = fc.record({
   // A `burst` is several long messages, more than the socket of a slow client takes.
   content: fc.oneof({ weight: 3, arbitrary: fc.constant('text') }, fc.constantFrom('no-store', 'no-store', 'burst')),
 });
-const show = fc.constantFrom<{ show?: string }>(
-  {},
-  {},
-  ...['away', 'xa', 'dnd', 'chat'].map((each) => ({ show: each })),
-);
+const show = fc.constantFrom<{ show?: string }>({}, ...['away', 'xa', 'dnd', 'chat'].map((each) => ({ show: each })));
 const available = fc.record({ by, does: fc.constant('available'), priority: fc.constantFrom(0, 1, -1) });
 const presence = fc.oneof(
   fc.tuple(available, show).map(([step, more]) => ({ ...step, ...more })),
@@ -80,6 +80,14 @@ export function possibleFor(step: Step, traits: readonly Trait[] = []): Step[] {
   return (does === 'disconnect' || does === 'reconnect') && !traits.includes('resumes') ? [] : [step];
 }
 
+/** Each kind of presence must meet a message, also where its user has no other client to get that. */
+const messageAfterPresence = fc
+  .tuple(fc.constantFrom(...CLIENTS.slice(1), PHONE), presence, message)
+  .map(([client, change, sent]): Step[] => [
+    { ...change, by: client },
+    { ...sent, to: bareOf(client), type: 'chat' },
+  ]);
+
 /** Only an occupant is heard. */
 const joinAndSpeak = speech.map((step): Step[] => [{ ...step, does: 'join' }, step]);
 
@@ -91,6 +99,12 @@ const exitAfterBurst = fc
     { by: PHONE, does },
   ]);
 
+/** Two steps that are nearly always drawn together, and that shrinking can part. */
+function separable(pair: fc.Arbitrary<Step[]>): fc.Arbitrary<Step[]> {
+  const isKept = fc.option(fc.constant(true), { freq: 100, nil: false });
+  return fc.tuple(isKept, isKept, pair).map(([one, two, steps]) => steps.filter((_, index) => [one, two][index]));
+}
+
 /** Histories with all kinds of steps, and most of one kind. */
 export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> {
   const step = fc.oneof(
@@ -101,8 +115,9 @@ export function histories(mostly: 'messages' | 'visits'): fc.Arbitrary<History> 
   );
   const steps = fc.oneof(
     { weight: 14, arbitrary: step.map((each): Step[] => [each]) },
-    { weight: mostly === 'visits' ? 1 : 0, arbitrary: exitAfterBurst },
-    { weight: 1, arbitrary: joinAndSpeak },
+    { weight: mostly === 'visits' ? 1 : 0, arbitrary: separable(exitAfterBurst) },
+    { weight: 1, arbitrary: separable(joinAndSpeak) },
+    { weight: mostly === 'messages' ? 4 : 0, arbitrary: separable(messageAfterPresence) },
   );
   const round = fc.oneof(
     { weight: 7, arbitrary: fc.array(steps, { maxLength: 12 }).map((lists) => lists.flat()) },

@@ -113,7 +113,8 @@ export async function logInClients(
 ): Promise<Servers> {
   const clients = jids.map((jid) => new Client(world, jid, traits[jid], narrator));
   const settle = async (): Promise<void> => {
-    await world.loop.rest(longestWaitMs + bounds.restMs.value);
+    do await world.loop.rest(longestWaitMs + bounds.restMs.value);
+    while (world.sites.some(({ server }) => server.state !== 'running'));
     for (const each of clients) each.noteRest();
     narrator?.rest();
     const stuck = clients.find(({ isBusy }) => isBusy);

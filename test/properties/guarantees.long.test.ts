@@ -7,7 +7,7 @@ import { storyText } from '../../properties/story/text.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 
 test('a route that lasts only as long as presence loses a message, and the goodbye of a remote room', () => {
-  const { isHolding, output } = runGuarantees(1, GUARANTEE_HISTORIES, true);
+  const { isHolding, output } = runGuarantees(2, GUARANTEE_HISTORIES, true);
   expect(isHolding).toBe(false);
   const files = [...output.matchAll(/see it: npm run waystate -- inspect (\S+)/g)].map(([, file = '']) => file);
   const traces = files.map((file) => decodeTrace(readFileSync(file, 'utf8')));
