@@ -1,6 +1,6 @@
 /** The removed accounts that have had a name. Their messages and items stay under that address, and are not the next
- *  account's to change. The times of the removals are items of a node of the domain. Spec: XEP-0308 §4, XEP-0424 §5,
- *  THEOREMS T18. Not here: the removal (../sessions/removal.ts). @module */
+ *  account's to change. The times of the removals are items of a node of the domain. Spec: THEOREMS T18.
+ *  Not here: the removal (../sessions/removal.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { parse } from 'ltx';
