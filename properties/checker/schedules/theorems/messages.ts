@@ -241,6 +241,17 @@ export const keptForShown: ScheduleTheorem = {
   },
 };
 
+/** The first message behind a session's first presence, if it is stamped and another name has had it without presence
+ *  before (DESIGN D19). */
+function firstPassedOver(run: Run, session: Session): Heard | undefined {
+  const shown = session.heard.findIndex((heard) => isShowing(session, heard));
+  const first = shown === -1 ? undefined : session.heard.slice(shown).find(({ name }) => name === 'message');
+  const hasKept = (by: Session): boolean =>
+    by.jid !== session.jid
+    && by.heard.some((heard) => heard.id === first?.id && heard.at < first.at && !wasShown({ by, heard }));
+  return first?.isDelayed === true && run.sessions.some(hasKept) ? first : undefined;
+}
+
 /** Whether a resource was available for messages when everything had come to an end. */
 function isThereAtTheEnd(session: Session): boolean {
   return lastPresenceOf(session)?.do === 'available' && staysEligible(session);
@@ -276,7 +287,8 @@ function staysEligible(session: Session): boolean {
 /** T4, with the store in play. */
 export const inOrder: ScheduleTheorem = {
   name: 'T4',
-  statement: 'What one stream sends to one account comes out of each of its streams in that order, stored and live mixed, to the bare and to the full JID; unless the account holds messages back itself by a negative priority, a client that had them does not come back, or the store fails.',
+  statement: 'What one stream sends to one account comes out of each of its streams in that order, stored and live mixed, to the bare and to the full JID; unless the account holds messages back itself by a negative priority, a client that had them does not come back, or the store fails.'
+    + ' Kept messages that a client has passed over come with its first presence, and the order begins anew there.',
   formula: '□ ∀ i, u : in(i, s₁) before in(i, s₂) ⇒ out(s₁) before out(s₂)',
   spec: ['RFC 6120 §10.1'],
   fault: ({ run }, premise) => {
@@ -286,8 +298,11 @@ export const inOrder: ScheduleTheorem = {
     const opted = new Set(run.sessions.filter(({ said }) => said.some(({ deed }) => isNegative(deed))).map(({ jid }) => bareOf(jid)));
     const left = new Set(run.sessions.filter(isAway).map(({ jid }) => bareOf(jid)));
     for (const session of run.sessions.filter(({ jid }) => !opted.has(bareOf(jid)))) {
-      const reader = `${session.jid} (session ${run.sessions.indexOf(session) + 1})`;
-      for (const { name, type, id, isDelayed } of session.heard) {
+      let reader = `${session.jid} (session ${run.sessions.indexOf(session) + 1})`;
+      const passedOver = firstPassedOver(run, session);
+      for (const heard of session.heard) {
+        const { name, type, id, isDelayed } = heard;
+        if (heard === passedOver) reader += ', once available,';
         if (name !== 'message' || type === 'error' || (isDelayed && left.has(bareOf(session.jid)))) continue;
         const { premises } = order;
         const fault = order.read(reader, id);
