@@ -144,7 +144,7 @@ const lastGoodbye = "effect.type === 'deliverAnswer' && effects.at(-1).type === 
 
 test.for<[string, typeof first, string, RegExp]>([
   ['writes only to who has sent presence', first, skipping(toAbsent), /^arrivals/],
-  ['resends what is acknowledged', first, variant('queue.splice(0, count)', 'queue.slice(0, count)'), /^once/],
+  ['resends what is acknowledged', first, variant('queue.splice(0, count)', 'queue.slice(0, count)'), /^not again/],
   ['keeps a room’s goodbye from who logs out', second, skipping(lastGoodbye), /^goodbyes of rooms/],
   ['does not speak for a silent room', second, skipping("effect.type === 'speakForRoom'"), /^goodbyes of rooms/],
 ])('random histories refute an example that %s', async ([, property, wrong, fault]) => {
