@@ -3,7 +3,7 @@
 import type { StoredMessage } from './cursor.ts';
 import { wasAvailable } from './entry.ts';
 import type { Host, Read, Session } from './host.ts';
-import { lastOf, prefixEndOf } from './ranges.ts';
+import { includes, lastOf, prefixEndOf } from './ranges.ts';
 import type { SequenceRange } from './ranges.ts';
 import { awaitsFetch, hasJoined, passesOverKept } from './receiver.ts';
 import { coverOf } from './removals.ts';
@@ -80,8 +80,10 @@ function findLastHad(host: Host, resource: Session, { messages, lastHad }: Page)
  *  @returns whether the session has had it then, so that the receipt of the page covers it */
 function send(host: Host, resource: Session, message: StoredMessage, mark: number): boolean {
   const { cursor } = resource;
-  if (cursor.hasHad(message) || isNamedIn(message, resource)) return true;
+  if (includes(cursor.had, message.sequence) || isNamedIn(message, resource)) return true;
   const followsLastHad = cursor.lastHad !== 0 && message.sequence > cursor.lastHad;
   if (message.aside !== undefined && !followsLastHad && passesOverKept(resource)) return false;
+  // Only now, so that it makes no difference whether the store has skipped a message that the archive has shown.
+  if (cursor.hasHad(message)) return true;
   return host.ports.writeStored(resource, message, mark) !== 'withheld' || !readsBehindCursor(resource);
 }

@@ -28,6 +28,8 @@ interface Stored extends Message {
   readonly number: number;
   /** The sessions whose lists have withheld it since the last change of a list. */
   readonly withheldBy: Set<Client>;
+  /** Those that have passed it over since then. */
+  readonly passedBy: Set<Client>;
   /** Since when its time runs, if it is set aside, and the names of the clients that have had it. */
   aside?: { readonly at: number; readonly had: Set<string> };
 }
@@ -85,8 +87,8 @@ export class OfflineRules {
 
   /** A list has changed, so each client is offered again what was withheld from it. */
   reviewWithheld(): void {
-    const clients = new Set(this.stored.flatMap(({ withheldBy }) => [...withheldBy]));
-    for (const { withheldBy } of this.stored) withheldBy.clear();
+    const clients = new Set(this.stored.flatMap(({ withheldBy, passedBy }) => [...withheldBy, ...passedBy]));
+    for (const { withheldBy, passedBy } of this.stored) for (const each of [withheldBy, passedBy]) each.clear();
     for (const client of this.clients) if (clients.has(client)) this.#offer(client);
   }
 
@@ -100,8 +102,9 @@ export class OfflineRules {
   }
 
   #offer(client: Client): void {
+    if (hasOptedOut(client)) return;
     if (isAvailable(client)) this.#sendStored([client]);
-    else if (!hasOptedOut(client)) this.#beginWait(client);
+    else this.#beginWait(client);
   }
 
   readArchive(client: Client): void {
@@ -123,7 +126,7 @@ export class OfflineRules {
   }
 
   #append(message: Message): Stored {
-    this.stored.push({ ...message, number: (this.#count += 1), withheldBy: new Set() });
+    this.stored.push({ ...message, number: (this.#count += 1), withheldBy: new Set(), passedBy: new Set() });
     return this.stored.at(-1) as Stored;
   }
 
@@ -170,8 +173,10 @@ export class OfflineRules {
     const known = this.#goesOnBehind.get(client);
     const behind = known === 0 ? 0 : (this.stored.findLast(isNamed)?.number ?? known ?? Infinity);
     const had = this.stored.filter((message) => {
-      if (client.has.has(message.id) || isNamed(message)) return true;
-      return (message.aside === undefined || message.number > behind) && this.#write(client, message);
+      if (isNamed(message)) return true;
+      if (message.aside !== undefined && message.number <= behind) message.passedBy.add(client);
+      if (known !== 0 && message.passedBy.has(client)) return false;
+      return client.has.has(message.id) || this.#write(client, message);
     });
     const last = had.at(-1);
     if (known !== 0 && last !== undefined) this.#goesOnBehind.set(client, last.number);

@@ -21,6 +21,10 @@ interface Phone {
   received: readonly string[];
   /** It has been available since the page at hand was asked for. */
   wasAvailable: boolean;
+  /** The store has skipped kept messages for it, which it reads once it is available. */
+  hasSkipped?: boolean;
+  /** It has become available while the page at hand was read, which may thus begin too late. */
+  hasRewound?: boolean;
   /** What the store has refused, until that is tried again. */
   refused?: 'read' | 'removal' | undefined;
 }
@@ -62,6 +66,8 @@ class Paging extends Scene {
     this.broadcast(phone.session, priority);
     phone.wasAvailable ||= priority === 0;
     if (isNew) phone.received = [...phone.passed];
+    if (isNew && this.isReading) phone.hasRewound = true;
+    else if (isNew) phone.hasSkipped = false;
     // A message does not go on waiting for a client that has opted out.
     for (let [next] = this.#held; next?.isArchiving === false && this.#isForStore(next.isBare); [next] = this.#held) {
       this.#held.shift();
@@ -83,14 +89,17 @@ class Paging extends Scene {
   async failRead(phone: Phone): Promise<void> {
     this.run.say('the read fails');
     this.faults.release('fail');
+    if (phone.hasRewound === true) phone.hasRewound = phone.hasSkipped = false;
     if (!phone.session.hasOptedOut) phone.refused = 'read';
     await this.#judge(false);
   }
 
   /** The store gives the page. It forgets it once the phone has it, or sets it aside if that was not available. */
   async answer(phone: Phone, mishap?: 'removal' | 'connection' | 'restart'): Promise<void> {
-    const { session, passed } = phone;
-    const planned = this.#isOwed(phone) && !this.#isOutdated ? mishap : undefined;
+    const { session, passed, hasSkipped = false, hasRewound = false } = phone;
+    const mayBeLate = hasRewound && this.#stored.some(({ isAside }) => isAside);
+    if (hasRewound) phone.hasRewound = phone.hasSkipped = false;
+    const planned = this.#isOwed(phone) && !this.#isOutdated && !mayBeLate ? mishap : undefined;
     const isDeaf = session.counts !== undefined && (planned === 'connection' || planned === 'restart');
     this.run.say(`the store answers${planned === 'removal' ? ', and removes nothing' : ''}`);
     if (isDeaf) session.stream.readAt(0);
@@ -99,7 +108,12 @@ class Paging extends Scene {
     if (planned === 'removal') this.faults.fail('offline.remove');
     await this.settle();
     if (session.hasOptedOut) return this.#judge(false);
-    const { messages, more } = this.faults.lastPage;
+    const { messages, more, start } = this.faults.lastPage;
+    if (hasRewound && (hasSkipped || start !== undefined)) {
+      [phone.wasAvailable, this.#isOutdated] = [session.priority === 0, false];
+      return this.#judge(true);
+    }
+    phone.hasSkipped ||= start !== undefined;
     const ids = messages.map(idOf);
     const sent = ids.filter((id) => this.#stored.some((each) => each.id === id && !each.isAside && !passed.has(id)));
     if (isDeaf && sent.length > 0) await this.#interrupt(phone, sent, planned === 'restart');
