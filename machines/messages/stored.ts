@@ -39,7 +39,8 @@ export function advanceDelivery(host: Host, resource: Session, event: AnyDeliver
 
 function readOf(resource: Session): Read {
   const { seen: after, lastHad } = resource.cursor;
-  const maySkip = passesOverKept(resource) && (lastHad === 0 || lastHad > after);
+  // Once the session knows its place, the store might not: that message may have been deleted since.
+  const maySkip = passesOverKept(resource) && lastHad === 0;
   const version = resource.account.inbox.storedVersion;
   return { version, mark: markAvailability(resource), after, ...(maySkip && { maySkip }) };
 }

@@ -41,13 +41,17 @@ export class OfflineRules {
   /** Whether the default privacy list denies the nurse. */
   deniesNurse = false;
   stored: Stored[] = [];
+  /** The caller counts its steps here. */
+  step = 0;
   /** What follows, for the caller to take: what clients and senders read, and what observers are told. */
   readonly reads: (readonly [reader: Client | 'sender', summary: string])[] = [];
   readonly followUps: string[] = [];
-  /** The clients that get what is stored when their wait is over, in the order in which it ends. */
-  readonly #waiting = new Set<Client>();
+  /** The clients that get what is stored when their wait is over, in its order, with the step in which it began. */
+  readonly #waiting = new Map<Client, number>();
   /** The number behind which a session gets what is set aside: 0 once it has been available, none for a new name. */
   readonly #goesOnBehind = new Map<Client, number>();
+  /** The sessions that have read the store, and have had all that was added since. They don't read it again. */
+  readonly #upToDate = new Set<Client>();
   readonly #limit: number;
   readonly #asideMs: number;
   readonly #expiresStored: boolean;
@@ -74,7 +78,11 @@ export class OfflineRules {
   setPriority(client: Client, priority: number | undefined): void {
     const hadOptedOut = hasOptedOut(client);
     client.priority = priority;
-    if (priority === 0) this.#goesOnBehind.set(client, 0);
+    if (priority === 0) {
+      this.#goesOnBehind.set(client, 0);
+      this.#upToDate.delete(client);
+      for (const { withheldBy } of this.stored) withheldBy.delete(client);
+    }
     if (priority === 0) this.#sendStored([client]);
     else if (hasOptedOut(client)) this.#waiting.delete(client);
     else if (hadOptedOut) this.#beginWait(client);
@@ -82,7 +90,7 @@ export class OfflineRules {
 
   /** A request starts a client's wait anew. */
   request(client: Client): void {
-    if (this.#waiting.delete(client)) this.#waiting.add(client);
+    if (this.#waiting.delete(client)) this.#waiting.set(client, this.step);
   }
 
   /** A list has changed, so each client is offered again what was withheld from it. */
@@ -92,16 +100,19 @@ export class OfflineRules {
     for (const client of this.clients) if (clients.has(client)) this.#offer(client);
   }
 
-  /** The waits of all clients run out. */
+  /** The waits of all clients run out. Those that began together read the store together. */
   endWaits(): void {
-    for (const client of this.#waiting) if (this.clients.has(client)) this.#sendStored([client]);
+    for (const step of new Set(this.#waiting.values()))
+      this.#sendStored([...this.clients].filter((client) => this.#waiting.get(client) === step));
   }
 
   #beginWait(client: Client): void {
-    if (this.stored.length > 0) this.#waiting.add(client);
+    if (this.stored.length > 0 && !this.#upToDate.has(client) && !this.#waiting.has(client))
+      this.#waiting.set(client, this.step);
   }
 
   #offer(client: Client): void {
+    this.#upToDate.delete(client);
     if (hasOptedOut(client)) return;
     if (isAvailable(client)) this.#sendStored([client]);
     else this.#beginWait(client);
@@ -134,6 +145,7 @@ export class OfflineRules {
     const isFull = this.stored.filter(({ aside }) => aside === undefined).length >= this.#limit;
     if (!message.isStored || isFull || this.#denies(undefined, message)) return this.#refuse(message);
     this.#append(message);
+    this.#upToDate.clear();
     for (const client of this.#send(message, [])) if (message.isArchived) client.has.add(message.id);
   }
 
@@ -150,6 +162,10 @@ export class OfflineRules {
       return message.isCopied && asks && !recipients.includes(each) && !this.#denies(each, message);
     });
     const receivers = [...recipients, ...others];
+    // Those who get a copy read one request later, so a receipt that waits for no write comes before them.
+    const [only] = recipients.length === 1 ? recipients : [];
+    if (only !== undefined && !hasOptedOut(only) && this.stored.every(({ id }) => only.has.has(id)))
+      this.#sendStored([only]);
     this.#sendStored(receivers.filter((each) => !hasOptedOut(each)));
     for (const client of recipients) this.reads.push([client, summaryOf(message)]);
     for (const client of others) this.reads.push([client, `${message.id} copied`]);
@@ -169,13 +185,15 @@ export class OfflineRules {
   /** @returns the messages that the client has had then */
   #read(client: Client): Stored[] {
     this.#waiting.delete(client);
+    if (this.#upToDate.has(client)) return [];
+    this.#upToDate.add(client);
     const isNamed = ({ aside }: Stored): boolean => aside?.had.has(client.name) === true;
     const known = this.#goesOnBehind.get(client);
     const behind = known === 0 ? 0 : (this.stored.findLast(isNamed)?.number ?? known ?? Infinity);
     const had = this.stored.filter((message) => {
       if (isNamed(message)) return true;
       if (message.aside !== undefined && message.number <= behind) message.passedBy.add(client);
-      if (known !== 0 && message.passedBy.has(client)) return false;
+      if ((known !== 0 && message.passedBy.has(client)) || message.withheldBy.has(client)) return false;
       return client.has.has(message.id) || this.#write(client, message);
     });
     const last = had.at(-1);
@@ -185,7 +203,6 @@ export class OfflineRules {
 
   /** @returns false if only the client's own list denies the message, which then stays for others */
   #write(client: Client, message: Stored): boolean {
-    if (message.withheldBy.has(client)) return false;
     const isDenied = this.#denies(client, message);
     this.followUps.push(`${message.id} ${isDenied ? 'blocked-in-store' : 'sent-from-store'} ${client.name}`);
     if (!isDenied) this.reads.push([client, `${summaryOf(message)} delayed`]);

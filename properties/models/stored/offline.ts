@@ -58,6 +58,7 @@ export const offlineMessages: Model = {
 
     async function judge(): Promise<void> {
       await run.rest();
+      rules.step += 1;
       const reads = rules.reads.splice(0);
       const of = (reader: unknown): string[] => reads.flatMap(([each, summary]) => (each === reader ? summary : []));
       for (const client of clients.values()) run.expect(`${client.name} reads`, scene.read(client.session), of(client));
@@ -124,18 +125,20 @@ export const offlineMessages: Model = {
     function block(session: Session, isOn: boolean): void {
       run.say(`${session.name} ${isOn ? 'blocks' : 'unblocks'} the nurse`);
       world.blocks.command(session, NURSE, isOn);
+      if (rules.deniesNurse === isOn) return;
       rules.deniesNurse = isOn;
       rules.reviewWithheld();
     }
 
     async function changeLists(random: Random, client: Connected): Promise<void> {
       const { session } = client;
-      block(session, random.chance(0.4));
       rules.request(client);
+      block(session, random.chance(0.4));
       if (random.chance(0.4)) return;
       await judge();
       client.deniesNurse = !rules.deniesNurse;
       rules.reviewWithheld();
+      rules.request(client);
       const item = `<item type="jid" value="${NURSE}" action="${client.deniesNurse ? 'deny' : 'allow'}" order="1"/>`;
       run.say(`${session.name} activates a list with ${item}`);
       for (const child of [`<list name="${client.name}">${item}</list>`, `<active name="${client.name}"/>`])
