@@ -47,6 +47,8 @@ function sendPage(host: Host, resource: Session, page: Page, { version, mark }: 
     if (!canFlush(resource)) return endReading(host, resource);
   }
   cursor.notePage(messages.at(-1)?.sequence ?? start, had, wasAvailable(resource, mark));
+  // A new name goes on behind its first page, even if another client is quicker to read the next one.
+  if (passesOverKept(resource)) cursor.noteLastHad(lastOf(cursor.had));
   const all = prefixEndOf(cursor.had) >= cursor.seen ? version : 0;
   // Even with nothing new, what was set aside when this resource had it is still there, and may be its own by now.
   const hasAny = cursor.had.length > 0 && (messages.length > 0 || readsBehindCursor(resource));
@@ -54,7 +56,6 @@ function sendPage(host: Host, resource: Session, page: Page, { version, mark }: 
   else if (!more) account.inbox.noteEmptied(all);
   if (more) return advanceDelivery(host, resource, { type: hasAny ? 'page.sent' : 'page.outdated' });
   cursor.noteRead(version);
-  if (passesOverKept(resource)) cursor.noteLastHad(lastOf(cursor.had));
   const isOutdated = version !== account.inbox.storedVersion;
   advanceDelivery(host, resource, { type: isOutdated ? 'page.outdated' : 'reading.ended' });
 }

@@ -107,6 +107,15 @@ test('a client that becomes available while the store skips kept messages for it
   expect(await heard(phone)).toEqual(['1', '2']);
 });
 
+test('a new name that has begun to read goes on, though another client reads its next pages first', async () => {
+  await begin({ pageLength: 1 });
+  await say('1', '2');
+  const slow = await logIn('slow', ACKS);
+  expect(await visit('quick')).toBe('1,2');
+  slow.send(ack(1));
+  expect(await heard(slow)).toEqual(['1', '2']);
+});
+
 test('a store without ranges gets none, and repeats kept messages rather than lose them', async () => {
   await begin({ offlineRanges: false });
   await say('1');
