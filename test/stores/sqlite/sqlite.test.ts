@@ -208,17 +208,19 @@ describe('sqlite, the thread', () => {
   });
 
   test('thread: the built store starts its built thread', () => {
-    const sources = new URL('../../../src/', import.meta.url);
+    const sources = new URL('../../../', import.meta.url);
+    const namesIn = (folder: string): string[] =>
+      readdirSync(new URL(folder, sources), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`);
     const isForStore = (name: string): boolean =>
-      /^(stores\/.*|core\/retention|core\/store\/[^/]*)\.ts$/.test(name);
+      /^\w+\/(stores\/.*|core\/retention|core\/store\/[^/]*)\.ts$/.test(name);
     writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
-    for (const name of readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter(isForStore)) {
+    for (const name of ['src', 'machines'].flatMap(namesIn).filter(isForStore)) {
       const source = readFileSync(new URL(name, sources), 'utf8');
       const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2024, rewriteRelativeImportExtensions: true };
       mkdirSync(dirname(join(directory, name)), { recursive: true });
       writeFileSync(join(directory, name.replace(/\.ts$/, '.js')), ts.transpileModule(source, { compilerOptions }).outputText);
     }
-    expect(run(join(directory, 'stores/sqlite/sqlite.js'))).toEqual({ status: 0, stderr: '', stdout: '' });
+    expect(run(join(directory, 'src/stores/sqlite/sqlite.js'))).toEqual({ status: 0, stderr: '', stdout: '' });
   });
 
   /** Opens a store in a process of its own, one with flags that no thread could take. */
