@@ -39,7 +39,9 @@ export const statements = {
       + 'connected, and has not opted out, for `offline.waitMs` since the failures on its way have healed. That client '
       + 'need not send presence, and nobody need write to it. Its requests other than pings start that time anew, '
       + 'up to ten times its length in all.',
-    unless: `the wait is switched off; another session may hold the message, as T3 says; ${GIVEN_UP}`,
+    unless:
+      'the wait is switched off; a connected client fetches the stored messages (XEP-0013); '
+      + `another session may hold the message, as T3 says; ${GIVEN_UP}`,
     excuses: [...LOSSES, 'error-not-kept', 'expired'],
     spec: ['RFC 6121 §1.3', 'XEP-0160 §2', 'DESIGN D17', 'DESIGN D19'],
   },
