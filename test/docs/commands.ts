@@ -34,6 +34,8 @@ const others: Readonly<Record<string, string>> = {
   mv: 'moves old data aside',
   mktemp: 'makes a folder for old data',
   curl: 'calls the HTTP API',
+  mvn: 'fetches Smack for the table of libraries',
+  '/usr/bin/python3': 'installs slixmpp for the Python with which that table runs',
   'venv/bin/pip': 'installs the packages of the Python example',
   'venv/bin/python': 'runs a copy of that example',
   echo: 'writes a secret into a file',

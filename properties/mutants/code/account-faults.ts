@@ -99,8 +99,8 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'any presence of one client',
     harm: 'A client gets its messages once more with its presence.',
     file: 'pages.ts',
-    old: 'cursor.hasHad(message) || isNamedIn(message, resource)',
-    new: 'cursor.hasHad(message)',
+    old: 'message.sequence) || isNamedIn(message, resource)',
+    new: 'message.sequence)',
   },
   {
     name: 'account-holds-copies-after-an-opt-out',
