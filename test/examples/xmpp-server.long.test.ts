@@ -36,7 +36,7 @@ test.each([
   ['the goodbye twice', repeating('echoUnavailable'), /its own goodbye twice/],
   ['no goodbye', skipping("effect.type === 'echoUnavailable'"), /not hear its own goodbye/],
   ['a route that does not wait', variant("type: 'stream.ended'", "type: 'stream.lost'"), /is closed before garden/],
-  ['a drain without time', variant('<Message>()', '<Message>({ drainTimeout: 0 })'), /speaks for garden/],
+  ['a drain without time', variant('storeRanges: true', 'storeRanges: true, drainTimeout: 0'), /speaks for garden/],
   ["the room's goodbye twice", repeating('deliverAnswer'), /goodbye of garden\S+ twice/],
   [
     'no route after unavailable presence',
