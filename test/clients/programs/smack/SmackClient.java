@@ -21,6 +21,7 @@ import org.jivesoftware.smack.bosh.BOSHConfiguration;
 import org.jivesoftware.smack.bosh.XMPPBOSHConnection;
 import org.jivesoftware.smack.filter.MessageWithBodiesFilter;
 import org.jivesoftware.smack.packet.Message;
+import org.jivesoftware.smack.packet.Stanza;
 import org.jivesoftware.smack.tcp.XMPPTCPConnection;
 import org.jivesoftware.smack.tcp.XMPPTCPConnectionConfiguration;
 import org.jivesoftware.smackx.offline.OfflineMessageManager;
@@ -32,6 +33,32 @@ public class SmackClient {
   record Defaults(boolean presence) {}
 
   record Login(URI service, String username, String password, Defaults defaults) {}
+
+  /** Smack counts a stanza only after it has handed it to the listeners' thread. If a busy machine suspends the reader
+   *  in between, a logout acknowledges one too few. This waits for the count, and changes nothing on the wire. */
+  static class CountingConnection extends XMPPTCPConnection {
+    volatile long due;
+
+    CountingConnection(XMPPTCPConnectionConfiguration configuration) {
+      super(configuration);
+    }
+
+    @Override
+    protected void processStanza(Stanza stanza) throws InterruptedException {
+      if (stanza instanceof Message && isSmEnabled()) due = counted() + 1;
+      super.processStanza(stanza);
+    }
+
+    long counted() {
+      try {
+        var count = XMPPTCPConnection.class.getDeclaredField("clientHandledStanzasCount");
+        count.setAccessible(true);
+        return count.getLong(this);
+      } catch (ReflectiveOperationException error) {
+        throw new IllegalStateException(error);
+      }
+    }
+  }
 
   static final Gson json = new Gson();
   static AbstractXMPPConnection connection;
@@ -94,7 +121,7 @@ public class SmackClient {
       connection = new XMPPBOSHConnection(configure(builder, login));
     } else {
       var builder = XMPPTCPConnectionConfiguration.builder().setHostAddress(InetAddress.getLoopbackAddress());
-      connection = new XMPPTCPConnection(configure(builder, login));
+      connection = new CountingConnection(configure(builder, login));
     }
     connection.addSyncStanzaListener(stanza -> tell((Message) stanza), MessageWithBodiesFilter.INSTANCE);
     connection.connect().login();
@@ -109,6 +136,7 @@ public class SmackClient {
 
   /** Over BOSH, Smack returns before it has sent `terminate`, and only its private client hears of the answer. */
   static void disconnect() throws Exception {
+    while (connection instanceof CountingConnection tcp && tcp.counted() < tcp.due) Thread.sleep(1);
     var ended = new CountDownLatch(1);
     if (connection instanceof XMPPBOSHConnection) {
       var client = XMPPBOSHConnection.class.getDeclaredField("client");
