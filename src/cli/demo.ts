@@ -1,9 +1,11 @@
-/** The server of `waystate serve --demo`: the usual one, with two accounts whose passwords are drawn at each start and
- *  known only to the inspector's page. Not here: its configuration (src/config/config-demo.ts). @module */
+/** The server of `waystate serve --demo`: the usual one, with a room and two accounts, whose passwords are drawn at
+ *  each start and known only to the inspector's page. Not here: its configuration (src/config/config-demo.ts).
+ *  @module */
 import { randomBytes } from 'node:crypto';
 import type { Config } from '../config/config.ts';
 import { loadCounterexamples } from '../counterexamples/load.ts';
 import { serverAccounts } from '../embedded/accounts.ts';
+import { serverRooms } from '../embedded/rooms.ts';
 import type { Chat, ChatUser } from '../inspector/data/chat.ts';
 import type { Log } from '../runtime/log.ts';
 import { serverContacts } from '../server/changes/contacts.ts';
@@ -13,7 +15,7 @@ import { startServer } from '../server/start.ts';
 
 const nothingAdded = { extensions: [], store: undefined, authenticator: undefined, http: undefined, isCounted: false };
 
-/** Starts the server, and makes Juliet and Romeo each other's contacts.
+/** Starts the server, makes Juliet and Romeo each other's contacts, and opens their room.
  *  @throws (rejects) as `startServer` does */
 export async function startDemo(config: Config, { log }: { readonly log: Log }): Promise<RunningServer> {
   const userOf = (name: string, resource: string): ChatUser => ({
@@ -23,6 +25,7 @@ export async function startDemo(config: Config, { log }: { readonly log: Log }):
     password: randomBytes(24).toString('base64url'),
   });
   const users = [userOf('Juliet', 'balcony'), userOf('Romeo', 'orchard')] as const;
+  const room = `garden@${config.rooms.domain}`;
   const started = Promise.withResolvers<OperatedServer>();
   const chat = Promise.withResolvers<Chat>();
   const program = { ...nothingAdded, onStarted: started.resolve, chat: chat.promise };
@@ -31,10 +34,11 @@ export async function startDemo(config: Config, { log }: { readonly log: Log }):
     const parts = await started.promise;
     for (const { account, password } of users) await serverAccounts(parts).create(account, password);
     await serverContacts(config.domain, parts.calls).add(users[0].account, users[1].account);
+    await serverRooms(parts).create(room);
   } catch (error) {
     await server.stop();
     throw error;
   }
-  chat.resolve({ service: `ws://${server.addresses.http}/xmpp-websocket`, users });
+  chat.resolve({ service: `ws://${server.addresses.http}/xmpp-websocket`, users, room });
   return server;
 }

@@ -5,6 +5,8 @@ export interface Chat {
   /** The address of the server's WebSocket (RFC 7395). */
   readonly service: string;
   readonly users: readonly [ChatUser, ChatUser];
+  /** The bare JID of a room that both can join. */
+  readonly room: string;
 }
 
 /** The login of one user. */

@@ -81,6 +81,29 @@ describe.runIf(isInstalled)('the demo in a browser', () => {
     expect([...new Set(complaints)]).toEqual(['WebSocket stream error: conflict']);
   });
 
+  test('whoever becomes unavailable or logs out in the room reads its goodbye', async () => {
+    const page = await open(link, looks[0][1]);
+    const [juliet, romeo] = usersOf(page);
+    for (const user of [juliet, romeo]) await press(user, 'Join the room');
+    await juliet.getByText('Romeo is in the room.').waitFor();
+    await juliet.getByRole('textbox').fill('Who is there?');
+    await press(juliet, 'Say in the room');
+    await romeo.locator('.received', { hasText: 'Who is there?' }).waitFor();
+
+    await press(romeo, 'Become unavailable');
+    await romeo.locator('.received', { hasText: /You have left the room.*arrived while unavailable/ }).waitFor();
+    await juliet.getByText('Romeo has left the room.').waitFor();
+    await isIn(romeo, 'presence: connected', 'route: open');
+    await check(page, 'chat-room');
+
+    await press(romeo, 'Join the room');
+    await press(romeo, 'Leave the room');
+    await romeo.getByText('You have left the room.').nth(1).waitFor();
+    await press(juliet, 'Log out');
+    await juliet.locator('.received', { hasText: /You have left the room.*while logging out/ }).waitFor();
+    await isIn(juliet, 'route: closed');
+  });
+
   test('only the page of the link gets the passwords, which are random, and neither printed nor logged', async () => {
     const cookie = await cookieOf(link);
     const logins = (headers: Record<string, string>) => ask(link, { path: '/chat.json', headers });

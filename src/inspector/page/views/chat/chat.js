@@ -40,19 +40,22 @@ function introduction() {
     {},
     'Write to Romeo. Then let him ',
     h('b', {}, 'become unavailable'),
-    ', and write again: his presence changes, but his route stays open, so the message arrives.',
+    ', and write again: his presence changes, but his route stays open, so the message arrives. Or let both ',
+    h('b', {}, 'join the room'),
+    ' first: becoming unavailable takes him out of it, and he still reads its goodbye.',
   );
 }
 
 /** @param {Tell} tell */
 async function loadUsers(tell) {
-  const [library, { service, users }, sheets] = await Promise.all([
+  const [library, chat, sheets] = await Promise.all([
     import(new URL('strophe.js', location.href).href),
     ask('/chat.json').then((answer) => /** @type {Promise<Chat>} */ (answer.json())),
     machines(),
   ]);
+  const { users } = chat;
   return users.map((user) => {
-    const client = clientOf(library, service, user, user === users[0] ? users[1] : users[0]);
+    const client = clientOf(library, chat, user, user === users[0] ? users[1] : users[0]);
     const session = sessionOf(user, sheets, tell);
     return { client, element: h('section', { 'aria-label': user.name }, client.element, session) };
   });

@@ -2,44 +2,67 @@
  *  (session.js). @module */
 import { h, setText } from '../../shared/dom.js';
 
-/** @import { ChatUser } from '../../../data/chat.ts' */
-/** @typedef {'connecting' | 'available' | 'unavailable' | 'out'} State */
+/** @import { Chat, ChatUser } from '../../../data/chat.ts' */
+/** @typedef {'connecting' | 'available' | 'unavailable' | 'leaving' | 'out'} State */
 
 /** @type {Readonly<Record<State, string>>} */
-const words = { connecting: 'logging in', available: 'available', unavailable: 'unavailable', out: 'logged out' };
+const words = {
+  connecting: 'logging in',
+  available: 'available',
+  unavailable: 'unavailable',
+  leaving: 'logging out',
+  out: 'logged out',
+};
+
+/** What stands below a stanza that a route tied to presence would have lost.
+ *  @type {Readonly<Partial<Record<State, string>>>} */
+const remarks = { unavailable: 'arrived while unavailable', leaving: 'arrived while logging out' };
 
 /** Makes the panel, and logs the user in.
  *  @param {typeof import('strophe.js')} library
- *  @param {string} service the address of the WebSocket
+ *  @param {Chat} chat
  *  @param {ChatUser} user
  *  @param {ChatUser} contact */
-export function clientOf({ Strophe, $msg, $pres }, service, user, contact) {
+export function clientOf({ Strophe, $build, $msg, $pres }, { service, room }, user, contact) {
   /** @type {State} */
   let state = 'out';
   /** @type {InstanceType<typeof Strophe.Connection>} */
   let connection;
+  /** Only the room's own word changes it, so a lost goodbye would show. */
+  let isInRoom = false;
   const status = h('small', { role: 'status' });
   const presence = h('button', { type: 'button', click: () => sendPresence(state !== 'available') });
-  const login = h('button', { type: 'button', click: () => (state === 'out' ? logIn() : connection.disconnect('')) });
+  const visit = h('button', { type: 'button', click: joinOrLeave });
+  const login = h('button', { type: 'button', click: () => (state === 'out' ? logIn() : logOut()) });
   const log = h('div.chat-log', { role: 'log', tabindex: 0, 'aria-label': `Messages of ${user.name}` });
   const label = `Write to ${contact.name}`;
   const text = h('input', { 'aria-label': label, placeholder: label, maxlength: 2000, autocomplete: 'off' });
   const send = h('button', {}, 'Send');
+  const speak = h('button', {}, 'Say in the room');
   const element = h(
     'div.chat-client',
     {},
-    h('header', {}, h('h2', {}, user.name, ' ', status), presence, login),
+    h('header', {}, h('h2', {}, user.name, ' ', status), visit, presence, login),
     log,
-    h('form', { submit }, text, send),
+    h('form', { submit }, text, send, speak),
   );
   const showNewest = () => log.scrollTo(0, log.scrollHeight);
   logIn();
   return { element, showNewest };
 
   function logIn() {
+    isInRoom = false;
     enter('connecting');
     connection = new Strophe.Connection(service);
     connection.connect(`${user.account}/${user.resource}`, user.password, follow);
+  }
+
+  /** Reads on until the server closes its stream (RFC 7395 §3.6). Strophe's `disconnect` hangs up at once, and would
+   *  miss the room's goodbye. */
+  function logOut() {
+    connection.addHandler(() => (connection._doDisconnect(), false), Strophe.NS.FRAMING, 'close', '');
+    connection.send($build('close', { xmlns: Strophe.NS.FRAMING }));
+    enter('leaving');
   }
 
   /** @param {number} news one of `Strophe.Status`
@@ -56,7 +79,15 @@ export function clientOf({ Strophe, $msg, $pres }, service, user, contact) {
 
   function begin() {
     connection.addHandler(read, '', 'message', '');
+    connection.addHandler((stanza) => (readRoom(stanza), true), '', 'presence', '');
     sendPresence(true);
+  }
+
+  /** XEP-0045 §7.2, §7.14. The log keeps what was said at earlier visits, so the room's history is declined. */
+  function joinOrLeave() {
+    const to = `${room}/${user.name}`;
+    if (isInRoom) connection.send($pres({ to, type: 'unavailable' }));
+    else connection.send($pres({ to }).c('x', { xmlns: Strophe.NS.MUC }).c('history', { maxchars: '0' }));
   }
 
   /** @param {boolean} isAvailable */
@@ -74,18 +105,42 @@ export function clientOf({ Strophe, $msg, $pres }, service, user, contact) {
       .replaceAll(/[\p{Cc}\ufffe\uffff]/gu, ' ')
       .trim();
     if (body === '') return;
-    connection.send($msg({ to: contact.account, type: 'chat', id: crypto.randomUUID() }).c('body').t(body));
-    add('sent', body);
+    const [to, type] = event.submitter === speak ? [room, 'groupchat'] : [contact.account, 'chat'];
+    connection.send($msg({ to, type, id: crypto.randomUUID() }).c('body').t(body));
+    if (type === 'chat') add('sent', body);
     text.value = '';
   }
 
   /** @param {Element} message */
   function read(message) {
     const [body, error, delay] = ['body', 'error', 'delay'].map((name) => message.querySelector(name));
-    const remark = delay ? 'stored earlier' : state === 'unavailable' && 'arrived while unavailable';
+    const nick = nickOf(message);
+    const remark = delay ? 'stored earlier' : remarks[state];
     if (error) add('note.fault', `A message has come back: ${error.firstElementChild?.localName}.`);
+    else if (body && nick)
+      add(nick === user.name ? 'sent' : 'received', body.textContent, h('small', {}, 'in the room'));
     else if (body) add('received', body.textContent, remark && h('small', {}, remark));
     return true; // Strophe keeps a handler that returns true.
+  }
+
+  /** @param {Element} stanza a presence */
+  function readRoom(stanza) {
+    const [nick, error] = [nickOf(stanza), stanza.querySelector('error')];
+    if (nick === undefined) return;
+    if (error) return add('note.fault', `The room refuses: ${error.firstElementChild?.localName}.`);
+    const isThere = stanza.getAttribute('type') !== 'unavailable';
+    if (nick !== user.name) return add('note', `${nick} ${isThere ? 'is in' : 'has left'} the room.`);
+    const remark = remarks[state];
+    add('received', `You ${isThere ? 'are in' : 'have left'} the room.`, remark && h('small', {}, remark));
+    isInRoom = isThere;
+    enter(state);
+  }
+
+  /** The occupant that a stanza is from, if it is from one.
+   *  @param {Element} stanza */
+  function nickOf(stanza) {
+    const [sender, nick] = stanza.getAttribute('from')?.split('/') ?? [];
+    return sender === room ? nick : undefined;
   }
 
   /** @param {string} kind
@@ -101,7 +156,9 @@ export function clientOf({ Strophe, $msg, $pres }, service, user, contact) {
     setText(status, words[state]);
     setText(presence, state === 'unavailable' ? 'Become available' : 'Become unavailable');
     setText(login, state === 'out' ? 'Log in' : 'Log out');
-    login.disabled = state === 'connecting';
-    presence.disabled = text.disabled = send.disabled = state === 'connecting' || state === 'out';
+    setText(visit, isInRoom ? 'Leave the room' : 'Join the room');
+    speak.hidden = !isInRoom;
+    login.disabled = state === 'connecting' || state === 'leaving';
+    for (const control of [visit, presence, text, send, speak]) control.disabled = login.disabled || state === 'out';
   }
 }
