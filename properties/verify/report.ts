@@ -3,12 +3,18 @@ import { escapeXML } from 'ltx';
 import { dialogueOf } from '../arbitrary/history.ts';
 import { ending } from '../server/play.ts';
 import { choicesInWords } from '../server/profile.ts';
+import { traceOf } from '../server/trace.ts';
+import { storyText } from '../story/text.ts';
 import { printable } from '../../src/printable.ts';
 import type { Finding, Judgement, Outcomes } from './campaign.ts';
 
 /** The dialogue of a fault, as a person reads it. */
 export const dialogueIn = ({ history }: Finding): string =>
   [...(history.length > 0 ? [dialogueOf(history)] : []), `  then  ${ending}`].join('\n');
+
+/** The story of a fault, which its trace has too. It ends with the fault. */
+const storyIn = ({ theorem }: Judgement, finding: Finding): string =>
+  storyText(traceOf(theorem, finding, 'a server').header.story, true);
 
 /** The verdict on a theorem, in one word. */
 export const verdictOf = ({ finding, seen }: Judgement): 'holds' | 'fails' | 'not seen' =>
@@ -17,8 +23,9 @@ export const verdictOf = ({ finding, seen }: Judgement): 'holds' | 'fails' | 'no
 const countOf = (judgements: readonly Judgement[], verdict: ReturnType<typeof verdictOf>): number =>
   judgements.filter((each) => verdictOf(each) === verdict).length;
 
-/** The report as text. */
-export function textOf({ choices, judgements, played }: Outcomes): string {
+/** The report as text.
+ *  @param hasStories each failure is told as a story, in place of its dialogue */
+export function textOf({ choices, judgements, played }: Outcomes, hasStories = false): string {
   const [hold, fail, unseen] = (['holds', 'fails', 'not seen'] as const).map((each) => countOf(judgements, each));
   return [
     ...(choices === undefined
@@ -28,13 +35,13 @@ export function textOf({ choices, judgements, played }: Outcomes): string {
           ...choicesInWords(choices).map((sentence) => `  ${sentence}`),
           '',
         ]),
-    ...judgements.flatMap((judgement) => paragraphOf(judgement)),
+    ...judgements.flatMap((judgement) => paragraphOf(judgement, hasStories)),
     '',
     `${played} ${played === 1 ? 'history' : 'histories'}: ${hold} hold, ${fail} fail, ${unseen} not seen`,
   ].join('\n');
 }
 
-function paragraphOf(judgement: Judgement): readonly string[] {
+function paragraphOf(judgement: Judgement, hasStories: boolean): readonly string[] {
   const {
     theorem: { name, spec, statement, premise = '' },
     seen,
@@ -49,8 +56,7 @@ function paragraphOf(judgement: Judgement): readonly string[] {
     '',
     head,
     `  ${statement}`,
-    `  ${printable(finding.fault)}`,
-    dialogueIn(finding),
+    hasStories ? storyIn(judgement, finding) : `  ${printable(finding.fault)}\n${dialogueIn(finding)}`,
     ...(isSteady(finding)
       ? []
       : [
@@ -64,17 +70,17 @@ function paragraphOf(judgement: Judgement): readonly string[] {
 const isSteady = ({ again: { failed, played } }: Finding): boolean => failed === played;
 
 /** The report in the format of JUnit, which most CI systems show. */
-export function junitOf({ judgements }: Outcomes, server: string): string {
+export function junitOf({ judgements }: Outcomes, server: string, hasStories = false): string {
   const cases = judgements.map((judgement) => {
     const {
       theorem: { name, spec, statement, premise = '' },
       finding,
     } = judgement;
     const verdict = verdictOf(judgement);
+    const told = finding && (hasStories ? storyIn(judgement, finding) : `${finding.fault}\n${dialogueIn(finding)}`);
     const inside =
       finding !== undefined
-        ? `<failure message="${escaped(finding.fault)}">`
-          + `${escaped(`${statement}\n${finding.fault}\n${dialogueIn(finding)}`)}</failure>`
+        ? `<failure message="${escaped(finding.fault)}">${escaped(`${statement}\n${told}`)}</failure>`
         : verdict === 'not seen'
           ? `<skipped message="${escaped(`not seen: ${premise}`)}"/>`
           : '';

@@ -6,11 +6,12 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parse } from 'ltx';
+import { escapeXML, parse } from 'ltx';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startServer } from '../../src/server/start.ts';
 import { checkTheorems, verifyServer } from '../../src/cli/commands/verify.ts';
 import type { VerifyContext, VerifyOptions } from '../../src/cli/commands/verify.ts';
+import { storyText } from '../../properties/story/text.ts';
 import { contactsOf } from '../../properties/verify/accounts.ts';
 import { logIn } from '../../properties/verify/remote-server.ts';
 import { quoted } from '../../properties/verify/stream.ts';
@@ -142,6 +143,20 @@ test('a server that is wrong: the dialogue, a trace for the inspector, and a sce
     if (file.endsWith('.jsonl')) expect(decodeTrace(text).steps.at(-1)?.broken).toHaveLength(1);
     else await runScenario(readScenario(text).lines, new InProcess());
   }
+});
+
+test('with --stories, the report and the JUnit file tell the story that the trace has', async () => {
+  const proxy = await startWrongProxy(Number(address.split(':')[1]), dropping);
+  const [traces, junit] = [join(directory, 'stories'), join(directory, 'stories.xml')];
+  const unshrunk: VerifyContext['check'] = (access, wanted, options, context) =>
+    checkTheorems(access, wanted, { ...options, search: 0 }, context);
+  const { printed } = await check(proxy.address, { traces, junit, stories: true, runs: 1 }, { check: unshrunk });
+  await proxy.stop();
+  const { story } = decodeTrace(readFileSync(join(traces, 'every-message-has-one-fate.jsonl'), 'utf8')).header;
+  const text = storyText(story!, true);
+  expect(text).toMatch(/ writes a \w+ message to [^]* reads “[^]*✗ {2}message \d/);
+  expect(printed).toContain(text);
+  expect(readFileSync(junit, 'utf8')).toContain(escapeXML(text));
 });
 
 describe.runIf(hasLoopbackRange)('with another server', () => {

@@ -44,6 +44,7 @@ export interface VerifyOptions extends OtherServerText {
   readonly profile: ProfileName;
   readonly runs: number;
   readonly seed?: number;
+  readonly stories?: boolean;
   readonly junit?: string;
   readonly traces?: string;
   readonly iRunThisServer?: boolean;
@@ -118,7 +119,7 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
       },
       context,
     );
-    context.print(textOf(outcomes));
+    context.print(textOf(outcomes, options.stories));
     return save(outcomes, address, options, context.print);
   } catch (error) {
     if (error instanceof ServerFault) return failed(`${address} can't be checked: ${error.message}`);
@@ -194,12 +195,12 @@ export async function checkTheorems(
 function save(
   outcomes: Outcomes,
   server: string,
-  { junit, traces }: VerifyOptions,
+  { junit, traces, stories }: VerifyOptions,
   print: (text: string) => void,
 ): Outcome {
   const findings = outcomes.judgements.filter(({ finding }) => finding !== undefined);
   try {
-    if (junit !== undefined) writeFileSync(junit, junitOf(outcomes, server));
+    if (junit !== undefined) writeFileSync(junit, junitOf(outcomes, server, stories));
     for (const judgement of traces === undefined ? [] : findings) {
       const { theorem, finding } = judgement;
       if (finding === undefined || traces === undefined) continue;

@@ -95,6 +95,7 @@ export function addToolCommands(program: Command): void {
     .addOption(
       new Option('--seed <number>', 'Play the same histories as the run that printed this seed.').argParser(countOf),
     )
+    .option('--stories', 'Tell each failure as a story, with what each client has read.')
     .option('--junit <file>', 'Write the results as JUnit XML.')
     .option('--traces <directory>', 'Write each failure as a trace and as a scenario.')
     .option('--i-run-this-server', 'Confirm that you run this server. Required if it is on another machine.')
