@@ -38,7 +38,11 @@ export const first = (options?: ServersOptions) =>
     // Timing decides about a message that is not stored, if it races with a login, a logout or an opt-out.
     for (const message of one.messages.filter((each) => isStored(each) || !each.hasRaced))
       delivery
-        .expect('independent', { id: message.id, to: message.user }, usersWith(message, other))
+        .expect(
+          'independent',
+          { id: message.id, to: message.user, taker: message.willing[0] },
+          usersWith(message, other),
+        )
         .toEqual(usersWith(message, one));
     fc.pre(delivery.hasAny); // A history that owes nothing doesn't count.
   });
@@ -67,12 +71,13 @@ function arrives(message: Message, rest: Rest): void {
   const sessions = rest.sessions.filter((session) => session.user === user);
   // A session that has lost its connection keeps what is for it alone, and what is not stored, until it resumes.
   if (sessions.some(({ state, client }) => state === 'detached' && (client === to || !isStored(message)))) return;
-  const isOwed = isStored(message)
-    ? sessions.some(({ state, hasOptedOut }) => state === 'connected' && !hasOptedOut)
-    : willing.length > 0 && (type === 'chat' || (to === user && (type === 'normal' || type === 'headline')));
+  const taker = isStored(message)
+    ? sessions.find(({ state, hasOptedOut }) => state === 'connected' && !hasOptedOut)?.client
+    : willing[0];
+  const isOwed = taker && (type === 'chat' || (to === user && (type === 'normal' || type === 'headline')));
   const clients = readersOf(message, rest).map(({ client }) => client);
   if (steady.includes(to)) delivery.expect('arrivals', { id, to }, clients).toContain(to);
-  else if (isOwed) delivery.expect('arrivals', { id, to: user }, usersWith(message, rest)).toContain(user);
+  else if (isOwed) delivery.expect('arrivals', { id, to: user, taker }, usersWith(message, rest)).toContain(user);
 }
 
 /** Each message that a session reads was sent to its user just so, comes once, and comes in its sender's order. */

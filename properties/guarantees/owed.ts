@@ -8,6 +8,8 @@ import type { Ending } from '../story/narrator.ts';
 export interface Subject {
   /** To whom it is owed: a client, a user, or one session of a client. */
   readonly to: string | { readonly client: string; readonly nick: string };
+  /** Where it is owed to a user, a client that could take it. */
+  readonly taker?: string | undefined;
   /** The id of a message. */
   readonly id?: string;
   /** The sender of a presence, and which of its presences is meant, from 1. */
@@ -15,7 +17,7 @@ export interface Subject {
   readonly number?: number;
 }
 
-interface Facts extends Omit<Subject, 'to'> {
+interface Facts extends Omit<Subject, 'to' | 'taker'> {
   /** The name of whom it is owed, and what the judge has found. */
   readonly who: string;
   readonly actual: unknown;
@@ -104,12 +106,12 @@ export const nameOf = (kind: Kind, { to, id, from, number }: Subject): string =>
     .filter((word) => word !== undefined)
     .join(' ');
 
-export function endingOf({ kind, subject: { to, ...rest }, actual }: Owed): Ending {
+export function endingOf({ kind, subject: { to, taker, ...rest }, actual }: Owed): Ending {
   const about = typeof to === 'string' ? to : to.client;
   const { sentence, missed }: Words = words[kind];
   return {
     sentence: (name) => sentence({ ...rest, who: name(about), actual }),
-    about,
+    about: taker ?? about,
     missed: missed?.({ ...rest, who: bareOf(about), actual }),
   };
 }

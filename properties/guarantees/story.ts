@@ -9,7 +9,9 @@ import { recordLast } from './servers.ts';
 
 /** `fc.assert` for a property that calls `startServers`, inside a test. A failure is told as a story, and saved in
  *  `traces/` under the test's name.
- *  @throws (rejects) Error with the story of the shrunk counterexample, and the command that opens it
+ *  @param parameters those of fast-check; the `seed` and `path` of a failure go straight to it
+ *  @throws (rejects) Error with the story of the shrunk counterexample, the command that opens it, and the parameters
+ *    that play it again
  *  @example
  *  test('each message arrives once', () => assertProperty(arrivesOnce, { seed: 1, numRuns: 10 })); */
 export async function assertProperty<Values>(
@@ -18,11 +20,13 @@ export async function assertProperty<Values>(
 ): Promise<void> {
   const details = await fc.check(property, parameters);
   if (!details.failed) return;
-  const { counterexample, errorInstance: cause, seed } = details;
+  const { counterexample, counterexamplePath: path, errorInstance: cause, seed } = details;
   const name = expect.getState().currentTestName ?? 'a property';
   const file = `${name.toLowerCase().replaceAll(/\W+/g, '-').slice(0, 80)}-${seed}`;
   const story = counterexample && (await tell(property, counterexample, { name, file, endingOf: endingOfAssertion }));
-  throw new Error(story ? `${titleOf(details)}\n${story}` : fc.defaultReportMessage(details), { cause });
+  const again = `  again: { seed: ${seed}, path: '${path}', endOnFailure: true }`;
+  const title = parameters.path ? `The history of seed ${seed} at the given path fails:` : titleOf(details);
+  throw new Error(story ? `${title}\n${story}\n${again}` : fc.defaultReportMessage(details), { cause });
 }
 
 type Counts = Readonly<Record<'numRuns' | 'seed' | 'numShrinks', number>>;

@@ -2,6 +2,7 @@
  *  @module */
 import { CLOSING_TAG, addressOf } from '../../src/core/traces/stanza-words.ts';
 import type { Story } from '../../src/core/traces/story.ts';
+import { endingOfFault } from '../story/fault.ts';
 import type { Narrator } from '../story/narrator.ts';
 import type { Device } from './client/device.ts';
 import type { Session } from './client/session.ts';
@@ -119,8 +120,7 @@ export function narrate(narrator: Narrator, settings: Settings, { theorem, fault
   const finish = (): Story => {
     const changes = differences(settings, plainSettings);
     const situation = changes.length === 0 ? 'One server with the defaults' : `The settings: ${changes.join(', ')}`;
-    const about = fault.split(/[\s,]+/).flatMap((word) => clients.get(word) ?? [])[0];
-    return narrator.finish({ situation: () => situation, ending: { sentence: () => fault, about } });
+    return narrator.finish({ situation: () => situation, ending: endingOfFault(fault, clients) });
   };
   return { watch, finish };
 }

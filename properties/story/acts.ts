@@ -5,6 +5,7 @@ import type { Story } from '../../src/core/traces/story.ts';
 import type { TraceStep } from '../../src/core/traces/trace.ts';
 import { deedOf, wordsOf } from '../arbitrary/history.ts';
 import type { AnyDeed, History } from '../arbitrary/history.ts';
+import { endingOfFault } from './fault.ts';
 import { Narrator } from './narrator.ts';
 
 /** For the deeds whose usual words don't follow a name. */
@@ -42,5 +43,5 @@ export function storyOfActs(history: History, steps: readonly TraceStep[], fault
     for (const { to, what } of step.shown) narrator.read(to, what);
     narrator.rest();
   }
-  return narrator.finish({ situation: () => 'Nobody is logged in', ending: { sentence: () => fault } });
+  return narrator.finish({ situation: () => 'Nobody is logged in', ending: endingOfFault(fault) });
 }

@@ -25,7 +25,7 @@ interface Action {
 export interface Ending {
   /** @param nameOf what the story calls a client, or a user */
   readonly sentence: (nameOf: (jid: string) => string) => string;
-  /** A client, or a bare JID for its user's first. */
+  /** Who was owed something: a client, or a user. */
   readonly about?: string | undefined;
   readonly missed?: string | undefined;
 }
@@ -103,7 +103,7 @@ export class Narrator {
         machines,
       };
     });
-    const about = cast.find((client) => client === ending.about || bareOf(client) === ending.about);
+    const about = ending.about && clientAt(this.#owners.get(ending.about) ?? ending.about, states);
     return {
       clients: cast.map((jid) => ({ name: nameOf(jid), jid, traits: this.#traits.get(jid) ?? [] })),
       steps,
@@ -137,6 +137,15 @@ export class Narrator {
     }
     return hasBegun || moves.length > 0 ? moves : undefined;
   }
+}
+
+/** The client that an address stands for: of a user's several, the only one that is still logged in.
+ *  @param states those of each client, at the end
+ *  @returns undefined if that leaves a doubt */
+function clientAt(address: string, states: ReadonlyMap<string, StoryMachines['states']>): string | undefined {
+  const own = [...states.keys()].filter((client) => client === address || bareOf(client) === address);
+  const left = own.length === 1 ? own : own.filter((client) => states.get(client)?.['session'] !== 'ended');
+  return left.length === 1 ? left[0] : undefined;
 }
 
 /** A state as its path, such as `visiting.leaving`. */

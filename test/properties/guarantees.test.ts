@@ -1,5 +1,6 @@
 /** The two guarantees hold, and refute servers that do too little or too much. The import of the properties adds their
  *  own two tests to this file. @module */
+import { AssertionError } from 'node:assert';
 import fc from 'fast-check';
 import { parse } from 'ltx';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -7,7 +8,7 @@ import { wires } from '../../machines/wires.ts';
 import { delivery, farewell, first, second } from '../../properties/guarantees.property.ts';
 import { Obligations, check } from '../../properties/guarantees/check.ts';
 import type { Property } from '../../properties/guarantees/check.ts';
-import { histories } from '../../properties/guarantees/history.ts';
+import { CLIENTS, histories } from '../../properties/guarantees/history.ts';
 import type { History, Step } from '../../properties/guarantees/history.ts';
 import type { ServersOptions } from '../../properties/guarantees/servers.ts';
 import { withoutPresence } from '../../properties/guarantees/without-presence.ts';
@@ -192,6 +193,18 @@ function addWrongWire(): void {
   Object.assign(wires, { presence: { broadcastUnavailable: { to: 'route', event: { type: 'route.abandoned' } } } });
   onTestFinished(() => void Reflect.deleteProperty(wires, 'presence'));
 }
+
+test.for([
+  { by, does: 'close' },
+  { by, does: 'available', priority: -1 },
+] as const)('a lost message was owed to the client that could take it, not to its twin: $does', async (step) => {
+  const twin = CLIENTS.find((client) => client !== by && client.startsWith('juliet@'));
+  const message = { by: 'romeo@verona.test/phone', does: 'message', type: 'chat', content: 'text' } as const;
+  const rounds = [[step], [{ ...message, to: 'juliet@verona.test' }]];
+  expect(await faultOf(first({ tamper: where(isFromUser, never) }), rounds)).toMatch(/^arrivals/);
+  const ending = delivery.endingOf(new AssertionError({}));
+  expect([ending.about, ending.missed]).toEqual([twin, 'Message m1']);
+});
 
 test('with a wire from presence to the route, both guarantees fail', async () => {
   const rounds: Step[][] = [

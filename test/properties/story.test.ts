@@ -8,6 +8,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { startServers } from '../../properties/guarantees/servers.ts';
 import { assertProperty, endingOfAssertion } from '../../properties/guarantees/story.ts';
 import { checkServer, serverTheorems } from '../../properties/server/check.ts';
+import { endingOfFault } from '../../properties/story/fault.ts';
 import { Narrator } from '../../properties/story/narrator.ts';
 import { storyText } from '../../properties/story/text.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
@@ -24,7 +25,7 @@ beforeEach(() => {
   };
 });
 
-const savedBy = (text: string) => decodeTrace(readFileSync(/ inspect (\S+)$/.exec(text)?.[1] ?? '', 'utf8'));
+const savedBy = (text: string) => decodeTrace(readFileSync(/ inspect (\S+)$/m.exec(text)?.[1] ?? '', 'utf8'));
 
 test('a property without a scheduler tells its failure, and saves the same story', async () => {
   const tamper = (xml: string) => (xml.startsWith('<message') ? [] : [xml]);
@@ -37,7 +38,7 @@ test('a property without a scheduler tells its failure, and saves the same story
     expect(servers.client(JULIET).read.flatMap((stanza) => stanza.getChildText('body') ?? [])).toEqual([text]);
   });
   const text = await assertProperty(property, { seed: 1 }).then(String, ({ message }: Error) => message);
-  expect(text.split('\n').slice(6, -1)).toEqual([
+  expect(text.split('\n').slice(6, -2)).toEqual([
     '  1  Juliet becomes available',
     '       Juliet: presence connected → available',
     '       Juliet reads “You are available”',
@@ -47,6 +48,26 @@ test('a property without a scheduler tells its failure, and saves the same story
   const { header, steps } = savedBy(text);
   expect(text).toContain(storyText(header.story!));
   expect(header.story?.steps.at(-1)?.until).toBe(steps.length);
+});
+
+test('the printed seed and path go straight to the shrunk failure, with its schedule', async () => {
+  let plays = 0;
+  const tamper = (xml: string) => (/<body>\d\d/.test(xml) ? [] : [xml]);
+  const property = fc.asyncProperty(fc.nat(15), fc.scheduler(), async (number, scheduler) => {
+    plays += 1;
+    await using servers = await startServers([JULIET, ROMEO], { tamper, scheduler });
+    servers.client(JULIET).send('<presence/>');
+    servers.client(ROMEO).send(`<message to="${JULIET}"><body>${number}</body></message>`);
+    await servers.settle();
+    expect(servers.client(JULIET).read.flatMap((stanza) => stanza.getChildText('body') ?? [])).toEqual([`${number}`]);
+  });
+  const linesOf = async (parameters: object) =>
+    (await assertProperty(property, parameters).then(String, ({ message }: Error) => message)).split('\n').slice(1);
+  const found = await linesOf({ seed: 3 });
+  const path = /^ {2}again: \{ seed: 3, path: '(\d+:[\d:]+)', endOnFailure: true \}$/.exec(found.at(-1) ?? '')?.[1];
+  plays = 0;
+  expect(await linesOf({ seed: 3, path, endOnFailure: true })).toEqual(found);
+  expect(plays).toBe(2); // The second play records the story.
 });
 
 test('a property that starts no servers fails as fc.assert does', async () => {
@@ -76,7 +97,7 @@ test('a server that is checked from outside has a story without states', async (
   const { header } = savedBy(failure?.story ?? '');
   expect(header).toEqual(decodeTrace(failure?.trace ?? '').header);
   expect(failure?.story).toMatch(/not known[^]* 3 {2}Nurse\/a writes a chat message to Romeo\/a\n/);
-  expect(header.story?.ending).toBe(failure?.fault);
+  expect(header.story).toMatchObject({ ending: failure?.fault, about: 'Romeo/a' });
   expect(header.story?.steps.flatMap(({ machines }) => machines)).toEqual([]);
 });
 
@@ -93,4 +114,20 @@ test('a bystander is no step, and what others read behind its action is kept', (
     ['Juliet closes the stream', 1],
   ]);
   expect(storyText(story)).not.toContain('\u001b');
+});
+
+const LAPTOP = 'juliet@verona.test/laptop';
+
+test.for([
+  [`message m1 (chat, body) from ${ROMEO} to ${JULIET} is lost`, [], 'Juliet/phone'],
+  [`message 1 (chat from ${ROMEO} to juliet@verona.test) is stored`, [JULIET], 'Juliet/laptop'],
+  [`message 1 (chat from ${ROMEO} to juliet@verona.test) is lost`, [], undefined],
+  [`message m1 from ${ROMEO} to ${JULIET} is read by ${JULIET}, and again by ${LAPTOP}`, [], 'Juliet/laptop'],
+  [`${ROMEO} has 0 copies of message m1 from ${LAPTOP} to ${JULIET}`, [], 'Romeo'],
+] as const)('a story marks whoever was owed something: %s', ([fault, gone, about]) => {
+  const end = { machine: 'session', event: { type: 'stream.closed' }, from: 'connected', to: 'ended', effects: [] };
+  const transitions = gone.map((of) => ({ ...end, of, ignored: false }));
+  const narrator = new Narrator([{ step: 1, label: '', shown: [], transitions }]);
+  for (const jid of [ROMEO, JULIET, LAPTOP]) narrator.meet(jid);
+  expect(narrator.finish({ situation: String, ending: endingOfFault(fault) }).about).toBe(about);
 });
