@@ -154,6 +154,9 @@ export interface CoreConfig extends AccountLimits {
   /** Milliseconds after which a resource that takes messages gets the stored ones, if no presence or live message has
    *  brought them sooner (DESIGN D17); 3,000 in `defaultConfig`. Without it they wait for one of these. */
   readonly offlineWait?: number | undefined;
+  /** Whether each request other than a ping starts that wait anew, up to ten times its length in all (DESIGN D19). A
+   *  whole server sets it. False unless given. */
+  readonly postponesWait?: boolean;
   /** Whether a client is asked for an acknowledgement (XEP-0198 §4) together with each message that would otherwise
    *  come again at its next login. A whole server sets it. Without it the request waits for `delays.ackDelay`. */
   readonly promptAcks?: boolean;

@@ -91,7 +91,8 @@ class InMemory implements TestServer {
   constructor(options: TestServerOptions) {
     const { domain = 'localhost', now = Date.UTC(2026, 0, 1), seed = 'waystate', features = standardFeatures, log = silent, traceSteps = defaultTraceSteps, strangersMayAsk, files = false } = options;
     const uploads = files !== false && { files: { ...(files !== true && files), url: () => `http://${new URL(this.webSocketUrl).host}/files` } };
-    const defaults = { ...defaultConfig, offlineRanges: true, keepsStored: options.config?.asideTime === undefined };
+    const keepsStored = options.config?.asideTime === undefined;
+    const defaults = { ...defaultConfig, offlineRanges: true, postponesWait: true, keepsStored };
     const config: CoreConfig = {
       ...defaults, streamManagement: false, domain, secret, rooms: { domain: `rooms.${domain}` }, pubsub: {},
       push: true, ...options.config, ...uploads, ...(strangersMayAsk !== undefined && { strangersMayAsk }),

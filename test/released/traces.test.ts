@@ -1,10 +1,13 @@
-/** A trace that the simulation of 0.2.0 saved (seed 4, 400 ticks, one server) still replays. @module */
-import { readFileSync } from 'node:fs';
+/** Traces of the simulation of 0.2.0 (seed 4, 400 ticks, one server) and of a server of 0.5.0 still replay. @module */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { replayers } from '../../properties/replay.ts';
+import { replay } from '../../src/cli/commands/replay.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 import type { TraceStep } from '../../src/core/traces/trace.ts';
+import { temporaryFolder } from '../embedded/embedded.ts';
 
 /** 0.2.0 gave the header before this step's error the id of the replaced stream, which RFC 6120 §4.3.3 forbids. */
 const corrected = { step: 16, repeatedId: 'pp4mrbkw6oqf8eop', newId: '12df2d1b7dddfe60' };
@@ -19,4 +22,10 @@ test('a simulation of 0.2.0 is replayed from its steps, with the same output', (
   const replayed = [...replayers.simulation!(trace)];
   expect(replayed).toHaveLength(152);
   expect(replayed.map(({ shown }) => shown)).toEqual(trace.steps.map(expectedOf));
+});
+
+test('a record of 0.5.0 with a request during the wait for a stored message replays without a difference', async () => {
+  const file = join(temporaryFolder(), 'session.jsonl');
+  writeFileSync(file, gunzipSync(readFileSync(new URL('session-0.5.0.jsonl.gz', import.meta.url))));
+  expect(await replay(file, { print() {}, colours: false, json: true })).toMatchObject({ exitCode: 0 });
 });

@@ -36,6 +36,7 @@ export interface OtherEnd {
 export const worldConfig: CoreConfig = {
   domain: DOMAIN, ...defaultConfig, rooms: { domain: `rooms.${DOMAIN}` }, secret: 'what nobody outside this test knows',
   offlineRanges: true,
+  postponesWait: true,
 };
 
 interface Peer {

@@ -84,6 +84,7 @@ function configOf(domain: string, programme: Programme): CoreConfig {
   return {
     domain,
     ...defaultConfig,
+    postponesWait: true,
     secret: `the secret of ${domain}`.padEnd(32, '.'),
     ...(hasNetwork(programme) && { federation: defaultFederation }),
     ...(setsAside && { offlineRanges: true }),

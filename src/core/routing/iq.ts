@@ -35,7 +35,7 @@ export function receiveIq(kernel: Kernel, resource: Resource, iq: Element, to: J
   const asker: Asker = { jid: from, resource };
   const fault = faultOf(iq);
   if (fault !== undefined) return refuse(kernel, asker, iq, fault);
-  if (isWaiting(resource) && isRequest(iq) && iq.getChild('ping', NS.ping) === undefined)
+  if (kernel.config.postponesWait && isWaiting(resource) && isRequest(iq) && iq.getChild('ping', NS.ping) === undefined)
     postponeWait(kernel, resource);
   // Who answers has had the request, whether or not it lives to acknowledge it.
   if (!isRequest(iq) && to !== undefined) resource.unanswered?.delete(keyOf(to, iq));

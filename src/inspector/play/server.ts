@@ -62,6 +62,7 @@ const configOf = ({ domain, network }: Site): CoreConfig => ({
   domain,
   ...defaultConfig,
   offlineRanges: true,
+  postponesWait: true,
   rooms: { domain: `rooms.${domain}` },
   secret: 'a sandbox on a page has nothing to hide',
   ...(network && { federation: defaultFederation }),

@@ -63,6 +63,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     asideTime: offline.asideDays * 86_400_000,
     // A program may have changed the days in a configuration that was already read.
     keepsStored: !(offline.expireStored ?? offline.asideDays * 86_400_000 !== defaultConfig.asideTime),
+    postponesWait: true,
     promptAcks: true,
     ...(offline.waitMs !== undefined && { offlineWait: offline.waitMs === false ? undefined : offline.waitMs }),
     ...(archive !== undefined && {
