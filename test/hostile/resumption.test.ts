@@ -53,10 +53,9 @@ describe("resumption: a count that can't be right", () => {
   const tooHigh = (h: number, sent: number): string =>
     `<handled-count-too-high xmlns="${NS.streamManagement}" h="${h}" send-count="${sent}"/>`;
   it.each<readonly [string, string, readonly string[], string, readonly number[]]>([
-    ['more than was sent', '§6', ['4'], tooHigh(4, 3), [0, 1, 2]],
+    ['more than was sent', '§6', ['1', '4'], tooHigh(4, 3), [1, 2]],
+    ['at first, more than the whole stream has had', '§6', ['5'], tooHigh(5, 3), [0, 1, 2]],
     ['the highest that there is', '§6', ['4294967295'], tooHigh(4_294_967_295, 3), [0, 1, 2]],
-    ['less than before', '§4', ['2', '1'], tooHigh(1, 3), [2]],
-    ['none after some', '§4', ['3', '0'], tooHigh(0, 3), []],
     ['more than a count can be', '§4', ['4294967296'], '<text', [0, 1, 2]],
     ['less than nothing', '§4', ['-1'], '<text', [0, 1, 2]],
     ['a fraction', '§4', ['1.5'], '<text', [0, 1, 2]],

@@ -78,7 +78,7 @@ type WorkedOut =
   | 'hasOptedOut'
   | 'hasEnded'
   | `is${'Away' | 'Stalled' | 'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
-type NothingWithoutStream = 'claim' | 'awaited' | 'socket' | 'presumesReceipt';
+type NothingWithoutStream = 'uncounted' | 'claim' | 'awaited' | 'socket' | 'presumesReceipt';
 /** As `flush`, and field by field. */
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isCongested' | 'cursor';
 export type ResourceFields = NoneUndecided<

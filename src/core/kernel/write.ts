@@ -70,6 +70,7 @@ function writeNow(host: WriteHost, resource: Resource, parcel: Parcel): void {
   const { xml } = parcel;
   if (outbox === undefined || outbox.state.value === 'released') {
     const isSent = resource.isReachable;
+    if (outbox === undefined) resource.uncounted += 1;
     if (isSent) writeToSocket(host, resource, parcel);
     return conclude(parcel, isSent);
   }

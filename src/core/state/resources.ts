@@ -212,6 +212,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   outbox: Outbox | undefined;
   /** Until then (`socketOf`). */
   socket: SocketQueue | undefined;
+  /** Stanzas that were written before the counts began, the result of binding among them; 0 after the first count. */
+  uncounted = 1;
   /** The installation of the client, where it has named itself (`Stream.client`). */
   readonly client: string | undefined;
   claim: Claim | undefined;

@@ -6,7 +6,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox } from '../kernel/write.ts';
 import type { Resource, Stream } from '../state/resources.ts';
-import { beginCounting, enable } from '../sessions/resumption.ts';
+import { beginCounting, correctedCount, enable } from '../sessions/resumption.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
@@ -29,7 +29,9 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       const h = countIn(element);
       if (h === undefined)
         return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
-      advanceOutbox(kernel, resource, { type: 'ack.received', h });
+      const count = correctedCount(kernel, outbox, h, resource.uncounted);
+      resource.uncounted = 0;
+      advanceOutbox(kernel, resource, { type: 'ack.received', h: count });
       return reportAckDelay(kernel, resource);
     }
     default:

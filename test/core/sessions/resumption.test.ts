@@ -572,6 +572,32 @@ describe('with promptAcks, no timer stands between a message and its receipt (XE
     expect(await heardBy(juliet)).toEqual([expect.stringMatching(/^iq get/)]);
   });
 
+  test.each([
+    ['includes the result of binding', 2],
+    ['is right', 1],
+  ])('a client whose first count %s, and who then counts from 0, stays and gets nothing twice', async (_, first) => {
+    const juliet = await connect('balcony');
+    say('a', juliet.jid);
+    await heardBy(juliet);
+    juliet.send(`<a xmlns="${sm}" h="${first}"/><a xmlns="${sm}" h="0"/>`);
+    expect(await heardBy(juliet)).toEqual(first === 1 ? [] : [expect.stringMatching(/^iq get/)]);
+    juliet.send('<iq type="result" id="server-1" to="localhost"/></stream:stream>');
+    await heardBy(juliet);
+    const again = await connect('balcony');
+    again.send('<presence/>');
+    expect(await heardBy(again)).toEqual(['presence']);
+  });
+
+  test('a count that goes back acknowledges nothing, and resumes the session', async () => {
+    const juliet = await connect('balcony');
+    for (const id of ['a', 'b']) say(id);
+    await heardBy(juliet);
+    juliet.send(`<a xmlns="${sm}" h="1"/>`);
+    await heardBy(juliet);
+    juliet.drop();
+    expect(await heardBy(await resume(juliet.id, 0))).toEqual(['resumed h=0', expect.stringMatching(/chat b/), 'r']);
+  });
+
   test('what came while the client was away brings a request at its return', async () => {
     const juliet = await connect('balcony');
     juliet.drop();
