@@ -34,6 +34,18 @@ export type AnyAcknowledgedEvent =
    *  once, or as soon as it has answered the open request. */
   | { readonly type: 'receipt.awaited' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const acknowledgedExamples: readonly AnyAcknowledgedEvent[] = [
+  { type: 'counting.begun', modulus: 3, window: 2 },
+  { type: 'ack.received', h: 0 },
+  { type: 'ack.received', h: 1 },
+  { type: 'ack.received', h: 2 },
+  { type: 'stream.resumed', h: 0 },
+  { type: 'stream.resumed', h: 1 },
+  { type: 'stanza.written' },
+  { type: 'stanza.written', hasMore: true },
+];
+
 /** The counts. All of them begin at 0. */
 export interface AcknowledgedContext {
   readonly range: { readonly modulus: number; readonly window: number } | null;
@@ -77,6 +89,9 @@ const forgotten = ({
   readonly event: AnyAcknowledgedEvent;
 }): { count: number } => ({ count: after(context, 'h' in event ? event.h : context.acked) });
 
+/** What the server asks of a state. */
+type AcknowledgedTag = 'off' | 'due' | 'asking' | 'waiting' | 'released';
+
 /** The statechart; {@link stepAcknowledged} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -88,7 +103,12 @@ const forgotten = ({
  *  counts.send({ type: 'ack.received', h: 1 });
  *  counts.getSnapshot().value; // 'counting' */
 export const acknowledgedMachine = setup({
-  types: { context: {} as AcknowledgedContext, events: {} as AnyAcknowledgedEvent, meta: {} as Cite },
+  types: {
+    context: {} as AcknowledgedContext,
+    events: {} as AnyAcknowledgedEvent,
+    tags: '' as AcknowledgedTag,
+    meta: {} as Cite,
+  },
   actions: {
     /** Send `<r/>`. */
     requestAck: () => {},
@@ -128,6 +148,7 @@ export const acknowledgedMachine = setup({
   initial: 'off',
   states: {
     off: {
+      tags: 'off',
       description: 'Nothing is counted.',
       meta: { spec: 'XEP-0198 §3' },
       on: { 'counting.begun': { target: 'counting', meta: { spec: 'XEP-0198 §4' }, actions: 'noteRange' } },
@@ -156,6 +177,7 @@ export const acknowledgedMachine = setup({
       },
     },
     due: {
+      tags: 'due',
       description: 'Something was written; the other end will be asked when more has come together, or after a moment.',
       meta: { spec: 'XEP-0198 §4' },
       after: { ackDelay: { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] } },
@@ -195,6 +217,7 @@ export const acknowledgedMachine = setup({
       },
     },
     asking: {
+      tags: 'asking',
       description: 'The other end was asked and has not answered; it is not asked twice.',
       meta: { spec: 'XEP-0198 §4' },
       on: {
@@ -235,6 +258,7 @@ export const acknowledgedMachine = setup({
       },
     },
     waiting: {
+      tags: 'waiting',
       description:
         'The stream is lost. What was written is kept for another one; '
         + 'what comes is not counted before it is written there.',
@@ -258,6 +282,7 @@ export const acknowledgedMachine = setup({
       },
     },
     released: {
+      tags: 'released',
       description: 'Nothing is acknowledged any more, and nothing is left to be.',
       meta: { spec: 'XEP-0198 §5' },
       type: 'final',

@@ -28,6 +28,14 @@ export type BoshEvent =
   /** The server takes no more requests. */
   | { readonly type: 'listener.closed' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const boshExamples: readonly BoshEvent[] = [
+  { type: 'output.ready', needsAck: true },
+  { type: 'output.ready', needsAck: false },
+  { type: 'terminate.received' },
+  { type: 'terminate.received', keepsHeld: true },
+];
+
 /** The milliseconds of this server unless it is configured otherwise. */
 export const boshDelays = { waitTimeout: 45_000, inactivityTimeout: 90_000 } as const;
 
@@ -46,6 +54,9 @@ const restartTimer = { reenter: true, meta: inactivity } as const;
 const terminate = { target: 'terminating', meta: terminating, actions: ['forwardPayload', 'requestOutput'] } as const;
 const terminateBehind = { ...terminate, actions: ['answerEmpty', ...terminate.actions] } as const;
 
+/** What the server asks of a state. */
+type BoshTag = 'holding' | 'takesOutput' | 'abandoned' | 'terminating' | 'ended';
+
 /** The statechart; {@link stepBosh} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -56,7 +67,7 @@ const terminateBehind = { ...terminate, actions: ['answerEmpty', ...terminate.ac
  *  session.getSnapshot().value; // { open: 'unacknowledged' }
  *  session.stop(); */
 export const boshMachine = setup({
-  types: { events: {} as BoshEvent, meta: {} as Cite },
+  types: { events: {} as BoshEvent, tags: '' as BoshTag, meta: {} as Cite },
   actions: {
     /** Hand the content of the newest request to the stream. */
     forwardPayload: () => {},
@@ -92,6 +103,7 @@ export const boshMachine = setup({
       on: { 'session.failed': { ...end, meta: failing } },
       states: {
         idle: {
+          tags: 'takesOutput',
           description: 'No request is held, so output waits in the connection.',
           meta: inactivity,
           after: expire,
@@ -103,6 +115,7 @@ export const boshMachine = setup({
           },
         },
         holding: {
+          tags: ['holding', 'takesOutput'],
           description: 'One request is held until there is output for it.',
           meta: sending,
           after: { waitTimeout: { target: 'idle', meta: sending, actions: 'answerEmpty' } },
@@ -123,6 +136,7 @@ export const boshMachine = setup({
           },
         },
         abandoned: {
+          tags: ['abandoned', 'takesOutput'],
           description: 'Nobody would read the answer to the held request, so output waits in the connection.',
           meta: repeating,
           after: expire,
@@ -155,6 +169,7 @@ export const boshMachine = setup({
           },
         },
         terminating: {
+          tags: 'terminating',
           description: "The client has ended its stream; its requests are held until the server's goodbyes are there.",
           meta: { spec: ['XEP-0124 §13', 'DESIGN D5'] },
           after: expire,
@@ -173,12 +188,14 @@ export const boshMachine = setup({
       },
     },
     ended: {
+      tags: 'ended',
       description: 'The connection is gone. The answers are kept for a client that repeats a request.',
       meta: repeating,
       after: { lingerTimeout: { target: 'forgotten', meta: repeating, actions: 'forget' } },
       on: { 'listener.closed': { target: 'forgotten', meta: failing, actions: 'forget' } },
     },
     forgotten: {
+      tags: 'ended',
       description: 'A request with this `sid` gets `item-not-found`.',
       meta: failing,
       type: 'final',

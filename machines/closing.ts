@@ -4,6 +4,7 @@
 /** The states `closing` and `closed` of a machine that has the delay `closeTimeout` and the action `disconnect`. */
 export const closingStates = {
   closing: {
+    tags: 'closing',
     description: 'The server has sent its closing tag and waits a little for the peer\'s.',
     meta: { spec: 'RFC 6120 §4.4' },
     after: { closeTimeout: { target: 'closed', meta: { spec: 'RFC 6120 §4.4' }, actions: 'disconnect' } },
@@ -14,6 +15,7 @@ export const closingStates = {
     },
   },
   closed: {
+    tags: 'closed',
     description: 'Nothing can be sent or received any more.',
     meta: { spec: 'RFC 6120 §4.4' },
     type: 'final',

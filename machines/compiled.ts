@@ -1,10 +1,10 @@
-/** A machine compiled to a table, cell by cell as they are needed: XState itself is asked once for each state, event
- *  and answer of the guards, and what it did is done again without it, at a thirtieth of the cost. Held to the
+/** A machine compiled to a table, cell by cell as they are needed: each is flattened once (engine/flat.ts), and what
+ *  XState did there is done again without it, at a thirtieth of the cost. Held to the
  *  interpreter, state by state, by test/machines/compiled.test.ts. Not here: machines that are more than a tree of
  *  states with named guards and actions; the interpreter takes those. @module */
-import { createMachine } from 'xstate';
-import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
-import { interpret, nodesOf, surroundings } from './interpreter.ts';
+import type { AnyStateMachine, AnyStateNode, EventObject, StateValue } from 'xstate';
+import { ALWAYS, ComputedParams, cycleOf, flatten } from './engine/flat.ts';
+import { nodesOf, surroundings } from './interpreter.ts';
 import type { Ordered, Snapshot } from './interpreter.ts';
 import type { EngineStep } from './probe.ts';
 
@@ -46,14 +46,6 @@ interface Place {
   readonly cells: Map<string, readonly Branch[]>;
 }
 
-/** The parameters of an action that are a function, wrapped, so that XState hands them on instead of calling them. */
-class Unsettled {
-  readonly params: Params;
-  constructor(params: Params) {
-    this.params = params;
-  }
-}
-
 const NONE: readonly never[] = [];
 
 /** A step that gives what the interpreter gives; undefined for a machine that can't be compiled.
@@ -61,6 +53,8 @@ const NONE: readonly never[] = [];
 export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep | undefined {
   const nodes = nodesOf(machine.root);
   if (initial.status === 'error' || !hasPlainImplementations(machine) || !nodes.every(isPlain)) return undefined;
+  const flat = flatten(machine);
+  if (machine.root.always !== undefined || cycleOf(machine, flat) !== undefined) return undefined;
   const guards = machine.implementations.guards as Readonly<Record<string, Guard>>;
   const actions = machine.implementations.actions as Readonly<Record<string, Action>>;
 
@@ -68,9 +62,6 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep
   const places = new Map<string, Place>();
   /** The same by the value itself, which states that were made here share. */
   const known = new Map<unknown, Place>();
-  const refused = new Set<string>();
-  let asked: string[] = [];
-  let shadow: AnyStateMachine | undefined;
 
   const placeOf = (value: Snapshot['value'], snapshot?: Snapshot): Place => {
     const found = known.get(value) ?? places.get(JSON.stringify(value));
@@ -84,39 +75,21 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep
     return place;
   };
 
-  /** Each guard that is asked says yes first, and no from then on. */
-  const branchesOf = ({ snapshot }: Place, type: string): readonly Branch[] => {
-    const branches: Branch[] = [];
-    shadow ??= shadowOf(machine, (guard) => {
-      if (refused.has(guard)) return false;
-      asked.push(guard);
-      return true;
-    });
-    refused.clear();
-    for (;;) {
-      asked = [];
-      const from = shadow.resolveState({ value: snapshot.value, context: {} } as never);
-      const taken = interpret(shadow, from, { type });
-      if (taken === undefined) return branches;
-      const [guard] = asked;
-      branches.push({
-        guard: guard === undefined ? undefined : guards[guard],
-        deeds: taken.effects.map((effect) => deedOf(effect, actions)),
-        next: placeOf(taken.state.value),
-      });
-      if (guard === undefined) return branches;
-      refused.add(guard);
-    }
-  };
+  const branchesOf = ({ snapshot }: Place, type: string): readonly Branch[] =>
+    flat(snapshot.value as StateValue, type).map((branch) => ({
+      guard: branch.guard === undefined ? undefined : guards[branch.guard],
+      deeds: branch.actions.map((action) => deedOf(action, actions)),
+      next: placeOf(branch.next),
+    }));
 
   placeOf(initial.value, initial);
-  return (state, event) => {
+  const take = (state: Snapshot, event: EventObject, type: string): ReturnType<EngineStep> => {
     const place = known.get(state.value) ?? placeOf(state.value);
-    let branches = place.cells.get(event.type);
+    let branches = place.cells.get(type);
     if (branches === undefined) {
-      if (!events.has(event.type)) return { state, effects: NONE, ignored: true };
-      branches = branchesOf(place, event.type);
-      place.cells.set(event.type, branches);
+      if (!events.has(type) && type !== ALWAYS) return { state, effects: NONE, ignored: true };
+      branches = branchesOf(place, type);
+      place.cells.set(type, branches);
     }
     for (const { guard, deeds, next } of branches) {
       let context: unknown = state.context;
@@ -146,6 +119,16 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep
     }
     return { state, effects: NONE, ignored: true };
   };
+  if (nodes.every(({ always }) => always === undefined)) return (state, event) => take(state, event, event.type);
+  return (state, event) => {
+    let step = take(state, event, event.type);
+    while (!step.ignored) {
+      const next = take(step.state, event, ALWAYS);
+      if (next.ignored) break;
+      step = { ...next, effects: [...step.effects, ...next.effects] };
+    }
+    return step;
+  };
 }
 
 function holds(guard: Guard, state: Snapshot, event: EventObject): boolean {
@@ -164,58 +147,30 @@ function hasPlainImplementations({ implementations: { guards, actions, delays, a
 }
 
 /** Whether an event takes at most one transition in a state, with a guard and actions that have names. */
-function isPlain({ config, type, initial, after, transitions, machine }: AnyStateNode): boolean {
-  const { always, entry, exit, invoke, output } = config;
+function isPlain({ config, type, initial, after, always = [], transitions, machine }: AnyStateNode): boolean {
+  const { entry, exit, invoke, output } = config;
   const isNamed = (action: unknown): boolean => typeof action !== 'function';
   return (
     type !== 'parallel'
     && type !== 'history'
-    && [always, entry, exit, invoke, output].every((part) => part === undefined)
+    && [entry, exit, invoke, output].every((part) => part === undefined)
     && (type !== 'compound' || initial.actions.length === 0)
     // XState takes a transition at once if its delay has no value.
     && after.every(({ delay }) => typeof delay === 'number' || String(delay) in machine.implementations.delays)
     && [...transitions.keys()].every((event) => !event.includes('*') && !event.startsWith('xstate.done.'))
-    && [...transitions.values()]
+    && [...transitions.values(), always]
       .flat()
       .every(({ guard, actions }) => (guard === undefined || typeof guard === 'string') && actions.every(isNamed))
   );
 }
 
-/** The machine with guards that answer as they are told to, and actions that only say that it was their turn. */
-function shadowOf(machine: AnyStateMachine, ask: (guard: string) => boolean): AnyStateMachine {
-  const { guards, actions, delays } = machine.implementations;
-  const implementations = {
-    guards: Object.fromEntries(Object.keys(guards).map((guard) => [guard, () => ask(guard)])),
-    actions: Object.fromEntries(Object.keys(actions).map((action) => [action, () => {}])),
-    delays,
-  };
-  return createMachine(unsettled(machine.config) as never, implementations as never) as unknown as AnyStateMachine;
-}
-
-/** The configuration of a state, of a transition or of an action, with each function in `params` wrapped. */
-function unsettled(config: unknown): unknown {
-  if (Array.isArray(config)) return config.map(unsettled);
-  if (typeof config !== 'object' || config === null) return config;
-  const { states, on, after, actions, params } = config as Readonly<Record<string, object | undefined>>;
-  const each = (parts: object): object =>
-    Object.fromEntries(Object.entries(parts).map(([key, part]) => [key, unsettled(part)]));
-  return {
-    ...config,
-    ...(states && { states: each(states) }),
-    ...(on && { on: each(on) }),
-    ...(after && { after: each(after) }),
-    ...(actions && { actions: unsettled(actions) }),
-    ...(typeof params === 'function' && { params: new Unsettled(params as Params) }),
-  };
-}
-
 function deedOf({ type, params }: Ordered, actions: Readonly<Record<string, Action>>): Deed {
   const assignment = actions[type]?.assignment;
-  const isUnsettled = params instanceof Unsettled;
+  const isComputed = params instanceof ComputedParams;
   return {
     assign: typeof assignment === 'object' ? oneByOne(assignment) : assignment,
-    params: isUnsettled ? params.params : undefined,
-    effect: isUnsettled || params === undefined ? { type } : { type, params },
+    params: isComputed ? params.compute : undefined,
+    effect: isComputed || params === undefined ? { type } : { type, params },
   };
 }
 

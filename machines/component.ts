@@ -17,11 +17,22 @@ export type ComponentEvent =
   | { readonly type: 'stream.ended' }
   | { readonly type: 'stream.lost' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const componentExamples: readonly ComponentEvent[] = [
+  { type: 'handshake.received', permitted: true },
+  { type: 'handshake.received', permitted: false },
+  { type: 'stream.failed', condition: 'not-well-formed' },
+  { type: 'stream.failed', condition: 'not-well-formed', text: 'at line 1' },
+];
+
 const faultOf = ({ event }: { event: ComponentEvent }): StreamErrorContent =>
   event.type === 'stream.failed'
     ? { condition: event.condition, ...(event.text === undefined ? {} : { text: event.text }) }
     : { condition: 'not-authorized' };
 const error = (condition: StreamErrorCondition) => ({ type: 'sendStreamError', params: { condition } }) as const;
+
+/** What the server asks of a state. */
+type ComponentTag = 'established' | 'closing' | 'closed';
 
 /** The statechart; {@link stepComponent} advances it.
  *  @example
@@ -31,7 +42,7 @@ const error = (condition: StreamErrorCondition) => ({ type: 'sendStreamError', p
  *  component.send({ type: 'handshake.received', permitted: true });
  *  component.getSnapshot().value; // 'established' */
 export const componentMachine = setup({
-  types: { events: {} as ComponentEvent, meta: {} as Cite },
+  types: { events: {} as ComponentEvent, tags: '' as ComponentTag, meta: {} as Cite },
   actions: {
     /** Send the response header, with the id that the handshake is made from. */
     openStream: () => {},
@@ -84,6 +95,7 @@ export const componentMachine = setup({
       },
     },
     established: {
+      tags: 'established',
       description: 'The component serves its domain.',
       meta: { spec: 'XEP-0114 §3' },
       on: {

@@ -120,7 +120,7 @@ export function createConnection<Message, Status = true>(
     if (effect === 'broadcastUnavailable') {
       guarded(() => calls.tellOthers((status = undefined)));
       // What the program delivers here tells the leaver of its own leave, so it must run before the route closes.
-      if (lifecycle.stateOf('session') === 'ended') finishTurn();
+      if (lifecycle.stateOf('session').hasTag('ended')) finishTurn();
     }
     if (effect === 'redistributeQueue' || effect === 'closeRoute') keep(lifecycle.release());
     if (effect === 'closeRoute') guarded(() => calls.closed());
@@ -186,7 +186,7 @@ export function createConnection<Message, Status = true>(
 
   function route(): Connection<Message, Status>['route'] {
     const state = lifecycle.stateOf('route');
-    return state === 'open' || state === 'detached' ? state : 'closed';
+    return state.hasTag('open') ? 'open' : state.hasTag('detached') ? 'detached' : 'closed';
   }
 
   function deliver(message: Message, isOutermost: boolean): void {
@@ -209,7 +209,7 @@ export function createConnection<Message, Status = true>(
     },
     show: (next) =>
       call(() => {
-        if (lifecycle.stateOf('session') === 'ended') return;
+        if (lifecycle.stateOf('session').hasTag('ended')) return;
         status = next;
         lifecycle.advance('presence', { type: 'presence.available' });
       }),

@@ -39,6 +39,12 @@ export type AnyDeliveryEvent =
   /** The timer of `startLimit` has run out. */
   | { readonly type: 'limit.reached' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const deliveryExamples: readonly AnyDeliveryEvent[] = [
+  { type: 'socket.drained', isBehind: false },
+  { type: 'socket.drained', isBehind: true },
+];
+
 /** What is kept while stored messages go out. */
 export interface DeliveryContext {
   /** The socket has become congested meanwhile. */
@@ -70,6 +76,10 @@ const whileStoredGoOut = {
   'route.closed': { target: 'closed', meta: fate, actions: 'releaseHeld' },
 } as const;
 
+/** What the server asks of a state. */
+type DeliveryTag =
+  'live' | 'reading' | 'holdsBack' | 'confirming' | 'awaitsClient' | 'congested' | 'closed' | 'waiting';
+
 /** The statechart; {@link stepDelivery} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -79,7 +89,7 @@ const whileStoredGoOut = {
  *  phone.send({ type: 'socket.drained', isBehind: false });
  *  phone.getSnapshot().value; // 'live' */
 export const deliveryMachine = setup({
-  types: { context: {} as DeliveryContext, events: {} as AnyDeliveryEvent, meta: {} as Cite },
+  types: { context: {} as DeliveryContext, events: {} as AnyDeliveryEvent, tags: '' as DeliveryTag, meta: {} as Cite },
   actions: {
     /** Ask the store for the next page of messages. */
     readPage: () => {},
@@ -107,11 +117,13 @@ export const deliveryMachine = setup({
   initial: 'live',
   states: {
     live: {
+      tags: 'live',
       description: 'Stanzas for the resource are written at once.',
       meta: { spec: 'RFC 6121 §8.5.3.1' },
       on: { ...whileWritten, 'messages.unreceived': { target: 'waiting', meta: wait } },
     },
     waiting: {
+      tags: 'waiting',
       description: 'Earlier messages wait while the client logs in, opts out or leaves. Nothing is held back.',
       meta: wait,
       on: {
@@ -122,6 +134,7 @@ export const deliveryMachine = setup({
       after: { offlineWait: { target: 'live', meta: wait, actions: 'deliverUnreceived' } },
     },
     postponed: {
+      tags: 'waiting',
       description: 'The client sends requests, and each starts the wait anew, up to a limit. Nothing is held back.',
       meta: quiet,
       on: {
@@ -135,6 +148,7 @@ export const deliveryMachine = setup({
       after: { offlineWait: { target: 'live', meta: quiet, actions: ['cancelLimit', 'deliverUnreceived'] } },
     },
     reading: {
+      tags: ['reading', 'holdsBack'],
       description: 'The store is asked for a page of messages; newer stanzas are held back.',
       meta: stored,
       on: {
@@ -144,6 +158,7 @@ export const deliveryMachine = setup({
       },
     },
     confirming: {
+      tags: ['confirming', 'holdsBack', 'awaitsClient'],
       description: 'A page is on its way, and the next one is read when it has arrived; newer stanzas are held back.',
       meta: stored,
       on: {
@@ -153,6 +168,7 @@ export const deliveryMachine = setup({
       },
     },
     congested: {
+      tags: ['congested', 'holdsBack', 'awaitsClient'],
       description: 'The socket takes no more; stanzas are held back in the core, where they outlive the connection.',
       meta: slow,
       on: {
@@ -164,6 +180,7 @@ export const deliveryMachine = setup({
       },
     },
     closed: {
+      tags: 'closed',
       description: 'The route has closed, and nothing is held back for it any more.',
       meta: fate,
       type: 'final',

@@ -16,6 +16,15 @@ export type DirectedPresenceEvent =
    *  subscriber, or knows it already, as a room does that has put the resource out. */
   | { readonly type: 'resource.unavailable'; readonly broadcast: boolean };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const directedPresenceExamples: readonly DirectedPresenceEvent[] = [
+  { type: 'resource.unavailable', broadcast: false },
+  { type: 'resource.unavailable', broadcast: true },
+];
+
+/** What the server asks of a state. */
+type DirectedPresenceTag = 'untold' | 'told' | 'withdrawn';
+
 /** The statechart; {@link stepDirectedPresence} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -23,7 +32,7 @@ export type DirectedPresenceEvent =
  *  friar.send({ type: 'directed.available' });
  *  friar.getSnapshot().value; // 'told' */
 export const directedPresenceMachine = setup({
-  types: { events: {} as DirectedPresenceEvent, meta: {} as Cite },
+  types: { events: {} as DirectedPresenceEvent, tags: '' as DirectedPresenceTag, meta: {} as Cite },
   actions: {
     /** Route the presence to the entity. */
     routePresence: () => {},
@@ -38,6 +47,7 @@ export const directedPresenceMachine = setup({
   initial: 'untold',
   states: {
     untold: {
+      tags: 'untold',
       description: 'The entity has been told nothing by directed presence.',
       meta: { spec: 'RFC 6121 §4.6.1' },
       on: {
@@ -46,6 +56,7 @@ export const directedPresenceMachine = setup({
       },
     },
     told: {
+      tags: 'told',
       description: 'The entity believes that the resource is available, and is owed the news that it is not.',
       meta: { spec: ['RFC 6121 §4.6.3', 'DESIGN D4'] },
       on: {
@@ -58,6 +69,7 @@ export const directedPresenceMachine = setup({
       },
     },
     withdrawn: {
+      tags: 'withdrawn',
       description: 'The entity has been told that the resource is unavailable to it; a broadcast need not say it again.',
       meta: { spec: ['RFC 6121 §4.6.1', 'RFC 6121 §4.6.3'] },
       on: {

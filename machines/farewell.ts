@@ -57,7 +57,7 @@ export const farewellMachine = setup({
     noteNone: assign({ visits: 0, former: 0, isLeaving: false, requests: 0 }),
     noteRequest: assign({ requests: ({ context }) => (context.requests ?? 0) + 1 }),
     noteAnswer: assign({ requests: ({ context }) => (context.requests ?? 0) - 1 }),
-    noteFormer: assign({ visits: 0, former: ({ context }) => context.former + context.visits, isLeaving: true }),
+    noteFormer: assign({ former: ({ context }) => context.former + context.visits, visits: 0, isLeaving: true }),
   },
   guards: {
     isRepeated: ({ context: { requests = 0 } }) => requests > 0,

@@ -17,6 +17,12 @@ export type HomeEvent =
   /** The home is to end, so that the shard can be given up. */
   | { readonly type: 'close.requested' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const homeExamples: readonly HomeEvent[] = [
+  { type: 'move.requested' },
+  { type: 'move.requested', isLast: true },
+];
+
 /** What a home remembers. */
 export interface HomeContext {
   /** Another home will take over the sessions and rooms. */
@@ -32,6 +38,9 @@ const close = [
   { target: 'closing', meta, actions: 'finish' },
 ] as const;
 
+/** What the server asks of a state. */
+type HomeTag = 'opening' | 'serving' | 'draining' | 'settling' | 'packing' | 'closing' | 'closed';
+
 /** The statechart; {@link stepHome} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -39,7 +48,7 @@ const close = [
  *  home.send({ type: 'work.done' });
  *  home.getSnapshot().value; // 'serving' */
 export const homeMachine = setup({
-  types: { context: {} as HomeContext, events: {} as HomeEvent, meta: {} as Cite },
+  types: { context: {} as HomeContext, events: {} as HomeEvent, tags: '' as HomeTag, meta: {} as Cite },
   actions: {
     /** Takes the clients and requests that came during recovery. */
     serve: () => {},
@@ -53,15 +62,20 @@ export const homeMachine = setup({
     quiesce: () => {},
     /** Stores the sessions and rooms for the next home. */
     writeHandoffState: () => {},
-    noteMoving: assign(({ event }) => ({ isMoving: true, ...('isLast' in event && event.isLast && { isLast: true }) })),
+    noteMoving: assign({ isMoving: true }),
+    noteLast: assign({ isLast: true }),
   },
-  guards: { isMoving: ({ context }) => context.isMoving },
+  guards: {
+    isMoving: ({ context }) => context.isMoving,
+    isLast: ({ event }) => event.type === 'move.requested' && event.isLast === true,
+  },
 }).createMachine({
   id: 'home',
   context: { isMoving: false },
   initial: 'opening',
   states: {
     opening: {
+      tags: 'opening',
       description: 'The home recovers what the former one has left. Clients and requests wait.',
       meta,
       on: {
@@ -72,15 +86,20 @@ export const homeMachine = setup({
       },
     },
     serving: {
+      tags: 'serving',
       description: 'The home takes clients, and requests from other homes.',
       meta,
       on: {
         'drain.requested': { target: 'draining', meta, actions: 'shutDownStreams' },
-        'move.requested': { target: 'draining', meta, actions: ['noteMoving', 'detachClients'] },
+        'move.requested': [
+          { target: 'draining', guard: 'isLast', meta, actions: ['noteMoving', 'noteLast', 'detachClients'] },
+          { target: 'draining', meta, actions: ['noteMoving', 'detachClients'] },
+        ],
         'close.requested': { target: 'closing', meta, actions: 'finish' },
       },
     },
     draining: {
+      tags: 'draining',
       description: 'Clients leave; new ones wait for the next home. Requests are taken, such as the goodbyes of rooms.',
       meta,
       on: { 'work.done': { target: 'drained', meta }, 'close.requested': close },
@@ -91,21 +110,29 @@ export const homeMachine = setup({
       on: { 'close.requested': close },
     },
     settling: {
+      tags: 'settling',
       description: 'The home moves, and ends what it has begun. It takes only the requests that a move may wait for.',
       meta,
       on: { 'work.done': { target: 'packing', meta, actions: 'writeHandoffState' } },
     },
     packing: {
+      tags: 'packing',
       description: 'The sessions and rooms are being stored. The home does nothing else, so what is stored stays true.',
       meta,
       on: { 'work.done': { target: 'closed', meta } },
     },
     closing: {
+      tags: 'closing',
       description: 'The home ends what it has begun. New requests stay with their senders, for the next home.',
       meta,
       on: { 'work.done': { target: 'closed', meta } },
     },
-    closed: { description: 'The shard can be given up.', meta, type: 'final' },
+    closed: {
+      tags: 'closed',
+      description: 'The shard can be given up.',
+      meta,
+      type: 'final',
+    },
   },
 });
 

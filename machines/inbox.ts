@@ -81,6 +81,9 @@ const whileUnreceived = {
   ],
 } as const;
 
+/** What the server asks of a state. */
+type InboxTag = 'accepted' | 'seen' | 'lost' | 'awaitsTurn' | 'storing' | 'received' | 'reachedClient' | 'returned';
+
 /** The statechart; {@link stepInbox} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -89,7 +92,7 @@ const whileUnreceived = {
  *  for (const type of ['copy.sent', 'copy.sent', 'copy.lost', 'copy.received'] as const) message.send({ type });
  *  message.getSnapshot().value; // 'received' */
 export const inboxMachine = setup({
-  types: { context: {} as InboxContext, events: {} as AnyInboxEvent, meta: {} as Cite },
+  types: { context: {} as InboxContext, events: {} as AnyInboxEvent, tags: '' as InboxTag, meta: {} as Cite },
   actions: {
     /** Give the message another turn, at its position. */
     requeue: () => {},
@@ -109,6 +112,7 @@ export const inboxMachine = setup({
   initial: 'accepted',
   states: {
     accepted: {
+      tags: 'accepted',
       description: 'The message has its position; the archive takes it, or it is being decided about.',
       meta: order,
       on: {
@@ -118,6 +122,7 @@ export const inboxMachine = setup({
       },
     },
     queued: {
+      tags: 'awaitsTurn',
       description: 'The message waits for its turn, or for a session that can be written to.',
       meta: order,
       on: decided,
@@ -137,6 +142,7 @@ export const inboxMachine = setup({
       on: whileUnreceived,
     },
     seen: {
+      tags: 'seen',
       description: 'Only clients without available presence have received it, and other sessions have copies.',
       meta: aside,
       on: {
@@ -153,11 +159,13 @@ export const inboxMachine = setup({
       },
     },
     lost: {
+      tags: ['lost', 'awaitsTurn'],
       description: 'All its copies are lost, and the message waits for another turn.',
       meta: loss,
       on: { 'turn.begun': { target: 'accepted', meta: loss, actions: 'decideAgain' } },
     },
     storing: {
+      tags: 'storing',
       description: 'No session takes it, and the store is asked to keep it.',
       meta: offline,
       on: {
@@ -165,10 +173,25 @@ export const inboxMachine = setup({
         'store.refused': { target: 'accepted', meta: fate },
       },
     },
-    received: { description: 'A client has it; other copies need no receipt.', meta: receipt, type: 'final' },
+    received: {
+      tags: ['received', 'reachedClient'],
+      description: 'A client has it; other copies need no receipt.',
+      meta: receipt,
+      type: 'final',
+    },
     stored: { description: 'The store has it until a client has received it.', meta: offline, type: 'final' },
-    aside: { description: 'A client has it, and the store keeps it for an available one.', meta: aside, type: 'final' },
-    returned: { description: 'It was bounced, or dropped by a named rule.', meta: fate, type: 'final' },
+    aside: {
+      tags: 'reachedClient',
+      description: 'A client has it, and the store keeps it for an available one.',
+      meta: aside,
+      type: 'final',
+    },
+    returned: {
+      tags: 'returned',
+      description: 'It was bounced, or dropped by a named rule.',
+      meta: fate,
+      type: 'final',
+    },
   },
 });
 

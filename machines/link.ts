@@ -42,11 +42,26 @@ export type LinkEvent =
   | { readonly type: 'stream.ended' }
   | { readonly type: 'stream.lost' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const linkExamples: readonly LinkEvent[] = [
+  { type: 'connection.refused', condition: 'remote-server-not-found' },
+  { type: 'features.received', next: 'tls' },
+  { type: 'features.received', next: 'external' },
+  { type: 'features.received', next: 'dialback' },
+  { type: 'features.received', next: 'nothing' },
+  { type: 'sasl.failed', next: 'dialback' },
+  { type: 'sasl.failed', next: 'nothing' },
+  { type: 'key.rejected', condition: 'remote-server-timeout' },
+];
+
 /** Why stanzas can't be carried (RFC 6120 §8.3.3.16, §8.3.3.17, XEP-0220 §2.1). */
 export type LinkFailure = 'remote-server-not-found' | 'remote-server-timeout' | 'internal-server-error';
 
 const offers = (offer: Offer) => ({ event }: { event: LinkEvent }): boolean => 'next' in event && event.next === offer;
 const unreachable = { type: 'bounceQueue', params: { condition: 'remote-server-timeout' } } as const;
+
+/** What the server asks of a state. */
+type LinkTag = 'idle' | 'opening' | 'restarted' | 'proving' | 'up' | 'suspended' | 'closing' | 'ending';
 
 /** The statechart; {@link stepLink} advances it.
  *  @example
@@ -58,7 +73,7 @@ const unreachable = { type: 'bounceQueue', params: { condition: 'remote-server-t
  *  connections; // 1
  *  link.stop(); */
 export const linkMachine = setup({
-  types: { events: {} as LinkEvent, meta: {} as Cite },
+  types: { events: {} as LinkEvent, tags: '' as LinkTag, meta: {} as Cite },
   actions: {
     /** Find the server of the domain, and connect to it. */
     connect: () => {},
@@ -97,6 +112,7 @@ export const linkMachine = setup({
   initial: 'idle',
   states: {
     idle: {
+      tags: 'idle',
       description: 'Nothing is to be carried, and there is no stream.',
       meta: { spec: 'RFC 6120 §10.4' },
       on: {
@@ -106,6 +122,7 @@ export const linkMachine = setup({
       },
     },
     opening: {
+      tags: 'opening',
       description: 'The stream is on its way; what is to be carried waits, for a bounded time.',
       meta: { spec: ['RFC 6120 §4.3', 'RFC 6120 §8.3.3.17'] },
       initial: 'connecting',
@@ -169,6 +186,7 @@ export const linkMachine = setup({
           },
         },
         restarted: {
+          tags: 'restarted',
           description: 'SASL has succeeded; the features of the new stream are awaited.',
           meta: { spec: 'RFC 6120 §6.4.6' },
           on: {
@@ -177,6 +195,7 @@ export const linkMachine = setup({
           },
         },
         proving: {
+          tags: 'proving',
           description: 'The other server has been given a key, and asks whether it is this domain\'s.',
           meta: { spec: 'XEP-0220 §2.1' },
           on: {
@@ -193,6 +212,7 @@ export const linkMachine = setup({
       },
     },
     up: {
+      tags: 'up',
       description: 'Stanzas are carried as they come.',
       meta: { spec: 'RFC 6120 §10.4' },
       on: {
@@ -204,6 +224,7 @@ export const linkMachine = setup({
       },
     },
     suspended: {
+      tags: 'suspended',
       description: 'The other server has lost its stream, and has a moment to come back to it; what is to be carried waits.',
       meta: { spec: 'XEP-0198 §5' },
       on: {
@@ -212,6 +233,7 @@ export const linkMachine = setup({
       },
     },
     closing: {
+      tags: ['closing', 'ending'],
       description: 'The closing tag is sent, and that of the peer awaited. What is queued waits for the next stream.',
       meta: { spec: ['RFC 6120 §4.4', 'RFC 6120 §10.1'] },
       after: { closeTimeout: { target: 'leaving', meta: { spec: 'RFC 6120 §4.4' }, actions: 'disconnect' } },
@@ -222,6 +244,7 @@ export const linkMachine = setup({
       },
     },
     leaving: {
+      tags: 'ending',
       description: 'The connection is about to be gone, or not to be made; one that is made all the same is of no use.',
       meta: { spec: 'RFC 6120 §4.4' },
       after: { closeTimeout: { target: 'idle', meta: { spec: 'RFC 6120 §4.4' } } },

@@ -27,6 +27,12 @@ export type MissedEvent =
   /** Nothing has happened for so long that the conversation is not kept. */
   | { readonly type: 'conversation.expired' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const missedExamples: readonly MissedEvent[] = [
+  { type: 'position.read', isLast: true },
+  { type: 'position.read', isLast: false },
+];
+
 const notifying = { spec: 'XEP-0357 §7' } as const;
 const receipt = { spec: ['XEP-0198 §4', 'DESIGN D11'] } as const;
 const loss = { spec: ['XEP-0198 §5', 'DESIGN D11'] } as const;
@@ -35,6 +41,9 @@ const following = { spec: 'XEP-0402 §3' } as const;
 
 const catchingUp = { target: '#missed.caughtUp', actions: 'forget' } as const;
 const allRead = { ...catchingUp, guard: 'isLast', meta: reading } as const;
+
+/** What the server asks of a state. */
+type MissedTag = 'sent' | 'missed' | 'notified';
 
 /** The statechart; {@link stepMissed} advances it.
  *  @example
@@ -45,7 +54,7 @@ const allRead = { ...catchingUp, guard: 'isLast', meta: reading } as const;
  *  chat.send({ type: 'position.read', isLast: true });
  *  chat.getSnapshot().value; // 'caughtUp' */
 export const missedMachine = setup({
-  types: { events: {} as MissedEvent, meta: {} as Cite },
+  types: { events: {} as MissedEvent, tags: '' as MissedTag, meta: {} as Cite },
   actions: {
     /** Tell the application that the user has missed something. */
     report: () => {},
@@ -83,6 +92,7 @@ export const missedMachine = setup({
       },
       states: {
         sent: {
+          tags: 'sent',
           description: 'One client was sent the messages, and another device was woken for them.',
           meta: notifying,
           on: {
@@ -92,6 +102,7 @@ export const missedMachine = setup({
           },
         },
         missed: {
+          tags: 'missed',
           description: 'No client has the messages, and no notification stands for them.',
           meta: notifying,
           on: {
@@ -103,6 +114,7 @@ export const missedMachine = setup({
           },
         },
         notified: {
+          tags: 'notified',
           description: 'No client has the messages, and a notification for one that is still unread stands for all.',
           meta: notifying,
           on: {

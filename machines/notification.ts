@@ -20,6 +20,14 @@ export type NotificationEvent =
   /** The session has ended, or its device has no push service any more. */
   | { readonly type: 'push.ended' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const notificationExamples: readonly NotificationEvent[] = [
+  { type: 'message.sent', isUrgent: false },
+  { type: 'message.sent', isUrgent: true },
+  { type: 'message.acknowledged', isLast: false },
+  { type: 'message.acknowledged', isLast: true },
+];
+
 /** What is kept while the session is detached. */
 export interface NotificationContext {
   /** Stanzas were discarded, so the session can't be resumed. It stays in its rooms, for the notifications. */
@@ -31,6 +39,9 @@ const calling = { spec: ['XEP-0357 §7', 'XEP-0353 §3.1'] } as const;
 const acknowledging = { spec: 'XEP-0198 §4' } as const;
 const resuming = { spec: 'XEP-0198 §5' } as const;
 
+/** What the server asks of a state. */
+type NotificationTag = 'expected' | 'ended';
+
 /** The statechart; {@link stepNotification} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -41,7 +52,12 @@ const resuming = { spec: 'XEP-0198 §5' } as const;
  *  phone.send({ type: 'message.acknowledged', isLast: true });
  *  phone.getSnapshot().value; // 'idle' */
 export const notificationMachine = setup({
-  types: { context: {} as NotificationContext, events: {} as NotificationEvent, meta: {} as Cite },
+  types: {
+    context: {} as NotificationContext,
+    events: {} as NotificationEvent,
+    tags: '' as NotificationTag,
+    meta: {} as Cite,
+  },
   actions: {
     /** Send one notification for all messages that are not acknowledged and have had none. */
     notify: () => {},
@@ -103,6 +119,7 @@ export const notificationMachine = setup({
       },
       states: {
         expected: {
+          tags: 'expected',
           description: 'The device has just gone or been notified, and has the usual time to come back.',
           meta: resuming,
           after: { resumptionTimeout: { target: 'asleep', meta: resuming, actions: 'reviewQueue' } },
@@ -116,6 +133,7 @@ export const notificationMachine = setup({
       },
     },
     ended: {
+      tags: 'ended',
       description: 'The session causes no more notifications.',
       meta: notifying,
       type: 'final',

@@ -24,7 +24,35 @@ export type OccupantEvent =
   | { readonly type: 'room.destroyed' }
   | { readonly type: 'service.stopped' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const occupantExamples: readonly OccupantEvent[] = [
+  { type: 'occupant.entered', affiliation: 'owner', moderated: true },
+  { type: 'occupant.entered', affiliation: 'member', moderated: true },
+  { type: 'occupant.entered', affiliation: 'none', moderated: true },
+  { type: 'occupant.entered', affiliation: 'none', moderated: false },
+  { type: 'session.left', last: true },
+  { type: 'session.left', last: false },
+  { type: 'session.failed', last: true },
+  { type: 'session.failed', last: false },
+  { type: 'role.changed', role: 'visitor' },
+  { type: 'role.changed', role: 'participant' },
+  { type: 'role.changed', role: 'moderator' },
+  { type: 'affiliation.changed', from: 'none', to: 'outcast', moderated: false, membersOnly: false },
+  { type: 'affiliation.changed', from: 'member', to: 'none', moderated: false, membersOnly: true },
+  { type: 'affiliation.changed', from: 'member', to: 'none', moderated: true, membersOnly: false },
+  { type: 'affiliation.changed', from: 'none', to: 'member', moderated: true, membersOnly: false },
+  { type: 'affiliation.changed', from: 'member', to: 'admin', moderated: true, membersOnly: false },
+  { type: 'affiliation.changed', from: 'owner', to: 'none', moderated: true, membersOnly: false },
+  { type: 'affiliation.changed', from: 'owner', to: 'none', moderated: true, membersOnly: true },
+  { type: 'affiliation.changed', from: 'owner', to: 'member', moderated: true, membersOnly: true },
+  { type: 'configuration.changed', affiliation: 'none', moderated: false, membersOnly: true },
+  { type: 'configuration.changed', affiliation: 'none', moderated: false, membersOnly: false },
+];
+
 const isAdministrator = (affiliation: Affiliation): boolean => affiliation === 'admin' || affiliation === 'owner';
+
+/** What the server asks of a state. */
+type OccupantTag = 'visitor' | 'participant' | 'moderator';
 
 /** The statechart; {@link stepOccupant} advances it.
  *  @example
@@ -35,7 +63,7 @@ const isAdministrator = (affiliation: Affiliation): boolean => affiliation === '
  *  romeo.send({ type: 'session.left', last: true });
  *  romeo.getSnapshot().value; // 'none' */
 export const occupantMachine = setup({
-  types: { events: {} as OccupantEvent, meta: {} as Cite },
+  types: { events: {} as OccupantEvent, tags: '' as OccupantTag, meta: {} as Cite },
   actions: {
     /** Send the newcomer the presence of everybody who is there (XEP-0045 §7.2.3). */
     sendOccupants: () => {},
@@ -111,6 +139,7 @@ export const occupantMachine = setup({
       },
       states: {
         visitor: {
+          tags: 'visitor',
           description: 'Reads what is said, and has no voice.',
           meta: { spec: 'XEP-0045 §5.1' },
           on: {
@@ -126,6 +155,7 @@ export const occupantMachine = setup({
           },
         },
         participant: {
+          tags: 'participant',
           description: 'Has voice.',
           meta: { spec: 'XEP-0045 §5.1' },
           on: {
@@ -137,6 +167,7 @@ export const occupantMachine = setup({
           },
         },
         moderator: {
+          tags: 'moderator',
           description: 'Has voice, and gives and takes it.',
           meta: { spec: 'XEP-0045 §5.1' },
           on: {

@@ -25,6 +25,16 @@ export type PeerEvent =
   | { readonly type: 'stream.ended' }
   | { readonly type: 'stream.lost' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const peerExamples: readonly PeerEvent[] = [
+  { type: 'tls.requested', offered: true },
+  { type: 'tls.requested', offered: false },
+  { type: 'auth.requested', permitted: true },
+  { type: 'auth.requested', permitted: false },
+  { type: 'stream.failed', condition: 'not-well-formed' },
+  { type: 'stream.failed', condition: 'not-well-formed', text: 'at line 1' },
+];
+
 /** What is kept of the negotiation. */
 export interface PeerContext {
   /** Proofs that have failed on this stream. */
@@ -40,6 +50,9 @@ const faultOf = ({ event }: { event: PeerEvent }): StreamErrorContent =>
     : { condition: 'not-authorized' };
 const error = (condition: StreamErrorCondition) => ({ type: 'sendStreamError', params: { condition } }) as const;
 
+/** What the server asks of a state. */
+type PeerTag = 'established' | 'closing' | 'closed';
+
 /** The statechart; {@link stepPeer} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -49,7 +62,7 @@ const error = (condition: StreamErrorCondition) => ({ type: 'sendStreamError', p
  *  peer.send({ type: 'header.received' });
  *  peer.getSnapshot().value; // 'established' */
 export const peerMachine = setup({
-  types: { context: {} as PeerContext, events: {} as PeerEvent, meta: {} as Cite },
+  types: { context: {} as PeerContext, events: {} as PeerEvent, tags: '' as PeerTag, meta: {} as Cite },
   actions: {
     /** Send the response header. */
     openStream: () => {},
@@ -143,6 +156,7 @@ export const peerMachine = setup({
       },
     },
     established: {
+      tags: 'established',
       description: 'The peer is at least one domain; its stanzas are taken, and it may prove to be others.',
       meta: { spec: ['RFC 6120 §10.5', 'XEP-0220 §2.6'] },
       on: {

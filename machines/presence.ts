@@ -15,11 +15,31 @@ export type PresenceEvent =
   | { readonly type: 'presence.visible' }
   | { readonly type: 'session.ended' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const presenceExamples: readonly PresenceEvent[] = [
+  { type: 'presence.available', priority: 1 },
+  { type: 'presence.available', priority: -1 },
+  { type: 'presence.invisible', probe: true },
+  { type: 'presence.invisible', probe: false },
+];
+
 /** What is kept of the last presence. */
 export interface PresenceContext {
   /** The priority of the last available presence, -128 to 127 (RFC 6121 §4.7.2.3). */
   readonly priority: number;
 }
+
+/** What the server asks of a state. A state has the tags of its parents too. */
+type PresenceTag =
+  /** The client has sent available presence, so it is preferred for messages to the bare JID. */
+  | 'available'
+  | 'unavailable'
+  /** It gets no messages to the bare JID (DESIGN D3). */
+  | 'optedOut'
+  /** It gets presence for the bare JID (RFC 6121 §8.5.2.1.2, XEP-0186 §3.1.1). */
+  | 'getsPresence'
+  /** It gets a request to subscribe as soon as one comes (RFC 6121 §3.1.3). */
+  | 'getsRequests';
 
 /** The statechart; {@link stepPresence} advances it.
  *  @example
@@ -28,7 +48,7 @@ export interface PresenceContext {
  *  presence.send({ type: 'presence.available', priority: -1 });
  *  presence.getSnapshot().value; // 'availableNegative' */
 export const presenceMachine = setup({
-  types: { context: {} as PresenceContext, events: {} as PresenceEvent, meta: {} as Cite },
+  types: { context: {} as PresenceContext, events: {} as PresenceEvent, tags: '' as PresenceTag, meta: {} as Cite },
   actions: {
     /** Send the presence to all who are subscribed to it, and to the user's own resources (RFC 6121 §4.2.2, §4.4.2). */
     broadcastAvailable: () => {},
@@ -56,6 +76,7 @@ export const presenceMachine = setup({
   initial: 'connected',
   states: {
     connected: {
+      tags: 'unavailable',
       description: 'A connected resource that is not available: nobody is told of it, and it can be reached all the same.',
       meta: { spec: ['RFC 6120 §7.1', 'RFC 6121 §4.6.3'] },
       on: {
@@ -74,6 +95,7 @@ export const presenceMachine = setup({
       },
     },
     available: {
+      tags: ['available', 'getsPresence', 'getsRequests'],
       description: 'An available resource; messages to the bare JID may be delivered to it.',
       meta: { spec: 'RFC 6121 §4.2' },
       on: {
@@ -90,6 +112,7 @@ export const presenceMachine = setup({
       },
     },
     availableNegative: {
+      tags: ['available', 'optedOut', 'getsPresence', 'getsRequests'],
       description: 'An available resource that has opted out of messages to the bare JID by a negative priority.',
       meta: { spec: ['RFC 6121 §4.7.2.3', 'DESIGN D3'] },
       on: {
@@ -106,6 +129,7 @@ export const presenceMachine = setup({
       },
     },
     hidden: {
+      tags: ['unavailable', 'getsPresence', 'getsRequests'],
       description: 'A connected resource in invisible mode that is not available; it hears of its contacts, and nobody hears of it.',
       meta: { spec: 'XEP-0186 §3.1.1' },
       on: {
@@ -120,6 +144,7 @@ export const presenceMachine = setup({
       },
     },
     invisible: {
+      tags: ['available', 'getsPresence', 'getsRequests'],
       description: 'A resource that has said that it is available, in invisible mode: it takes messages as an available one does, and nobody is told of it.',
       meta: { spec: 'XEP-0186 §3.1.1' },
       on: {
@@ -134,6 +159,7 @@ export const presenceMachine = setup({
       },
     },
     invisibleNegative: {
+      tags: ['available', 'optedOut', 'getsPresence', 'getsRequests'],
       description: 'An invisible resource that has opted out of messages to the bare JID by a negative priority.',
       meta: { spec: ['XEP-0186 §3.1.1', 'RFC 6121 §4.7.2.3'] },
       on: {
@@ -148,6 +174,7 @@ export const presenceMachine = setup({
       },
     },
     ended: {
+      tags: 'unavailable',
       description: 'The session is over, and everyone who was told of the resource has been told so.',
       meta: { spec: 'RFC 6121 §4.5.2' },
       type: 'final',

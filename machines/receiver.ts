@@ -31,6 +31,9 @@ const beforeJoining = {
   'fetch.requested': { target: 'fetching', meta: fetched, actions: join },
 } as const;
 
+/** What the server asks of a state. */
+type ReceiverTag = 'bound' | 'available' | 'joined' | 'fetching';
+
 /** The statechart; {@link stepReceiver} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -38,7 +41,7 @@ const beforeJoining = {
  *  bot.send({ type: 'session.chosen' });
  *  bot.getSnapshot().value; // 'joined' */
 export const receiverMachine = setup({
-  types: { events: {} as ReceiverEvent, meta: {} as Cite },
+  types: { events: {} as ReceiverEvent, tags: '' as ReceiverTag, meta: {} as Cite },
   actions: {
     /** Remember the inbox's last position. The session may take over earlier messages of one that is detached. */
     recordPosition: () => {},
@@ -52,6 +55,7 @@ export const receiverMachine = setup({
   initial: 'bound',
   states: {
     bound: {
+      tags: 'bound',
       description: 'The session has had no message, and has been offered no earlier one.',
       meta: { spec: 'RFC 6120 §7.1' },
       on: { ...beforeJoining, 'session.addressed': { target: 'addressed', meta: full, actions: 'offerUnreceived' } },
@@ -62,6 +66,7 @@ export const receiverMachine = setup({
       on: beforeJoining,
     },
     joined: {
+      tags: 'joined',
       description: 'Without presence, it gets what no client has received, and what follows the last that it has had.',
       meta: once,
       on: {
@@ -70,6 +75,7 @@ export const receiverMachine = setup({
       },
     },
     available: {
+      tags: ['available', 'joined'],
       description: 'It is or has been available, and gets all that it has not had.',
       meta: all,
       on: {
@@ -78,6 +84,7 @@ export const receiverMachine = setup({
       },
     },
     fetching: {
+      tags: ['fetching', 'joined'],
       description: 'Its client asks for stored messages. While it is connected, no session gets them unasked.',
       meta: fetched,
       on: { 'client.available': { meta: fetched, actions: takeOver } },

@@ -19,10 +19,25 @@ export type ResidenceEvent =
    *  change that the store has refused, or what the store doesn't keep, such as history without an archive. */
   | { readonly type: 'room.expired'; readonly hold: 'none' | 'work' | 'unsaved' | 'unstored' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const residenceExamples: readonly ResidenceEvent[] = [
+  { type: 'store.answered', found: true },
+  { type: 'store.answered', found: false },
+  { type: 'room.used', occupied: true },
+  { type: 'room.used', occupied: false },
+  { type: 'room.expired', hold: 'none' },
+  { type: 'room.expired', hold: 'work' },
+  { type: 'room.expired', hold: 'unsaved' },
+  { type: 'room.expired', hold: 'unstored' },
+];
+
 const persistence = { spec: 'XEP-0045 §4.2' } as const;
 const order = { spec: 'RFC 6120 §10.1' } as const;
 const history = { spec: 'XEP-0045 §7.2.13' } as const;
 const end = { spec: 'XEP-0045 §10.9' } as const;
+
+/** What the server asks of a state. */
+type ResidenceTag = 'absent' | 'occupied' | 'retained';
 
 /** The statechart; {@link stepResidence} advances it.
  *  @example
@@ -32,7 +47,7 @@ const end = { spec: 'XEP-0045 §10.9' } as const;
  *  garden.send({ type: 'store.answered', found: true });
  *  garden.getSnapshot().value; // 'idle' */
 export const residenceMachine = setup({
-  types: { events: {} as ResidenceEvent, meta: {} as Cite },
+  types: { events: {} as ResidenceEvent, tags: '' as ResidenceTag, meta: {} as Cite },
   actions: {
     /** Goes on with the stanzas that have waited, in their order. */
     resumeWaiting: () => {},
@@ -57,6 +72,7 @@ export const residenceMachine = setup({
   initial: 'absent',
   states: {
     absent: {
+      tags: 'absent',
       description: 'No room of this address is in memory. The store may have one.',
       meta: persistence,
       on: {
@@ -79,6 +95,7 @@ export const residenceMachine = setup({
       },
     },
     occupied: {
+      tags: 'occupied',
       description: 'Somebody is in the room, so it stays in memory.',
       meta: persistence,
       on: {
@@ -107,6 +124,7 @@ export const residenceMachine = setup({
       },
     },
     retained: {
+      tags: 'retained',
       description: 'The room is empty and saved, but has more than the store keeps. It stays until too many do.',
       meta: history,
       on: {

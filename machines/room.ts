@@ -15,6 +15,16 @@ export type RoomEvent =
   | { readonly type: 'room.emptied' }
   | { readonly type: 'room.destroyed' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const roomExamples: readonly RoomEvent[] = [
+  { type: 'configuration.submitted', persistent: false, occupied: true },
+  { type: 'configuration.submitted', persistent: false, occupied: false },
+  { type: 'configuration.submitted', persistent: true, occupied: true },
+];
+
+/** What the server asks of a state. */
+type RoomTag = 'locked' | 'persistent' | 'destroyed';
+
 /** The statechart; {@link stepRoom} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -24,7 +34,7 @@ export type RoomEvent =
  *  garden.send({ type: 'room.emptied' });
  *  garden.getSnapshot().value; // 'destroyed' */
 export const roomMachine = setup({
-  types: { events: {} as RoomEvent, meta: {} as Cite },
+  types: { events: {} as RoomEvent, tags: '' as RoomTag, meta: {} as Cite },
   actions: {
     /** Write the room down. */
     keepRoom: () => {},
@@ -42,6 +52,7 @@ export const roomMachine = setup({
   initial: 'locked',
   states: {
     locked: {
+      tags: 'locked',
       description: 'Its creator is in, and nobody else may enter before the room is configured.',
       meta: { spec: ['XEP-0045 §10.1.1', 'XEP-0045 §7.2.10'] },
       on: {
@@ -64,6 +75,7 @@ export const roomMachine = setup({
       },
     },
     persistent: {
+      tags: 'persistent',
       description: 'It is open, and stays when everybody has left, and when the server starts anew.',
       meta: { spec: 'XEP-0045 §4.2' },
       on: {
@@ -77,6 +89,7 @@ export const roomMachine = setup({
       },
     },
     destroyed: {
+      tags: 'destroyed',
       type: 'final',
       description: 'There is no such room any more.',
       meta: { spec: 'XEP-0045 §10.9' },

@@ -17,6 +17,9 @@ export interface RosterContext {
   readonly owed: number;
 }
 
+/** What the server asks of a state. */
+type RosterTag = 'interested';
+
 /** The statechart; {@link stepRoster} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -28,7 +31,7 @@ export interface RosterContext {
  *  roster.send({ type: 'roster.changed' });
  *  pushes; // 1 */
 export const rosterMachine = setup({
-  types: { context: {} as RosterContext, events: {} as RosterEvent, meta: {} as Cite },
+  types: { context: {} as RosterContext, events: {} as RosterEvent, tags: '' as RosterTag, meta: {} as Cite },
   actions: {
     /** Send the roster. */
     sendRoster: () => {},
@@ -51,6 +54,7 @@ export const rosterMachine = setup({
       },
     },
     interested: {
+      tags: 'interested',
       description: 'An interested resource, up to date: each change of the roster is pushed to it.',
       meta: { spec: 'RFC 6121 §2.2' },
       on: {
@@ -59,6 +63,7 @@ export const rosterMachine = setup({
       },
     },
     pushOwed: {
+      tags: 'interested',
       description: 'An interested resource that has not acknowledged every push.',
       meta: { spec: 'RFC 6121 §2.1.6' },
       on: {

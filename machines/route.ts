@@ -34,6 +34,9 @@ export interface RouteContext {
 
 const replacing = { spec: ['RFC 6120 §7.7.2.2', 'DESIGN D5'] } as const;
 
+/** What the server asks of a state. With `takesMessages` the resource is eligible for new messages. */
+type RouteTag = 'open' | 'draining' | 'detached' | 'retired' | 'closed' | 'takesMessages';
+
 /** The statechart; {@link stepRoute} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -44,7 +47,7 @@ const replacing = { spec: ['RFC 6120 §7.7.2.2', 'DESIGN D5'] } as const;
  *  balcony.send({ type: 'answer.settled' });
  *  balcony.getSnapshot().value; // 'closed' */
 export const routeMachine = setup({
-  types: { context: {} as RouteContext, events: {} as RouteEvent, meta: {} as Cite },
+  types: { context: {} as RouteContext, events: {} as RouteEvent, tags: '' as RouteTag, meta: {} as Cite },
   actions: {
     /** Take the route out of the routing table: nothing is delivered to it any more. */
     closeRoute: () => {},
@@ -76,6 +79,7 @@ export const routeMachine = setup({
   initial: 'open',
   states: {
     open: {
+      tags: ['open', 'takesMessages'],
       description: 'Stanzas to the full JID are delivered; the resource is eligible for messages to the bare JID.',
       meta: { spec: ['RFC 6121 §8.5.3.1', 'DESIGN D1'] },
       on: {
@@ -99,6 +103,7 @@ export const routeMachine = setup({
       },
     },
     draining: {
+      tags: 'draining',
       description: 'The session is over; answers that are owed are still delivered, and nothing else.',
       meta: { spec: ['RFC 6120 §4.4', 'DESIGN D5'] },
       after: { drainTimeout: { target: 'closed', meta: { spec: 'DESIGN D5' }, actions: ['speakForRooms', 'closeRoute'] } },
@@ -113,6 +118,7 @@ export const routeMachine = setup({
       },
     },
     detached: {
+      tags: ['detached', 'takesMessages'],
       description: 'The stream is lost and may be resumed; what arrives is queued.',
       meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] },
       on: {
@@ -126,6 +132,7 @@ export const routeMachine = setup({
       },
     },
     retired: {
+      tags: 'retired',
       description: 'Nothing is delivered any more; the resource is about to be said to be gone.',
       meta: { spec: 'DESIGN D6' },
       on: {
@@ -136,6 +143,7 @@ export const routeMachine = setup({
       },
     },
     closed: {
+      tags: 'closed',
       description: 'The route has left the routing table.',
       meta: { spec: 'DESIGN D1' },
       type: 'final',

@@ -45,6 +45,9 @@ const replacing = { spec: 'RFC 6120 §7.7.2.2' } as const;
 const abandoning = { spec: ['XEP-0198 §5', 'DESIGN D6'] } as const;
 const embedded = { isForEmbedding: true } as const;
 
+/** What the server asks of a state. */
+type SessionTag = 'connected' | 'resumable' | 'detached' | 'returning' | 'ended';
+
 /** The statechart; {@link stepSession} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -52,7 +55,7 @@ const embedded = { isForEmbedding: true } as const;
  *  session.send({ type: 'stream.ended' });
  *  session.getSnapshot().status; // 'done' */
 export const sessionMachine = setup({
-  types: { context: {} as SessionContext, events: {} as SessionEvent, meta: {} as Cite },
+  types: { context: {} as SessionContext, events: {} as SessionEvent, tags: '' as SessionTag, meta: {} as Cite },
   actions: {
     /** The resource is unavailable: whoever saw it is told. */
     endPresence: () => {},
@@ -88,6 +91,7 @@ export const sessionMachine = setup({
   initial: 'connected',
   states: {
     connected: {
+      tags: 'connected',
       description: 'A connected resource; its session ends with its stream.',
       meta: { spec: 'RFC 6120 §7.1' },
       on: {
@@ -109,6 +113,7 @@ export const sessionMachine = setup({
       },
     },
     resumable: {
+      tags: 'resumable',
       description: 'A connected resource that may lose its stream and come back.',
       meta: { spec: 'XEP-0198 §5' },
       on: {
@@ -127,6 +132,7 @@ export const sessionMachine = setup({
       },
     },
     detached: {
+      tags: 'detached',
       description: 'The stream is lost, and nobody is told yet: the client may resume.',
       meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] },
       after: {
@@ -146,6 +152,7 @@ export const sessionMachine = setup({
       },
     },
     returning: {
+      tags: 'returning',
       description: 'Another stream is about to have the session; what has begun on the old one is finished first.',
       meta: { spec: 'XEP-0198 §5' },
       on: {
@@ -156,6 +163,7 @@ export const sessionMachine = setup({
       },
     },
     ended: {
+      tags: 'ended',
       description: 'The resource is no longer connected; its route may still be draining.',
       meta: { spec: 'RFC 6121 §4.5.2' },
       type: 'final',

@@ -23,6 +23,9 @@ const stop = { spec: 'RFC 6120 §4.9.3.20' } as const;
 const move = { spec: 'XEP-0198 §5' } as const;
 const links = { spec: 'DESIGN D5' } as const;
 
+/** What the server asks of a state. */
+type ShutdownTag = 'serving' | 'stopping' | 'moving' | 'closed';
+
 /** The statechart; {@link stepShutdown} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -30,7 +33,7 @@ const links = { spec: 'DESIGN D5' } as const;
  *  core.send({ type: 'stop.requested' });
  *  core.getSnapshot().value; // 'stopping' */
 export const shutdownMachine = setup({
-  types: { events: {} as ShutdownEvent, meta: {} as Cite },
+  types: { events: {} as ShutdownEvent, tags: '' as ShutdownTag, meta: {} as Cite },
   actions: {
     /** Ends every client's stream with `system-shutdown`, and every session. */
     shutDownStreams: () => {},
@@ -46,6 +49,7 @@ export const shutdownMachine = setup({
   initial: 'serving',
   states: {
     serving: {
+      tags: 'serving',
       description: 'Nobody has asked the core to end.',
       meta: stop,
       on: {
@@ -55,6 +59,7 @@ export const shutdownMachine = setup({
       },
     },
     stopping: {
+      tags: 'stopping',
       description: 'The clients leave. The links stay open for their unavailable presence.',
       meta: stop,
       on: {
@@ -63,11 +68,13 @@ export const shutdownMachine = setup({
       },
     },
     stopped: {
+      tags: 'closed',
       description: 'A link that opens now closes at once. A message with a note waits for the next core.',
       meta: links,
       on: { 'stop.requested': { meta: stop, actions: ['shutDownStreams', 'closeLinks'] } },
     },
     moving: {
+      tags: 'moving',
       description: 'The next core takes over the sessions, so an account may have any number of detached ones.',
       meta: move,
       initial: 'draining',
@@ -87,6 +94,7 @@ export const shutdownMachine = setup({
           },
         },
         closed: {
+          tags: 'closed',
           description: 'The links are closed as in `stopped`, and the sessions and rooms can be stored.',
           meta: links,
           on: {
@@ -106,5 +114,4 @@ export const shutdownMachine = setup({
 export const stepShutdown = stepOf(shutdownMachine);
 
 /** Whether a core has closed its links, and leaves what still waits for them to the next core. */
-export const hasClosedLinks = (state: typeof stepShutdown.initial): boolean =>
-  state.matches('stopped') || state.matches({ moving: 'closed' });
+export const hasClosedLinks = (state: typeof stepShutdown.initial): boolean => state.hasTag('closed');

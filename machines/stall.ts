@@ -23,6 +23,9 @@ const slow = { spec: 'RFC 6120 §13.12' } as const;
 const receipt = { spec: 'DESIGN D11' } as const;
 const choice = { spec: ['RFC 6121 §8.5.2.1.1', 'DESIGN D11'] } as const;
 
+/** What the server asks of a state. */
+type StallTag = 'reading' | 'stalled';
+
 /** The statechart; {@link stepStall} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -31,7 +34,7 @@ const choice = { spec: ['RFC 6121 §8.5.2.1.1', 'DESIGN D11'] } as const;
  *  tab.send({ type: 'client.arrived' });
  *  tab.getSnapshot().value; // 'stalled' */
 export const stallMachine = setup({
-  types: { events: {} as StallEvent, meta: {} as Cite },
+  types: { events: {} as StallEvent, tags: '' as StallTag, meta: {} as Cite },
   actions: {
     /** Offer the unconfirmed messages to the account's other sessions. */
     offerNow: () => {},
@@ -43,6 +46,7 @@ export const stallMachine = setup({
   initial: 'reading',
   states: {
     reading: {
+      tags: 'reading',
       description: 'The client takes what is written to it.',
       meta: receipt,
       on: {
@@ -69,6 +73,7 @@ export const stallMachine = setup({
       },
     },
     stalled: {
+      tags: 'stalled',
       description: 'The client does not take an overdue message. It counts as away, so other sessions are chosen too.',
       meta: choice,
       on: {

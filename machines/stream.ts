@@ -48,6 +48,30 @@ export type StreamEvent =
   /** The server stops, and the peer's session is one that it will ask for. */
   | { readonly type: 'stream.suspended' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const streamExamples: readonly StreamEvent[] = [
+  { type: 'header.received', secure: false },
+  { type: 'header.received', secure: true },
+  { type: 'tls.requested', offered: true },
+  { type: 'tls.requested', offered: false },
+  { type: 'auth.requested', mechanism: 'PLAIN', permitted: true },
+  { type: 'auth.requested', mechanism: 'PLAIN', permitted: false },
+  { type: 'auth.requested', mechanism: 'SCRAM-SHA-256', data: 'biws', permitted: true },
+  { type: 'sasl.challenged', data: '' },
+  { type: 'sasl.challenged', data: 'cj1y' },
+  { type: 'sasl.failed', condition: 'not-authorized' },
+  { type: 'sasl.failed', condition: 'not-authorized', text: 'no such account' },
+  { type: 'bind.failed', condition: 'resource-constraint' },
+  { type: 'stream.failed', condition: 'not-well-formed' },
+  { type: 'stream.failed', condition: 'not-well-formed', text: 'at line 1' },
+  { type: 'stream.failed', condition: 'not-well-formed', text: 'at line 1', detail: '<x/>' },
+  { type: 'resume.failed', condition: 'item-not-found' },
+  { type: 'auth.responded' },
+  { type: 'auth.responded', data: 'Yz1i' },
+  { type: 'sasl.succeeded' },
+  { type: 'sasl.succeeded', data: 'dj1z' },
+];
+
 /** What is kept of the negotiation, and of the end. */
 export interface StreamContext {
   /** Failed attempts at SASL on this stream. */
@@ -70,9 +94,18 @@ const faultOf = ({ event }: { event: StreamEvent }): StreamErrorContent =>
   event.type === 'stream.failed'
     ? { condition: event.condition, ...(event.text === undefined ? {} : { text: event.text }), ...(event.detail === undefined ? {} : { detail: event.detail }) }
     : { condition: event.type === 'resource.replaced' ? 'conflict' : 'not-authorized' };
-const owedOf = ({ context }: { context: StreamContext }): StreamErrorContent => context.owed ?? { condition: 'undefined-condition' };
+const owedOf = ({ context }: { context: StreamContext }): StreamErrorContent => ({
+  condition: context.owed?.condition ?? 'undefined-condition',
+  ...(context.owed?.text !== undefined && { text: context.owed.text }),
+  ...(context.owed?.detail !== undefined && { detail: context.owed.detail }),
+});
 const withData = ({ event }: { event: StreamEvent }): { data?: string } =>
   'data' in event && event.data !== undefined ? { data: event.data } : {};
+
+/** What the server asks of a state. */
+type StreamTag =
+  | 'negotiating' | 'unsecured' | 'awaitsLogin' | 'secured' | 'authenticating' | 'completing'
+  | 'binding' | 'bound' | 'suspended' | 'closing' | 'closed';
 
 /** The statechart; {@link stepStream} advances it.
  *  @example
@@ -83,7 +116,7 @@ const withData = ({ event }: { event: StreamEvent }): { data?: string } =>
  *  stream.getSnapshot().value; // { negotiating: 'authenticating' }
  *  stream.stop(); */
 export const streamMachine = setup({
-  types: { context: {} as StreamContext, events: {} as StreamEvent, meta: {} as Cite },
+  types: { context: {} as StreamContext, events: {} as StreamEvent, tags: '' as StreamTag, meta: {} as Cite },
   actions: {
     /** Send the response header (RFC 6120 §4.7). */
     openStream: () => {},
@@ -152,6 +185,7 @@ export const streamMachine = setup({
   initial: 'negotiating',
   states: {
     negotiating: {
+      tags: 'negotiating',
       description: 'The peer is not yet a connected resource; it has a bounded time to become one.',
       meta: { spec: 'RFC 6120 §4.3' },
       initial: 'opened',
@@ -180,6 +214,7 @@ export const streamMachine = setup({
           },
         },
         unsecured: {
+          tags: ['unsecured', 'awaitsLogin'],
           description: 'The stream is open in the clear; STARTTLS is offered, and SASL where the policy permits it.',
           meta: { spec: 'RFC 6120 §5.3' },
           on: {
@@ -197,6 +232,7 @@ export const streamMachine = setup({
           on: { 'tls.established': { target: 'opened', meta: { spec: 'RFC 6120 §5.4.3.3' } } },
         },
         secured: {
+          tags: ['secured', 'awaitsLogin'],
           description: 'The stream is open under TLS; SASL is offered.',
           meta: { spec: 'RFC 6120 §6.3.1' },
           on: {
@@ -205,6 +241,7 @@ export const streamMachine = setup({
           },
         },
         authenticating: {
+          tags: 'authenticating',
           description: 'A SASL exchange is under way.',
           meta: { spec: 'RFC 6120 §6.4' },
           on: {
@@ -235,6 +272,7 @@ export const streamMachine = setup({
           },
         },
         unauthenticated: {
+          tags: 'awaitsLogin',
           description: 'SASL has failed; the peer may try again a few times.',
           meta: { spec: 'RFC 6120 §6.4.5' },
           on: {
@@ -247,6 +285,7 @@ export const streamMachine = setup({
           },
         },
         completing: {
+          tags: 'completing',
           description: 'SASL has succeeded, and the peer hears so once what it has asked for with it is done: a session resumed, or else a resource bound.',
           meta: { spec: ['XEP-0388 §2.6.1', 'XEP-0386 §3.2', 'XEP-0198 §9.2'] },
           on: {
@@ -268,6 +307,7 @@ export const streamMachine = setup({
           },
         },
         binding: {
+          tags: 'binding',
           description: 'The stream belongs to an account; it has no resource yet, and may send no stanza but the request for one.',
           meta: { spec: 'RFC 6120 §7.1' },
           on: {
@@ -292,6 +332,7 @@ export const streamMachine = setup({
       },
     },
     bound: {
+      tags: 'bound',
       description: 'A connected resource: stanzas flow.',
       meta: { spec: 'RFC 6120 §7.1' },
       on: {
@@ -308,6 +349,7 @@ export const streamMachine = setup({
       },
     },
     suspended: {
+      tags: 'suspended',
       description: 'The server stops. Answers that are owed go out, and the connection ends without a closing tag: at one, the peer would forget what it needs to come back.',
       meta: { spec: ['XEP-0198 §5', 'DESIGN D5'] },
       on: {

@@ -28,6 +28,12 @@ export type TransportEvent =
   /** All that was read before the socket closed has been processed. */
   | { readonly type: 'input.finished' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const transportExamples: readonly TransportEvent[] = [
+  { type: 'peer.failed', condition: 'not-well-formed' },
+  { type: 'peer.failed', condition: 'not-well-formed', text: 'at line 1' },
+];
+
 /** What is kept of the input. */
 export interface TransportContext {
   /** Whether the core is told what the peer sends: not after a fault, and not once the server is leaving. */
@@ -55,6 +61,9 @@ const giveUp = { target: '#transport.gone', meta: silence, actions: 'destroy' } 
 const leave = { target: '#transport.ending.leaving', meta: closing, actions: ['noteDeaf', 'discardInput'] } as const;
 const linger = { target: 'lingering', meta: closing, actions: ['noteDeaf', 'discardInput', 'hangUp'] } as const;
 
+/** What the server asks of a state. */
+type TransportTag = 'lost' | 'gone' | 'sending' | 'discarding';
+
 /** The statechart; {@link stepTransport} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -65,7 +74,7 @@ const linger = { target: 'lingering', meta: closing, actions: ['noteDeaf', 'disc
  *  transport.getSnapshot().value; // { ending: 'leaving' }
  *  transport.stop(); */
 export const transportMachine = setup({
-  types: { context: {} as TransportContext, events: {} as TransportEvent, meta: {} as Cite },
+  types: { context: {} as TransportContext, events: {} as TransportEvent, tags: '' as TransportTag, meta: {} as Cite },
   actions: {
     /** Queue the closing tag behind all other output. */
     sendClosingTag: () => {},
@@ -95,6 +104,7 @@ export const transportMachine = setup({
   initial: 'open',
   states: {
     open: {
+      tags: 'sending',
       description: 'Both sides may send.',
       meta: { spec: 'RFC 6120 §4.2' },
       on: {
@@ -115,6 +125,7 @@ export const transportMachine = setup({
       },
     },
     halfClosed: {
+      tags: 'sending',
       description: 'The peer has finished sending; the server still sends the answers that it owes.',
       meta: { spec: ['RFC 6120 §4.4', 'DESIGN D5'] },
       on: {
@@ -157,6 +168,7 @@ export const transportMachine = setup({
           },
         },
         leaving: {
+          tags: 'discarding',
           description: 'Nothing more is expected of the peer, and output still waits in the process.',
           meta: closing,
           after: { stallTimeout: giveUp },
@@ -166,6 +178,7 @@ export const transportMachine = setup({
           },
         },
         lingering: {
+          tags: 'discarding',
           description: 'The server has hung up; the socket stays open while the peer reads what the kernel has.',
           meta: closing,
           after: { closeTimeout: giveUp },
@@ -173,6 +186,7 @@ export const transportMachine = setup({
       },
     },
     gone: {
+      tags: 'gone',
       description: 'Nothing can be written any more; what was read before is still processed.',
       meta: silence,
       on: {
@@ -183,6 +197,7 @@ export const transportMachine = setup({
       },
     },
     lost: {
+      tags: ['lost', 'gone'],
       description: 'The core has been told that the connection is gone.',
       meta: silence,
       type: 'final',

@@ -42,6 +42,16 @@ export type VisitEvent =
   /** A working room would have answered a former session, or a request that crossed its goodbye, by now. */
   | { readonly type: 'visit.expired' };
 
+/** The events with data, as the checks send them: one for each answer that a guard can give. */
+export const visitExamples: readonly VisitEvent[] = [
+  { type: 'room.entered' },
+  { type: 'room.entered', isUntold: true },
+  { type: 'room.entered', isLate: true },
+  { type: 'room.refused' },
+  { type: 'room.refused', isByRoom: true },
+  { type: 'room.refused', isInDoubt: true },
+];
+
 /** What the states can't say, since a client may leave and come back many times before the room answers. */
 export interface VisitContext {
   /** Visits of this session that the room has not ended. */
@@ -103,6 +113,16 @@ const harmless = [
   { guard: 'isAnswered', meta: entering, actions: ['noteRefusal', 'deliverAnswer'] },
 ] as const;
 
+/** What the server asks of a state. */
+type VisitTag =
+  | ('none' | 'left' | 'unrequested' | 'present' | 'leaving' | 'owedToFormer')
+  /** The room owes a goodbye to some session of the full JID. */
+  | 'owing'
+  /** The room owes nothing, and may still repeat an answer that the client has had. */
+  | 'answered'
+  /** The room has shown the client in, and it has not left. */
+  | 'inRoom';
+
 /** The statechart; {@link stepVisit} advances it.
  *  @example
  *  import { createActor } from 'xstate';
@@ -111,7 +131,7 @@ const harmless = [
  *  garden.send({ type: 'room.entered' });
  *  garden.getSnapshot().value; // { visiting: 'present' } */
 export const visitMachine = setup({
-  types: { context: {} as VisitContext, events: {} as VisitEvent, meta: {} as Cite },
+  types: { context: {} as VisitContext, events: {} as VisitEvent, tags: '' as VisitTag, meta: {} as Cite },
   actions: {
     /** The room owes this session a goodbye: its route waits for it. */
     oweAnswer: () => {},
@@ -131,8 +151,8 @@ export const visitMachine = setup({
     noteRequest: assign({ requests: ({ context }) => context.requests + 1, isChecking: false }),
     noteWelcome: assign(({ context: { requests, isInside, isSpokenFor } }) => ({
       requests: isInside ? Math.max(0, requests - 1) : requests,
-      isInside: true,
       isSpokenFor: isSpokenFor && isInside,
+      isInside: true,
     })),
     noteRefusal: assign({ requests: ({ context }) => Math.max(0, context.requests - 1) }),
     noteEnd: assign(({ context: { visits, former } }) => ({
@@ -142,8 +162,8 @@ export const visitMachine = setup({
       isSpokenFor: false,
     })),
     noteFormer: assign(({ context: { visits, former, isInside, isSpokenFor } }) => ({
-      visits: 0,
       former: former + visits,
+      visits: 0,
       isSpokenFor: isSpokenFor && isInside,
       isChecking: false,
     })),
@@ -199,6 +219,7 @@ export const visitMachine = setup({
       },
       states: {
         none: {
+          tags: 'none',
           description: 'Nothing is known of the room.',
           meta: { spec: 'DESIGN D5' },
           on: {
@@ -206,6 +227,7 @@ export const visitMachine = setup({
           },
         },
         left: {
+          tags: 'left',
           description: 'The visit has just ended. A request to enter may have crossed its end.',
           meta: exiting,
           on: {
@@ -215,16 +237,19 @@ export const visitMachine = setup({
           },
         },
         inDoubt: {
+          tags: 'answered',
           description: 'A request to enter has timed out, and the server has withdrawn it. It may have arrived.',
           meta: { spec: ['RFC 6120 §10.4.3', 'XEP-0045 §7.2'] },
           on: { ...answered, 'room.entered': crossing },
         },
         spokenFor: {
+          tags: 'answered',
           description: 'The server has told the client that it has left. The room may still say so itself.',
           meta: speaking,
           on: { ...answered, 'room.entered': { guard: 'isUntold', meta: speaking } },
         },
         unrequested: {
+          tags: ['unrequested', 'inRoom'],
           description: 'The room has shown the client in unasked. Anybody can send that, so the route does not wait.',
           meta: speaking,
           on: {
@@ -238,6 +263,7 @@ export const visitMachine = setup({
       },
     },
     visiting: {
+      tags: 'owing',
       description: 'The room owes this session a goodbye.',
       meta: { spec: ['XEP-0045 §7.14', 'DESIGN D5'] },
       initial: 'asked',
@@ -297,6 +323,7 @@ export const visitMachine = setup({
           },
         },
         present: {
+          tags: ['present', 'inRoom'],
           description: 'The room counts the resource among its occupants.',
           meta: entering,
           on: {
@@ -306,6 +333,7 @@ export const visitMachine = setup({
           },
         },
         leaving: {
+          tags: 'leaving',
           description: 'The resource has left, and the room has not said so yet.',
           meta: exiting,
           on: {
@@ -316,6 +344,7 @@ export const visitMachine = setup({
       },
     },
     owedToFormer: {
+      tags: ['owedToFormer', 'owing'],
       description: 'The room owes a goodbye to a former session of the full JID, and nothing to this one.',
       meta: rebinding,
       on: {

@@ -2,6 +2,7 @@
  *  breaks it. Watching changes nothing, and no fault of a theorem reaches the actors. Not here: theorems over a whole
  *  core (src/monitors). @module */
 import type { ActorRefFrom, AnyActorRef, EventFrom, InspectionEvent, SnapshotFrom } from 'xstate';
+import { pathOf } from './engine/states.ts';
 import type { farewellMachine } from './farewell.ts';
 import type { routeMachine } from './route.ts';
 import type { sessionMachine } from './session.ts';
@@ -150,8 +151,7 @@ export const routeStaysOpen: ActorTheorem<{
   statement: 'The route of a connected resource stays open, whatever presence it sends.',
   holds: ({ actor, before, after }, { session }) =>
     actor !== 'route'
-    || before.value === after.value
-    || !['draining', 'closed'].includes(String(after.value))
+    || !['draining', 'closed'].some((name) => isIn(after, name) && !isIn(before, name))
     || session.getSnapshot().value === 'ended',
 };
 
@@ -162,6 +162,9 @@ export const hasties: ReadonlySet<string> = new Set([
   'route.displaced',
   'xstate.after.drainTimeout.route.draining',
 ]);
+
+/** A program may watch a machine of its own, which has the released names of the states but no tags. */
+const isIn = ({ value }: { readonly value: unknown }, name: string): boolean => pathOf(value).split('.')[0] === name;
 
 /** For a route and what one room owes to it (THEOREMS T2.c). Watch it once for each room.
  *  @example

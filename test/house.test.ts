@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
+import { checkMachines } from '../src/machine-formats/source/derived.ts';
 import {
   baseOfCore, folders, importsAgainstOrder, importsOf, isIn, layerOf, mayImport, pageModules, partsOfCore,
   partsOfServer, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore,
@@ -180,24 +181,15 @@ describe('machines', () => {
     expect(faults).toEqual([]);
   });
 
-  test.each(catalogue)('$name: keeps to the subset that can be compiled (XSTATE §8)', ({ step }) => {
-    const faults = nodesOf(step.machine.root).flatMap((node) => {
-      const actions = [...node.entry, ...node.exit, ...transitionsOf(node).flatMap((transition) => transition.actions)];
-      const isNamed = (action: unknown): boolean => typeof action === 'string' || (typeof action === 'object' && action !== null && 'type' in action) || isBuiltIn(action);
-      return [
-        ...(node.type === 'history' || node.type === 'parallel' ? [`${node.id} is ${node.type}`] : []),
-        ...(node.invoke.length > 0 || (node.always?.length ?? 0) > 0 ? [`${node.id} invokes, or moves by itself`] : []),
-        ...actions.filter((action) => !isNamed(action)).map(() => `${node.id} has a nameless action`),
-        ...transitionsOf(node).filter(({ guard }) => guard !== undefined && typeof guard !== 'string' && !(typeof guard === 'object' && guard !== null && 'type' in guard)).map(({ eventType }) => `${node.id} on ${eventType} has a nameless guard`),
-      ];
-    });
-    expect(faults).toEqual([]);
+  test('all keep to what the server, the proofs and the exports can follow (DESIGN D21)', () => {
+    expect(Object.keys(checkMachines())).toEqual(catalogue.map(({ name }) => name));
   });
 
-  test.each(catalogue)('$name: only an action that keeps something has a body, and is called note…', ({ step }) => {
-    const actions = step.machine.implementations.actions as Record<string, { type?: string; toString(): string }>;
-    const faults = Object.entries(actions).filter(([name, action]) => (action.type === 'xstate.assign') !== name.startsWith('note') || (!name.startsWith('note') && !/\{\s*\}$/.test(action.toString())));
-    expect(faults.map(([name]) => name)).toEqual([]);
+  test('their hosts ask for tags, and compare no name of a state (DESIGN D21)', () => {
+    const hosts = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/runtime', 'src/cluster'));
+    const comparing = hosts.filter((file) => /\.value [!=]== '|\.matches\(['{]/.test(withoutComments(sourceOf(file))));
+    // A program may watch a machine of its own, which has no tags.
+    expect(comparing).toEqual(['machines/watch.ts']);
   });
 
   test.each(catalogue)('$name: every state can be reached, and every event of the alphabet means something somewhere (T12)', ({ step, alphabet }) => {
@@ -240,9 +232,4 @@ function nodesOf(node: AnyStateNode): AnyStateNode[] {
 
 function transitionsOf(node: AnyStateNode): { meta?: unknown; eventType: string; actions: readonly unknown[]; guard?: unknown }[] {
   return [...node.transitions.values()].flat();
-}
-
-/** The timers that `after` gives. */
-function isBuiltIn(action: unknown): boolean {
-  return typeof action === 'function' && 'type' in action && ['xstate.raise', 'xstate.cancel'].includes(String(action.type));
 }

@@ -177,7 +177,9 @@ class Resource {
   private boolean holds(Json condition, Json event) {
     return condition.fields().entrySet().stream().allMatch(each -> {
       Machine machine = machines.getOrDefault(each.getKey(), machinesOf(event.get("room").text()).get(each.getKey()));
-      return each.getValue().equals(machine == null ? event.get(each.getKey()) : Json.of(machine.state()));
+      if (machine == null) return each.getValue().equals(event.get(each.getKey()));
+      Json states = composition.get("machines").get(each.getKey()).get("states");
+      return states.get(machine.state()).get("tags").items().contains(each.getValue());
     });
   }
 
@@ -188,6 +190,7 @@ class Resource {
   private static Json trimmed(Json event, Json entry) {
     if (!entry.has("flags") && !entry.has("integers")) return event;
     Map<String, Json> kept = new LinkedHashMap<>(Map.of("type", event.get("type")));
+    for (Json name : entry.get("keep").items()) kept.put(name.text(), event.get(name));
     for (Json flag : entry.get("flags").items()) if (event.get(flag).isTrue()) kept.put(flag.text(), event.get(flag));
     entry.get("integers").fields().forEach((name, range) -> {
       double least = range.items().get(0).number(), most = range.items().get(1).number();
@@ -221,10 +224,12 @@ class Resource {
     // Depth first: all that follows from one effect precedes the next.
     for (Json effect : step.effects()) {
       Json expansions = composition.get("expansions"), type = effect.get("type");
-      for (Json order : expansions.get(to).get(type).or(expansions.get("any").get(type)).items()) {
+      Json ofTimer = expansions.get("any").get(type.text() + " " + effect.get("params").get("timer").text());
+      for (Json order : ofTimer.or(expansions.get(to).get(type)).or(expansions.get("any").get(type)).items()) {
         String about = order.has("room") ? room : null;
         if (!order.has("perform")) follow(order, event, room);
-        else effects.add(Json.object("type", order.get("perform"), "room", about, "timer", order.get("timer")));
+        else effects.add(Json.object("type", order.get("perform"), "room", about, "timer", order.get("timer"),
+            "delayMs", order.get("delayMs")));
       }
       followWire(to, effect, event);
     }

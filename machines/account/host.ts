@@ -1,5 +1,6 @@
 /** `stepAccount` as a host of the rules of delivery: what they ask for becomes an effect. Not here: the rules
  *  (machines/messages/), which event calls which (step.ts). @module */
+import { fixedTimers } from '../resource/timers.ts';
 import { settleCopy } from '../messages/copies.ts';
 import type { StoredMessage } from '../messages/cursor.ts';
 import { advanceEntry, noteRefused } from '../messages/entries.ts';
@@ -177,7 +178,8 @@ export class AccountHost implements Host<undefined>, Ports<undefined> {
     const timer = timerOf(session, kind);
     const name = kind === 'formerTimeout' ? 'drainTimeout' : kind;
     const delayMs =
-      name === 'drainTimeout' || name === 'resumptionTimeout' ? settings[name] : delayOf(name, this.limits);
+      fixedTimers.get(name)?.delayMs
+      ?? (name === 'drainTimeout' || name === 'resumptionTimeout' ? settings[name] : delayOf(name, this.limits));
     timers.set(timer, delayMs);
     this.effects.push({ type: 'startTimer', timer, delayMs });
   }

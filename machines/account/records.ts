@@ -1,5 +1,7 @@
 /** An account's sessions and messages while one step changes them, in the form that the rules of delivery work on.
  *  Not here: their JSON (saved.ts), the rules (machines/messages/). @module */
+import { hasTag } from '../engine/states.ts';
+import { routeMachine } from '../route.ts';
 import { stepDelivery } from '../delivery.ts';
 import { StoreCursor } from '../messages/cursor.ts';
 import { EntryOf } from '../messages/entry.ts';
@@ -97,7 +99,7 @@ export class SessionRecord implements Session {
   }
 
   get isDetached(): boolean {
-    return this.state.route.value === 'detached';
+    return hasTag(routeMachine, this.state.route, 'detached');
   }
 
   get isAway(): boolean {
@@ -105,7 +107,7 @@ export class SessionRecord implements Session {
   }
 
   get isReachable(): boolean {
-    return this.state.route.value !== 'closed';
+    return !hasTag(routeMachine, this.state.route, 'closed');
   }
 
   get acknowledges(): boolean {

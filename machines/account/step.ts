@@ -1,6 +1,7 @@
 /** One user as a pure step: her resources, and her messages from acceptance to receipt. This file turns events into
  *  calls of the rules that the core runs too. Spec: DESIGN D8, D10, D11, D17, D18. Not here: those rules
  *  (machines/messages/, machines/resource/). @module */
+import { fixedTimers, fixedTimersIn } from '../resource/timers.ts';
 import { STORE_RETRY_MS } from '../messages/cursor.ts';
 import { decide } from '../messages/decide.ts';
 import { advanceEntry, noteRefused } from '../messages/entries.ts';
@@ -151,6 +152,7 @@ export class AccountDraft extends AccountHost {
     // What rooms owe to the former session is now this one's to await.
     if (former !== undefined) this.cancelTimer(former, 'formerTimeout');
     if (awaitsFormer(session.state)) this.startTimer(session, 'formerTimeout');
+    for (const { timer } of fixedTimersIn(session.state)) this.startTimer(session, timer);
     beginWait(this, session);
     return true;
   }
@@ -215,7 +217,11 @@ export class AccountDraft extends AccountHost {
     session.state = state;
     for (const effect of effects) this.#perform(session, effect);
     if (ignored) return false;
-    if (event.type.startsWith('presence.')) followRank(this, session, { isAvailable, hasOptedOut, priority });
+    const isOfPresence =
+      event.type === 'timer.expired'
+        ? fixedTimers.get(event.timer)?.to === 'presence'
+        : event.type.startsWith('presence.');
+    if (isOfPresence) followRank(this, session, { isAvailable, hasOptedOut, priority });
     else if (session.isDetached && !isDetached) followSessions(this, this.account);
     return true;
   }

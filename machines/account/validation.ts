@@ -1,5 +1,6 @@
 /** Refuses an event whose fields would corrupt an account's state, with the name of the field. Not here: the fields of
  *  a resource's events (machines/resource/step.ts). @module */
+import { entries } from '../resource/rules.ts';
 import type { AccountEvent, AccountStoredMessage } from './api.ts';
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
@@ -25,22 +26,16 @@ const ofClient = { session: text };
 const ofRoom = { resource: text, room: text };
 
 const fields: Readonly<Record<AccountEvent['type'], Readonly<Record<string, Field>>>> = {
+  ...(Object.fromEntries(Object.keys(entries).map((type) => [type, ofClient])) as Record<
+    keyof typeof entries,
+    typeof ofClient
+  >),
   'resource.bound': {
     session: text,
     resource: [(value) => isText(value) && value !== '', 'a string that is not empty'],
   },
-  'presence.available': ofClient,
-  'presence.unavailable': ofClient,
-  'presence.invisible': ofClient,
-  'presence.visible': ofClient,
   'directed.available': { session: text, room: text },
   'directed.unavailable': { session: text, room: text },
-  'stream.ended': ofClient,
-  'stream.lost': ofClient,
-  'resource.replaced': ofClient,
-  'acks.enabled': ofClient,
-  'resumption.enabled': ofClient,
-  'session.resumed': ofClient,
   'request.received': ofClient,
   'room.entered': ofRoom,
   'room.refused': ofRoom,

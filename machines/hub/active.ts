@@ -179,7 +179,7 @@ export function startHub(
     if (typeof oldest === 'number') confirm(user, client, oldest);
     if (peer.missed?.length) rooms.confirmGaps(user, peer.missed);
     peer.missed = undefined;
-    if (!isLast || lifecycle.stateOf('route') !== 'draining') return;
+    if (!isLast || !lifecycle.stateOf('route').hasTag('draining')) return;
     confirm(user, client, Number.MAX_SAFE_INTEGER);
     lifecycle.advance('route', { type: 'answer.settled' });
   }

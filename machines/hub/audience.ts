@@ -18,7 +18,7 @@ const EVERYBODY = '';
 function tell(user: User | undefined, text: string, takesBatches?: boolean): void {
   for (const { channel, lifecycle } of user?.connections ?? []) {
     const isMeant = takesBatches === undefined || takesBatches === channel?.takesBatches;
-    if (isMeant && lifecycle.stateOf('route') === 'open') channel?.write(text);
+    if (isMeant && lifecycle.stateOf('route').hasTag('open')) channel?.write(text);
   }
 }
 
@@ -87,7 +87,7 @@ export class Audience {
 
   /** Tells a user's contacts her status if it has changed: she shows it while any of her connections is available. */
   announce(user: User): void {
-    const isAvailable = user.connections.some(({ lifecycle }) => lifecycle.stateOf('presence') === 'available');
+    const isAvailable = user.connections.some(({ lifecycle }) => lifecycle.stateOf('presence').hasTag('available'));
     const shown = JSON.stringify(isAvailable ? this.#statusOf(user) : null);
     if (shown === user.shown) return;
     user.shown = shown;

@@ -46,7 +46,7 @@ export class Connections {
     const known = own ?? user.connections.find((each) => earlier.includes(each.client) && isLive(each));
     const isClosed = (): boolean => peer.state === 'closed';
     if (isClosed() || (own !== undefined && attempt <= own.attempt)) return peer.close();
-    const isResumable = known !== undefined && known.lifecycle.stateOf('session') !== 'connected';
+    const isResumable = known !== undefined && !known.lifecycle.stateOf('session').hasTag('connected');
     if (isResumable && known.id === hello.connection && mail.acknowledge(known, hello.received)) {
       Object.assign(known, { client, attempt });
       known.channel?.close();

@@ -2,14 +2,16 @@
  *  and the queue of messages that they govern. `createConnection` and `createHub` both build on it.
  *  Spec: DESIGN D1, D4, D5, D6; XEP-0198 §4, §5. Not here: sockets, users, stores. @module */
 import { createActor } from 'xstate';
-import type { AnyActorRef, AnyStateMachine, EventObject, InspectionEvent, Observer } from 'xstate';
+import type { AnyActorRef, AnyStateMachine, EventObject, InspectionEvent, Observer, StateValue } from 'xstate';
+import { fixedTimers, fixedTimersIn, timers } from '../resource/timers.ts';
+import type { LifecycleTimer } from '../resource/timers.ts';
 import { isWithin, stepAcknowledged } from '../acknowledged.ts';
 import { stoppedClock } from '../resource/clock.ts';
 import { stepPresence } from '../presence.ts';
 import type { PresenceEvent } from '../presence.ts';
 import type { ResourceEffect } from '../resource/api.ts';
-import { dispatch, timers } from '../resource/composition.ts';
-import type { Host } from '../resource/composition.ts';
+import { dispatch } from '../resource/composition.ts';
+import type { Host, initialStates } from '../resource/composition.ts';
 import { stepRoute } from '../route.ts';
 import type { RouteEvent } from '../route.ts';
 import { stepSession } from '../session.ts';
@@ -25,7 +27,7 @@ interface Events {
 type Name = keyof Events;
 
 interface State {
-  readonly value: string;
+  readonly value: StateValue;
   readonly context: unknown;
   readonly status: string;
 }
@@ -80,6 +82,8 @@ export class Lifecycle<Message> {
   #written = 0;
   /** A session waits for resumption or its route drains, never both: one timer is enough. */
   #timer: { readonly machine: Name; readonly event: string; readonly at: number; readonly handle: unknown } | undefined;
+  /** The handles of the timers with a fixed length, by name. They begin anew after a restart. */
+  #fixedTimers: Map<string, unknown> | undefined;
   readonly #mirror: Mirror | undefined;
 
   /** @param id names the actors that `inspect` is told of */
@@ -90,6 +94,7 @@ export class Lifecycle<Message> {
       (saved === undefined ? steppers[name].initial : steppers[name].machine.resolveState(saved.states[name])) as State;
     this.#states = { session: stateOf('session'), presence: stateOf('presence'), route: stateOf('route') };
     this.#mirror = settings.inspect && mirror(id, settings, this.#states);
+    for (const timer of fixedTimersIn(this.#states)) this.#startFixedTimer(timer);
     if (saved === undefined) {
       if (settings.delays.resumptionTimeout > 0) this.advance('session', { type: 'resumption.enabled' });
       return;
@@ -99,8 +104,8 @@ export class Lifecycle<Message> {
     if (saved.timer !== null) this.#startTimer(saved.timer.machine, saved.timer.event, saved.timer.remainingMs);
   }
 
-  stateOf(machine: Name): string {
-    return this.#states[machine].value;
+  stateOf<Machine extends Name>(machine: Machine): (typeof initialStates)[Machine] {
+    return this.#states[machine] as (typeof initialStates)[Machine];
   }
 
   /** Steps one machine, and carries its effects along the wires or to the owner. */
@@ -147,7 +152,7 @@ export class Lifecycle<Message> {
   /** Writes the next unwritten message, if the route is open. If `write` throws, the message stays unwritten.
    *  @returns whether there was a message to write */
   writeNext(write: (message: Message) => void): boolean {
-    if (this.unwritten === 0 || this.stateOf('route') !== 'open') return false;
+    if (this.unwritten === 0 || !this.stateOf('route').hasTag('open')) return false;
     write(this.#queue[this.#written] as Message);
     if (!this.#settings.isAcknowledged) {
       this.#queue.shift();
@@ -205,6 +210,11 @@ export class Lifecycle<Message> {
     this.#timer = { machine, event, at: this.#now() + delayMs, handle };
   }
 
+  #startFixedTimer({ to, timer, event, delayMs }: LifecycleTimer): void {
+    const expire = (): void => this.#owner.expire(() => this.#step(to, event));
+    (this.#fixedTimers ??= new Map()).set(timer, this.#settings.clock.setTimeout(expire, delayMs));
+  }
+
   #step(machine: Name, event: EventObject): void {
     if (this.#states[machine].status !== 'active') return;
     const { state, effects } = steppers[machine](this.#states[machine] as never, event);
@@ -221,7 +231,11 @@ export class Lifecycle<Message> {
   }
 
   #perform(effect: ResourceEffect): void {
-    if (effect.type === 'startTimer') {
+    const fixed = 'timer' in effect ? fixedTimers.get(effect.timer) : undefined;
+    if (fixed !== undefined) {
+      if (effect.type === 'startTimer') this.#startFixedTimer(fixed);
+      else this.#settings.clock.clearTimeout(this.#fixedTimers?.get(fixed.timer));
+    } else if (effect.type === 'startTimer') {
       const { to, event } = timers[effect.timer];
       this.#startTimer(to, event.type, this.#settings.delays[effect.timer]);
     } else if (effect.type === 'cancelTimer') this.cancelTimer();

@@ -18,8 +18,11 @@ const [BULK_RECIPIENTS, BULK_ACK_MS] = [200, 1_000];
 function recipientsOf(user: User, addressed: string | undefined): [readonly UserConnection[], isPrivate: boolean] {
   const routes = user.connections.map((connection) => {
     const route = connection.lifecycle.stateOf('route');
-    const { isDraining, hasOptedOut, isAvailable } = viewOf(route, connection.lifecycle.stateOf('presence'));
-    return { isDraining, hasOptedOut, isAvailable, priority: 0, isDetached: route === 'detached', connection };
+    const { isDraining, hasOptedOut, isAvailable } = viewOf(
+      route.value,
+      connection.lifecycle.stateOf('presence').value,
+    );
+    return { isDraining, hasOptedOut, isAvailable, priority: 0, isDetached: route.hasTag('detached'), connection };
   });
   const match = routes.find(({ connection }) => connection.id === addressed);
   const decision = whetherToFull('chat', match, routes);

@@ -65,7 +65,7 @@ export function restoreUsers(hub: HubParts, connections: Connections, saved: rea
   });
   for (const { lifecycle } of restored) {
     // A hub without a timeout has saved no timer, and this one may have a timeout.
-    if (lifecycle.stateOf('session') === 'detached' && !lifecycle.hasTimer) lifecycle.resume();
+    if (lifecycle.stateOf('session').hasTag('detached') && !lifecycle.hasTimer) lifecycle.resume();
     lifecycle.advance('session', { type: 'stream.lost' });
   }
   return Promise.all(refreshes);

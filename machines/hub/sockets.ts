@@ -129,7 +129,8 @@ export class Peer implements Channel {
   drop(): void {
     const lifecycle = this.connection?.channel === this ? this.connection.lifecycle : undefined;
     this.close();
-    if (lifecycle?.stateOf('route') === 'draining') lifecycle.advance('route', { type: 'route.abandoned' });
+    if (lifecycle?.stateOf('route').hasTag('draining') === true)
+      lifecycle.advance('route', { type: 'route.abandoned' });
     else lifecycle?.advance('session', { type: 'stream.lost' });
   }
 

@@ -69,7 +69,7 @@ export interface UserConnection {
   volatile?: TaskQueue;
 }
 
-export const isLive = ({ lifecycle }: UserConnection): boolean => lifecycle.stateOf('session') !== 'ended';
+export const isLive = ({ lifecycle }: UserConnection): boolean => !lifecycle.stateOf('session').hasTag('ended');
 
 /** How far a client's commands were carried out, so that one that is sent again is only answered again. */
 export interface Progress {

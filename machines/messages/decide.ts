@@ -69,7 +69,7 @@ export function decideAgain<Work>(host: Host<Work>, entry: Entry): Work | undefi
 export function wait(host: Host, entry: Entry, given: unknown): undefined {
   const { account, position, senders } = entry;
   const { message, onTurn } = host.ports.keep(entry, given);
-  if (entry.state.value === 'accepted') advanceEntry(host, entry, { type: 'message.held' });
+  if (entry.state.hasTag('accepted')) advanceEntry(host, entry, { type: 'message.held' });
   hold(host, account, { type: 'queued', position, length: entry.size, senders, entry, message, onTurn });
 }
 

@@ -181,7 +181,7 @@ export abstract class EntryOf<C extends CopyOf = CopyOf> {
     let isSeen = false;
     for (const entry of this.shared?.entries ?? [this]) {
       const presumed = entry.#copies.filter(({ sequence, route }) => sequence !== undefined && route.presumesReceipt);
-      if (entry.#state.value === 'received' || !presumed.every(isWithoutPresence)) return 'nobody';
+      if (entry.#state.hasTag('received') || !presumed.every(isWithoutPresence)) return 'nobody';
       isSeen ||= entry.#receivers.length + presumed.length > 0;
     }
     const copies = this.#copies;

@@ -57,7 +57,7 @@ function giveUp(host: Host, account: Account, length: number): void {
     ({ isHeldBack, awaited, isDraining }) => (isHeldBack || awaited !== undefined) && !isDraining,
   );
   const culprit =
-    waiting.find(({ delivery: { value } }) => value === 'confirming' || value === 'congested')
+    waiting.find(({ delivery }) => delivery.hasTag('awaitsClient'))
     ?? (length > 2 * host.ports.limits.held ? waiting[0] : undefined);
   if (culprit !== undefined) host.ports.dismiss(culprit);
 }

@@ -153,7 +153,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   mayStore(senders: readonly string[], position = Infinity): boolean {
     for (const sender of senders) {
       const earlier: HeldMessageOf | undefined = this.#backlog.lastBefore(sender, position);
-      if (earlier !== undefined && (earlier.type === 'probe' || earlier.entry.state.value !== 'storing')) return false;
+      if (earlier !== undefined && (earlier.type === 'probe' || !earlier.entry.state.hasTag('storing'))) return false;
     }
     return !this.awaitsEnded(senders, position);
   }
@@ -231,7 +231,7 @@ export class InboxOf<E extends EntryOf, M extends HeldMessageOf, S extends HeldS
   /** Whether a message in memory has reached no client yet. */
   get hasUnreceivedEntry(): boolean {
     let entry = this.#newest;
-    while (entry?.state.value === 'seen') entry = entry.previous;
+    while (entry?.state.hasTag('seen') === true) entry = entry.previous;
     return entry !== undefined;
   }
 

@@ -17,7 +17,7 @@ export function catchUp(host: Host, resource: Session, isForUser: boolean): void
   if (isForUser) endWait(host, resource);
   // The machine would ignore all later messages, so they take no step.
   if (isForUser && !hasOptedOut && !hasJoined(resource)) advanceReceiver(host, resource, { type: 'session.chosen' });
-  else if (resource.receiver.value === 'bound') advanceReceiver(host, resource, { type: 'session.addressed' });
+  else if (resource.receiver.hasTag('bound')) advanceReceiver(host, resource, { type: 'session.addressed' });
   if (account.inbox.isOfferDue) offerUnreceived(host, account);
 }
 

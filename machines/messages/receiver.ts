@@ -29,14 +29,14 @@ export function formerStateOf(since: number | undefined, wasAvailable: boolean):
 }
 
 /** Whether a session has been offered what the inbox has for the user. */
-export const hasJoined = ({ receiver: { value } }: Session): boolean => value !== 'bound' && value !== 'addressed';
+export const hasJoined = ({ receiver }: Session): boolean => receiver.hasTag('joined');
 
 /** Whether a session is spared what other clients without presence have had. A store without ranges would mark such a
  *  message as had together with the next one, and so lose it for the session's later presence. */
 export const passesOverKept = (session: Session): boolean =>
   session.account.hasRanges
   && session.account.canSetAside
-  && session.receiver.value !== 'available'
+  && !session.receiver.hasTag('available')
   && !isAvailableForStored(session);
 
 /** Whether a session passes over a message in memory. It goes on behind the last that its name has had, and the store
@@ -51,6 +51,6 @@ export function passesOver(session: Session, { account, receivers, position }: E
  *  itself, or a sleeping phone would keep them from all others. */
 export function awaitsFetch(session: Session): boolean {
   for (const each of session.account.resources.values())
-    if (each.receiver.value === 'fetching' && (each === session || !(each.isAway || each.isDraining))) return true;
+    if (each.receiver.hasTag('fetching') && (each === session || !(each.isAway || each.isDraining))) return true;
   return false;
 }

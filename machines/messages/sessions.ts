@@ -18,14 +18,14 @@ export function followSessions(host: Host, account: Account): void {
 
 /** A client fetches the stored messages itself (XEP-0013 §2.2). Those in memory it gets as any other client does. */
 export function beginFetching(host: Host, session: Session): void {
-  if (session.receiver.value === 'fetching') return;
+  if (session.receiver.hasTag('fetching')) return;
   advanceReceiver(host, session, { type: 'fetch.requested' });
   catchUp(host, session, true);
 }
 
 /** A session is away or has ended. If it has fetched the stored messages, the others now get what it has left. */
 function endFetching(host: Host, { receiver, account }: Session): void {
-  if (receiver.value !== 'fetching' || host.ports.isStopping?.() === true) return;
+  if (!receiver.hasTag('fetching') || host.ports.isStopping?.() === true) return;
   for (const other of account.resources.values()) if (canFlush(other)) offerStored(host, other);
 }
 
@@ -41,7 +41,7 @@ export function takeOver(host: Host, session: Session): void {
   host.ports.noteArrival?.(session);
   advanceReceiver(host, session, { type: 'client.available' });
   for (const entry of account.inbox.entries()) {
-    const isSeen = entry.state.value === 'seen' && entry.receivers.includes(resourcepart);
+    const isSeen = entry.state.hasTag('seen') && entry.receivers.includes(resourcepart);
     if (isSeen) advanceEntry(host, entry, { type: 'client.available' });
   }
   catchUp(host, session, true);

@@ -1,6 +1,7 @@
 /** Runs the delivery machine of a resource: when it reads its stored messages, and when what was held back behind them
  *  is released. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10, D17, D19. Not here: the states (machines/delivery.ts),
  *  the pages (pages.ts), their receipts (removals.ts), what is held (held.ts). @module */
+import { delaysIn, runsIn } from '../engine/delays.ts';
 import { stepDelivery } from '../delivery.ts';
 import type { AnyDeliveryEvent } from '../delivery.ts';
 import { MAX_DELAY_MS } from '../resource/clock.ts';
@@ -12,20 +13,19 @@ import type { Entry, Host, Limits, Read, Session, SessionTimer } from './host.ts
 import { awaitsFetch, hasJoined, passesOverKept } from './receiver.ts';
 
 /** Whether a delivery machine holds stanzas back. */
-export const holdsBack = ({ value }: Session['delivery']): boolean =>
-  value === 'reading' || value === 'confirming' || value === 'congested';
+export const holdsBack = (delivery: Session['delivery']): boolean => delivery.hasTag('holdsBack');
 
 /** Whether a session is in the wait of DESIGN D17. */
-export const isWaiting = ({ delivery: { value } }: Session): boolean => value === 'waiting' || value === 'postponed';
+export const isWaiting = ({ delivery }: Session): boolean => delivery.hasTag('waiting');
 
 /** Advances the delivery to a resource by one event and carries out what follows. */
 export function advanceDelivery(host: Host, resource: Session, event: AnyDeliveryEvent | TimerEvent): void {
   // The full JID may belong to another session by now, to which observers would attribute the step.
-  if (resource.delivery.value === 'closed') return;
+  if (resource.delivery.hasTag('closed')) return;
   const { state, effects } = host.transit('delivery', resource.jid, stepDelivery, resource.delivery, event);
   resource.delivery = state;
   const { ports } = host;
-  if (state.value === 'closed') ports.cancelTimer(resource, 'storeRetry');
+  if (state.hasTag('closed')) ports.cancelTimer(resource, 'storeRetry');
   for (const { type } of effects) {
     if (type === 'readPage') ports.readStored(resource, readOf(resource));
     else if (type === 'releaseHeld') schedule(host, resource.account);
@@ -51,11 +51,14 @@ export function delayOf(timer: SessionTimer, { offlineWait = 0 }: Limits): numbe
   return timer === 'offlineWait' ? offlineWait : Math.min(9 * offlineWait, MAX_DELAY_MS);
 }
 
+const waits = delaysIn(stepDelivery.machine);
+
 /** A timer of a session has run out. */
 export function expire(host: Host, resource: Session, timer: SessionTimer): void {
-  if (timer === 'offlineWait')
-    advanceDelivery(host, resource, { type: `xstate.after.offlineWait.delivery.${resource.delivery.value}` });
-  else if (timer === 'offlineWaitLimit') advanceDelivery(host, resource, { type: 'limit.reached' });
+  if (timer === 'offlineWait') {
+    const wait = waits.find((each) => runsIn(stepDelivery.machine, each, resource.delivery));
+    if (wait !== undefined) advanceDelivery(host, resource, wait.event);
+  } else if (timer === 'offlineWaitLimit') advanceDelivery(host, resource, { type: 'limit.reached' });
   else if (canFlush(resource)) flush(host, resource);
 }
 
@@ -64,7 +67,7 @@ export function expire(host: Host, resource: Session, timer: SessionTimer): void
  *  it reads the store to its end in any case. */
 export function beginWait(host: Host, resource: Session): void {
   const { account, cursor, delivery } = resource;
-  if (host.ports.limits.offlineWait === undefined || delivery.value !== 'live' || !canFlush(resource)) return;
+  if (host.ports.limits.offlineWait === undefined || !delivery.hasTag('live') || !canFlush(resource)) return;
   const { inbox, hasRanges } = account;
   // Without ranges, kept messages start no wait, or a script with a new name would get them at every login.
   const lacksStored = cursor.lacksStored && (hasRanges || inbox.mayHaveUnreceivedStored) && !awaitsFetch(resource);

@@ -2,6 +2,10 @@
  *  no rule of its own. Not here: the children that an inspector draws (children.ts). @module */
 import { createActor } from 'xstate';
 import type { ActorLogic, ActorRef, AnyActorRef, AnyActorScope, InspectionEvent, Observer, Snapshot } from 'xstate';
+import { fixedTimers, fixedTimersIn } from './timers.ts';
+import { hasTag } from '../engine/states.ts';
+import { routeMachine } from '../route.ts';
+import { sessionMachine } from '../session.ts';
 import { MAX_DELAY_MS, stoppedClock } from './clock.ts';
 import type {
   ResourceEffect,
@@ -52,7 +56,7 @@ export function fromResource<Event extends ResourceEvent = ResourceEvent>(
   const startTimer = ({ self, system }: AnyActorScope, timer: ResourceTimer): void => {
     const expired: ResourceEvent = { type: 'timer.expired', timer };
     system.scheduler.cancel(self, timer);
-    system.scheduler.schedule(self, self, expired, delaysMs[timer], timer);
+    system.scheduler.schedule(self, self, expired, fixedTimers.get(timer)?.delayMs ?? delaysMs[timer], timer);
   };
 
   /** Performs all effects of a step, since contacts and rooms must be told also when the client can't be.
@@ -84,8 +88,9 @@ export function fromResource<Event extends ResourceEvent = ResourceEvent>(
     restoreSnapshot: (snapshot) => snapshotOf((snapshot as ResourceSnapshot).context),
     start({ context, children }, scope) {
       startChildren({ scope, children, delaysMs }, context);
-      if (context.route.value === 'draining' || awaitsFormer(context)) startTimer(scope, 'drainTimeout');
-      if (context.session.value === 'detached') startTimer(scope, 'resumptionTimeout');
+      if (hasTag(routeMachine, context.route, 'draining') || awaitsFormer(context)) startTimer(scope, 'drainTimeout');
+      if (hasTag(sessionMachine, context.session, 'detached')) startTimer(scope, 'resumptionTimeout');
+      for (const { timer } of fixedTimersIn(context)) startTimer(scope, timer);
     },
     transition(snapshot, event, scope) {
       const { self, system, defer } = scope;
@@ -129,7 +134,7 @@ function throwFirst(errors: readonly unknown[]): void {
 }
 
 function snapshotOf(context: ResourceState, children: ResourceSnapshot['children'] = {}): ResourceSnapshot {
-  return checked(context).route.value === 'closed'
+  return hasTag(routeMachine, checked(context).route, 'closed')
     ? { status: 'done', output: context, error: undefined, context, children }
     : { status: 'active', output: undefined, error: undefined, context, children };
 }
@@ -156,7 +161,7 @@ export function inspectResource(
   const options = { id: `${name}/resource`, src: 'resource', clock: stoppedClock, inspect };
   let actor = createActor(logic, { ...options, input: state }).start();
   return ({ before, event }) => {
-    if (before.route.value === 'closed') return void actor.stop();
+    if (hasTag(routeMachine, before.route, 'closed')) return void actor.stop();
     // Another process may have taken steps on a stored state.
     if (canonical(before) !== canonical(actor.getSnapshot().context)) {
       actor.stop();

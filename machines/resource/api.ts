@@ -2,7 +2,7 @@
 import type { AnyStateMachine, ContextFrom, EventObject, StateValueFrom } from 'xstate';
 import type { directedPresenceMachine } from '../directed-presence.ts';
 import type { farewellMachine } from '../farewell.ts';
-import type { presenceMachine } from '../presence.ts';
+import type { PresenceEvent, presenceMachine } from '../presence.ts';
 import type { routeMachine } from '../route.ts';
 import type { sessionMachine } from '../session.ts';
 import type { visitMachine } from '../visit.ts';
@@ -47,12 +47,9 @@ export type ResourceTimer = 'drainTimeout' | 'resumptionTimeout';
 
 /** What happens to a resource. `room` is any name that stays the same, such as the room's bare JID. */
 export type ResourceEvent =
-  /** The client sends presence without `to`. The priority is kept within -128 and 127; 0 if it is not a number. */
-  | { readonly type: 'presence.available'; readonly priority?: number }
-  | { readonly type: 'presence.unavailable' }
-  /** The client hides from others (XEP-0186). `probe`: it wants to hear of its contacts. */
-  | { readonly type: 'presence.invisible'; readonly probe: boolean }
-  | { readonly type: 'presence.visible' }
+  /** The client sends presence without `to`, or hides (XEP-0186). A priority is kept within -128 and 127, and is 0 if
+   *  it is not a number. */
+  | Exclude<PresenceEvent, { readonly type: 'session.ended' }>
   /** The client sends presence to a room: it joins, or changes its status there. */
   | { readonly type: 'directed.available'; readonly room: string }
   /** The client leaves a room. */
@@ -107,8 +104,9 @@ export type ResourceEffect =
   | { readonly type: 'deliverQueue' }
   /** Route the messages that the client has not acknowledged again, as if they had just come. */
   | { readonly type: 'redistributeQueue' }
-  /** Send `timer.expired` after a time of your choice. A resource has at most one timer at a time. */
-  | { readonly type: 'startTimer'; readonly timer: ResourceTimer }
+  /** Send `timer.expired` after a time of your choice. A resource has at most one timer at a time. Only a delay
+   *  that you have added to a machine's file is a further timer, with a name of its own and `delayMs`. */
+  | { readonly type: 'startTimer'; readonly timer: ResourceTimer; readonly delayMs?: number }
   | { readonly type: 'cancelTimer'; readonly timer: ResourceTimer }
   /** The client has been told everything: close its stream. */
   | { readonly type: 'closeRoute' };

@@ -3,6 +3,8 @@
  *  snapshot's `children`, under `directed` and `farewell`; the actors of visits are only for inspectors. @module */
 import { createActor } from 'xstate';
 import type { AnyActorRef, AnyActorScope, EventObject } from 'xstate';
+import { hasTag } from '../engine/states.ts';
+import { routeMachine } from '../route.ts';
 import type { ResourceState, ResourceTimer } from './api.ts';
 import { snapshotOf, steppers, visitsOf } from './draft.ts';
 import type { AnyPlainState, MachineName } from './draft.ts';
@@ -83,7 +85,7 @@ export function updateChildren(family: Family, transitions: readonly Transition[
   }
   const ids = new Set(machines.map(([id]) => id));
   for (const [id, child] of Object.entries(children)) {
-    if (!ids.has(id) || state.route.value === 'closed') scope.stopChild(child);
+    if (!ids.has(id) || hasTag(routeMachine, state.route, 'closed')) scope.stopChild(child);
     if (!ids.has(id)) delete children[id];
   }
   listChildren(family, state);

@@ -2,12 +2,14 @@
  *  what order. The core, `stepResource`, the hub, the explorer and the proofs all run this function. They differ in how
  *  they keep states: as snapshots, JSON, numbers or formulas. Spec: DESIGN D1, D4, D5, D6, D18.
  *  Not here: the tables that it runs (../wires.ts, expansions.ts). @module */
-import type { EventObject } from 'xstate';
+import type { EventObject, StateValue } from 'xstate';
+import { timers } from './timers.ts';
+import { hasTag } from '../engine/states.ts';
 import type { DirectedPresenceEvent } from '../directed-presence.ts';
 import type { Ordered } from '../interpreter.ts';
 import { stepPresence } from '../presence.ts';
 import { stepRoute } from '../route.ts';
-import { resumptionTimeout, stepSession } from '../session.ts';
+import { stepSession } from '../session.ts';
 import type { VisitEvent } from '../visit.ts';
 import { newRoute, wires } from '../wires.ts';
 import type { Wire, Wiring } from '../wires.ts';
@@ -15,7 +17,7 @@ import type { ResourceEffect } from './api.ts';
 import { expansions, roomEvents } from './expansions.ts';
 import type { Expansions, Order, Performance, RoomOrder } from './expansions.ts';
 
-export { roomEvents };
+export { roomEvents, timers };
 
 /** An event for one of the two machines that a resource has for each room. */
 export type RoomWire<Room> =
@@ -63,15 +65,9 @@ export interface Host<Room = never> {
 /** The machines of a resource that has just been bound. */
 export const initialStates = { session: stepSession.initial, presence: stepPresence.initial, route: stepRoute.initial };
 
-/** The machine and the event of each timer. */
-export const timers = {
-  drainTimeout: { to: 'route', event: { type: 'xstate.after.drainTimeout.route.draining' } },
-  resumptionTimeout: { to: 'session', event: resumptionTimeout },
-} as const;
-
-/** What a room's welcome is to its visit: the event of the first rule whose machines are in the named states. */
+/** What a room's welcome is to its visit: the event of the first rule whose machines have the named tags. */
 export const welcomes: readonly {
-  readonly if?: { readonly session?: string; readonly directed?: 'told' };
+  readonly if?: { readonly session?: 'ended'; readonly directed?: 'told' };
   readonly event: VisitEvent;
 }[] = [
   { if: { session: 'ended' }, event: roomEvents.enteredLate },
@@ -82,9 +78,11 @@ export const welcomes: readonly {
 /** A room's welcome, as the event of its visit.
  *  @param session the state of the session machine
  *  @param isTold the directed presence of the room, or of one of its addresses, is `told` */
-export function welcomeOf(session: string, isTold: boolean): VisitEvent {
-  for (const { if: states, event } of welcomes)
-    if ((states?.session ?? session) === session && (isTold || states?.directed === undefined)) return event;
+export function welcomeOf(session: StateValue, isTold: boolean): VisitEvent {
+  for (const { if: states, event } of welcomes) {
+    const fits = states?.session === undefined || hasTag(stepSession.machine, { value: session }, states.session);
+    if (fits && (isTold || states?.directed === undefined)) return event;
+  }
   throw new Error('The last rule for a welcome must have no condition.');
 }
 
@@ -93,7 +91,7 @@ export function welcomeOf(session: string, isTold: boolean): VisitEvent {
 export function dispatch<Room>(host: Host<Room>, cause: Cause<Room>, effects: readonly Ordered[]): void {
   for (const effect of effects) {
     if (host.isSuperseded === true) return;
-    if (cause.to === 'stream' || !expand(host, cause, effect.type)) host.performInner?.(effect.type, cause);
+    if (cause.to === 'stream' || !expand(host, cause, effect)) host.performInner?.(effect.type, cause);
     const wire = wireOf(host.wiring ?? wires, cause.to, effect);
     if (wire === newRoute) host.openRoute?.();
     else if (wire !== undefined) host.send(wire as Wire, effect.type);
@@ -106,7 +104,7 @@ function wireOf(wiring: Wiring, machine: string, { type, params }: Ordered): unk
   return wire[(params as { readonly event: string }).event];
 }
 
-const keys = ['perform', 'to', 'event', 'after', 'room', 'timer', 'unlessSuperseded'] as const;
+const keys = ['perform', 'to', 'event', 'after', 'room', 'timer', 'delayMs', 'unlessSuperseded'] as const;
 
 /** A table in which all orders have the same keys, since V8 reads objects of many shapes at half the speed. */
 function uniform(table: Expansions): ReadonlyMap<string, readonly Order[]> {
@@ -119,8 +117,10 @@ const ofRoute = uniform({ ...expansions.any, ...expansions.route });
 
 /** Carries out the parts of an effect.
  *  @returns false for one that stays among the machines */
-function expand<Room>(host: Host<Room>, cause: Cause<Room>, type: string): boolean {
-  const orders = (cause.to === 'route' ? ofRoute : ofAny).get(type);
+function expand<Room>(host: Host<Room>, cause: Cause<Room>, { type, params }: Ordered): boolean {
+  const table = cause.to === 'route' ? ofRoute : ofAny;
+  const timer = (params as { readonly timer?: string } | undefined)?.timer;
+  const orders = (timer === undefined ? undefined : table.get(`${type} ${timer}`)) ?? table.get(type);
   if (orders === undefined) return false;
   for (const order of orders) {
     if (order.unlessSuperseded === true && host.isSuperseded === true) break;
@@ -130,8 +130,9 @@ function expand<Room>(host: Host<Room>, cause: Cause<Room>, type: string): boole
   return true;
 }
 
-function effectOf<Room>({ perform: type, room, timer }: Performance, cause: Cause<Room>): OuterEffect<Room> {
+function effectOf<Room>({ perform: type, room, timer, delayMs }: Performance, cause: Cause<Room>): OuterEffect<Room> {
   if (room !== undefined) return { type, room: cause.room } as OuterEffect<Room>;
+  if (delayMs !== undefined) return { type, timer, delayMs } as OuterEffect<Room>;
   return (timer === undefined ? { type } : { type, timer }) as OuterEffect<Room>;
 }
 

@@ -1,6 +1,7 @@
 /** A resource's plain state while one step changes it, with the effects and transitions so far. Not here: which machine
  *  hears of an event first (rules.ts), and what follows in the others (composition.ts). @module */
 import type { AnyStateMachine, EventObject, SnapshotFrom } from 'xstate';
+import { hasTag, snapshotAt } from '../engine/states.ts';
 import { stepDirectedPresence } from '../directed-presence.ts';
 import { stepFarewell } from '../farewell.ts';
 import type { Ordered, Snapshot } from '../interpreter.ts';
@@ -8,12 +9,12 @@ import { stepPresence } from '../presence.ts';
 import { stepRoute } from '../route.ts';
 import { stepSession } from '../session.ts';
 import type { Stepper } from '../step.ts';
-import { phaseOf, stepVisit } from '../visit.ts';
+import { stepVisit } from '../visit.ts';
 import type { ResourceEffect, ResourceState, ResourceVisit } from './api.ts';
 import { dispatch } from './composition.ts';
 import type { Host } from './composition.ts';
 import { farewellOf, visitOf } from './farewell-view.ts';
-import { MOST_ANSWERED, retention, streamRules, withheld } from './rules.ts';
+import { MOST_ANSWERED, retentionOf, streamRules, withheld } from './rules.ts';
 import type { Condition, Send } from './rules.ts';
 
 export const steppers = {
@@ -56,17 +57,9 @@ export const initialRoom = { directed: plain(stepDirectedPresence.initial), visi
 export const visitsOf = ({ visits, rooms }: ResourceState): readonly ResourceVisit[] =>
   visits ?? rooms.map(({ room, directed, farewell }) => ({ room, directed, visit: visitOf(farewell) }));
 
-/** XState's snapshots by machine and state, because resolving one costs more than a whole step. */
-const resolved = new Map<string, Snapshot>();
-
 /** @throws Error if the machine has no such state */
-export function resolve<M extends AnyStateMachine>({ machine }: Stepper<M>, state: AnyPlainState): SnapshotFrom<M> {
-  const { value, context } = state;
-  const key = `${machine.id} ${typeof value === 'string' ? value : JSON.stringify(value)}`;
-  const snapshot = resolved.get(key) ?? machine.resolveState({ value, context } as never);
-  resolved.set(key, snapshot);
-  return { ...snapshot, context } as SnapshotFrom<M>;
-}
+export const resolve = <M extends AnyStateMachine>({ machine }: Stepper<M>, { value, context }: AnyPlainState) =>
+  ({ ...snapshotAt(machine, value), context }) as SnapshotFrom<M>;
 
 export const snapshotOf = (machine: MachineName, state: AnyPlainState): Snapshot => resolve(steppers[machine], state);
 
@@ -87,8 +80,8 @@ export class Draft implements Host<string> {
   /** The state so far, without the rooms that are forgotten. */
   get state(): ResourceState {
     const all = [...this.#rooms.values()];
-    const owing = all.filter(({ visit }) => retention[phaseOf(visit)] === 'owing');
-    const answered = all.filter(({ visit }) => retention[phaseOf(visit)] === 'answered');
+    const owing = all.filter(({ visit }) => retentionOf(visit) === 'owing');
+    const answered = all.filter(({ visit }) => retentionOf(visit) === 'answered');
     return {
       version: VERSION,
       ...this.#machines,
@@ -108,9 +101,10 @@ export class Draft implements Host<string> {
   holds(condition: Condition = {}, event?: { readonly room?: string; readonly timer?: string }): boolean {
     const { session, route, directed, timer } = condition;
     return (
-      (session === undefined || session === this.#machines.session.value)
-      && (route === undefined || route === this.#machines.route.value)
-      && (directed === undefined || directed === this.room(event?.room as string).directed.value)
+      (session === undefined || hasTag(steppers.session.machine, this.#machines.session, session))
+      && (route === undefined || hasTag(steppers.route.machine, this.#machines.route, route))
+      && (directed === undefined
+        || hasTag(steppers.directed.machine, this.room(event?.room as string).directed, directed))
       && (timer === undefined || timer === event?.timer)
     );
   }

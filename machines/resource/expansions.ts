@@ -1,5 +1,6 @@
 /** What each effect of a resource's machines means for the client, for others and for each room. This is data, so that
  *  `waystate export` can write it. Not here: who carries it out (composition.ts), the wires (../wires.ts). @module */
+import { fixedTimers } from './timers.ts';
 import type { DirectedPresenceEvent } from '../directed-presence.ts';
 import type { VisitEvent } from '../visit.ts';
 import type { ResourceEffect, ResourceTimer } from './api.ts';
@@ -24,6 +25,7 @@ export interface Performance {
   readonly perform: ResourceEffect['type'];
   readonly room?: 'same';
   readonly timer?: ResourceTimer;
+  readonly delayMs?: number;
 }
 
 /** An event for a machine of each room, or of the room whose machine has ordered the effect. */
@@ -46,6 +48,17 @@ export type Expansions = Readonly<Partial<Record<string, readonly Order[]>>>;
 
 const { told, untold, heard, gone, overdue, closed } = roomEvents;
 const tellVisit = { to: 'visit', event: untold, after: { [told.type]: told }, room: 'same' } as const;
+
+/** An entry for an effect with its timer goes before that for the effect alone. */
+const ofFixedTimers: Expansions = Object.fromEntries(
+  [...fixedTimers.values()].flatMap(({ timer, delayMs }): [string, Order[]][] => [
+    [`startTimer ${timer}`, [{ perform: 'startTimer', timer, delayMs }]],
+    [`cancelTimer ${timer}`, [{ perform: 'cancelTimer', timer }]],
+  ]),
+);
+
+/** The effects without a wire or an expansion. Only the core has work to do for them. */
+export const innerEffects: readonly string[] = ['awaitAck', 'flushPresence', 'sendPing', 'sendLookup'];
 
 /** `any` holds for each machine but the stream; `route` goes before it. Other effects stay among the machines. */
 export const expansions: { readonly any: Expansions; readonly route: Expansions } = {
@@ -73,6 +86,7 @@ export const expansions: { readonly any: Expansions; readonly route: Expansions 
     releaseQueue: [{ perform: 'redistributeQueue' }],
     startTimer: [{ perform: 'startTimer', timer: 'resumptionTimeout' }],
     cancelTimer: [{ perform: 'cancelTimer', timer: 'resumptionTimeout' }],
+    ...ofFixedTimers,
   },
   route: {
     // The session's effect of this name is only a wire.

@@ -1,7 +1,8 @@
 /** A visit as a state of `farewellMachine`, and back. Stored resources, saved sessions and programs that read
  *  `ResourceState.rooms` know visits in that form. It has less to say: only what a room owes. @module */
+import { hasTag } from '../engine/states.ts';
 import type { FarewellContext } from '../farewell.ts';
-import { isOwing, phaseOf, stepVisit } from '../visit.ts';
+import { isOwing, stepVisit, visitMachine } from '../visit.ts';
 import type { VisitState } from '../visit.ts';
 
 export interface FarewellState {
@@ -11,10 +12,10 @@ export interface FarewellState {
 
 export function farewellOf(visit: VisitState): FarewellState {
   const { visits, former, requests, isInside } = visit.context;
-  const phase = phaseOf(visit);
+  const isLeaving = hasTag(visitMachine, visit, 'leaving') || hasTag(visitMachine, visit, 'owedToFormer');
   return {
     value: !isOwing(visit) ? 'none' : isInside ? 'present' : 'asked',
-    context: { visits, former, isLeaving: phase === 'leaving' || phase === 'owedToFormer', requests },
+    context: { visits, former, isLeaving, requests },
   };
 }
 

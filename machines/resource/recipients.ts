@@ -1,5 +1,8 @@
 /** Who gets a message, from the states of a user's resources. Spec: RFC 6121 §8.5, DESIGN D2, D3.
  *  Not here: the rules (whether.ts, which.ts). @module */
+import type { StateValue } from 'xstate';
+import { hasTag } from '../engine/states.ts';
+import { routeMachine } from '../route.ts';
 import { isHearing, viewOf } from '../view.ts';
 import type { StateView } from '../view.ts';
 import type { MessageType, NonEmpty } from '../vocabulary.ts';
@@ -23,9 +26,9 @@ export type Recipients =
 export const messageTypes: NonEmpty<MessageType> = ['normal', 'chat', 'groupchat', 'headline', 'error'];
 
 /** What the decision sees of a resource, from the states of its route and its presence. */
-export const routeViewOf = (route: string, presence: string): StateView & { readonly isDetached: boolean } => ({
+export const routeViewOf = (route: StateValue, presence: StateValue): StateView & { readonly isDetached: boolean } => ({
   ...viewOf(route, presence),
-  isDetached: route === 'detached',
+  isDetached: hasTag(routeMachine, { value: route }, 'detached'),
 });
 
 /** A type that is missing or unknown counts as `normal` (RFC 6121 §5.2.2). */

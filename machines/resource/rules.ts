@@ -2,13 +2,17 @@
  *  a clock. This is data, so that `waystate export` can write it. Spec: DESIGN D1, D4, D5, D6.
  *  Not here: who runs it (step.ts, draft.ts), what follows in the other machines (composition.ts). @module */
 import type { EventObject } from 'xstate';
+import { hasTag } from '../engine/states.ts';
+import { presenceExamples, presenceMachine } from '../presence.ts';
+import type { PresenceEvent } from '../presence.ts';
+import { fixedTimers, timers } from './timers.ts';
 import type { Ordered } from '../interpreter.ts';
-import type { VisitPhase } from '../visit.ts';
+import { visitMachine } from '../visit.ts';
 import type { ResourceEffect, ResourceEvent } from './api.ts';
-import { timers, welcomes } from './composition.ts';
+import { welcomes } from './composition.ts';
 import { roomEvents } from './expansions.ts';
 
-/** The state that each named machine must be in, and the `timer` that the event must have. */
+/** The tag that each named machine must have, and the `timer` that the event must have. */
 export type Condition = Readonly<Partial<Record<'session' | 'route' | 'directed' | 'timer', string>>>;
 
 /** An event for a machine: without `event`, the one that has come. `room` is that of the event, or each room. */
@@ -24,6 +28,8 @@ export interface Entry {
    *  cut to its range, and is 0 if it is missing. */
   readonly flags?: readonly string[];
   readonly integers?: Readonly<Record<string, readonly [least: number, most: number]>>;
+  /** Further parameters that it then keeps as they are. */
+  readonly keep?: readonly string[];
   /** The state of `directed` in which the event's room begins, if nothing is known of it. */
   readonly directed?: 'told';
   /** The first whose condition holds is taken. */
@@ -37,11 +43,20 @@ const directed: Entry = {
   rules: [{ if: { session: 'ended' }, send: [] }, { send: [{ to: 'directed', room: 'same' }] }],
 };
 
+const ofPresence = presenceMachine.events
+  .filter((type) => type !== 'session.ended' && !fixedTimers.has(type))
+  .map((type) => [type, always({ to: 'presence' })]);
+const otherFields = [
+  ...new Set(presenceExamples.flatMap((event) => (event.type === 'presence.available' ? Object.keys(event) : []))),
+].filter((name) => name !== 'type' && name !== 'priority');
+
 export const entries: Readonly<Record<ResourceEvent['type'], Entry>> = {
-  'presence.available': { integers: { priority: [-128, 127] }, ...always({ to: 'presence' }) },
-  'presence.unavailable': always({ to: 'presence' }),
-  'presence.invisible': always({ to: 'presence' }),
-  'presence.visible': always({ to: 'presence' }),
+  ...(Object.fromEntries(ofPresence) as Record<Exclude<PresenceEvent['type'], 'session.ended'>, Entry>),
+  'presence.available': {
+    integers: { priority: [-128, 127] },
+    ...(otherFields.length > 0 && { keep: otherFields }),
+    ...always({ to: 'presence' }),
+  },
   'directed.available': directed,
   'directed.unavailable': directed,
   'room.entered': {
@@ -69,6 +84,7 @@ export const entries: Readonly<Record<ResourceEvent['type'], Entry>> = {
       { if: { timer: 'drainTimeout', session: 'ended' }, send: [timers.drainTimeout] },
       // While the session lasts, this is the time that rooms had for their goodbyes to a former one.
       { if: { timer: 'drainTimeout' }, send: [{ to: 'visit', event: roomEvents.expired, room: 'each' }] },
+      ...[...fixedTimers].map(([timer, { to, event }]) => ({ if: { timer }, send: [{ to, event }] })),
     ],
   },
 };
@@ -93,19 +109,9 @@ export const withheld: { readonly if: Condition; readonly effects: readonly Reso
 /** A step without effects is `ignored` if only these machines have taken events, and are as they were. */
 export const ignoredIfUnchanged: readonly string[] = ['visit'];
 
-/** What becomes of a room after a step, by the state of its visit. A step has no clock, so a room is forgotten as soon
- *  as its visit has ended. An `answered` room owes nothing, and may still repeat an answer which the client has had. */
-export const retention: Readonly<Record<VisitPhase, 'owing' | 'answered' | 'forgotten'>> = {
-  asked: 'owing',
-  present: 'owing',
-  leaving: 'owing',
-  owedToFormer: 'owing',
-  inDoubt: 'answered',
-  spokenFor: 'answered',
-  none: 'forgotten',
-  left: 'forgotten',
-  unrequested: 'forgotten',
-};
+/** What becomes of a room after a step. A step has no clock, so a room is forgotten as soon as its visit has ended. */
+export const retentionOf = (visit: { readonly value: unknown }): 'owing' | 'answered' | 'forgotten' =>
+  hasTag(visitMachine, visit, 'owing') ? 'owing' : hasTag(visitMachine, visit, 'answered') ? 'answered' : 'forgotten';
 
 /** How many `answered` rooms are kept. */
 export const MOST_ANSWERED = 100;

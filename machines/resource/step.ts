@@ -2,6 +2,8 @@
  *  Not here: which machine hears of each event first (rules.ts), what follows in the others (composition.ts).
  *  @module */
 import type { EventObject } from 'xstate';
+import { hasTag, pathOf } from '../engine/states.ts';
+import { routeMachine } from '../route.ts';
 import type { VisitState } from '../visit.ts';
 import type { ResourceEvent, ResourceObserver, ResourceState, ResourceStep, ResourceTransition } from './api.ts';
 import { initialStates } from './composition.ts';
@@ -19,7 +21,7 @@ import type { Entry } from './rules.ts';
  *  @example
  *  initialResource().route.value; // 'open' */
 export function initialResource(former?: ResourceState): ResourceState {
-  if (former !== undefined && checked(former).route.value !== rebinding.if.route) {
+  if (former !== undefined && !hasTag(routeMachine, checked(former).route, rebinding.if.route)) {
     throw new Error("The former resource still has its route. Step it with 'resource.replaced' first.");
   }
   const visits = former === undefined ? [] : visitsOf(former);
@@ -68,7 +70,7 @@ const isUnchanged = ({ before, after }: Pick<Taken, 'before' | 'after'>): boolea
 /** The transitions as an observer gets them. */
 export function transitionsOf(taken: readonly Taken[]): readonly ResourceTransition[] {
   return taken.flatMap(({ machine, before, after, ...rest }): ResourceTransition[] => {
-    if (machine !== 'visit') return [{ machine, ...rest, from: before.value as string, to: after.value as string }];
+    if (machine !== 'visit') return [{ machine, ...rest, from: pathOf(before.value), to: pathOf(after.value) }];
     const [from, to] = [farewellOf(before as VisitState), farewellOf(after as VisitState)];
     if (isUnchanged({ before: from, after: to })) return [];
     const isRepeated = (to.context.requests ?? 0) > (from.context.requests ?? 0);
@@ -102,10 +104,11 @@ function take(draft: Draft, event: ResourceEvent): void {
 }
 
 /** An event with only the parameters that its entry names, if it names any. */
-function trimmed(event: EventObject, { flags, integers }: Entry): EventObject {
+function trimmed(event: EventObject, { flags, integers, keep = [] }: Entry): EventObject {
   if (flags === undefined && integers === undefined) return event;
   const given = event as unknown as Readonly<Record<string, unknown>>;
   const kept: EventObject & Record<string, unknown> = { type: event.type };
+  for (const name of keep) if (given[name] !== undefined) kept[name] = given[name];
   for (const name of flags ?? []) if (given[name]) kept[name] = given[name];
   for (const [name, [least, most]] of Object.entries(integers ?? {}))
     kept[name] = Math.max(least, Math.min(most, Math.trunc(given[name] as number) || 0));

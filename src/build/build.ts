@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
 import ts from 'typescript';
+import { checkMachines } from '../machine-formats/source/derived.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/processes/built.ts';
 import { runCompiler } from './compiler.ts';
@@ -30,6 +31,7 @@ const isRoot = (file: string): boolean =>
  *  @param out the folder, which is emptied first
  *  @throws Error with every complaint of the compiler about what it has to write */
 export function build(out = dist): void {
+  const expressions = JSON.stringify(checkMachines());
   // The digest covers the generated files, but not what they take from `docs`.
   if (isBuilt(out)) updateGenerated();
   else writeGenerated();
@@ -38,6 +40,9 @@ export function build(out = dist): void {
   rmSync(out, { recursive: true, force: true });
   compile(files.filter(isRoot).map((file) => join(root, file)), out);
   for (const file of files.filter((name) => isAmbient(name) || (isAsset(name) && /\.[a-z]+$/.test(name)))) cpSync(join(root, file), join(out, file));
+  // A package has the expressions in place of the code that derives them.
+  const derived = `let all;\nexport const checkMachines = () => (all ??= JSON.parse(${JSON.stringify(expressions)}));\n`;
+  writeFileSync(join(out, 'src/machine-formats/source/derived.js'), derived);
   // Configuration files of 0.3.0 and before name the schema at this place.
   cpSync(join(out, 'src/config/config.schema.json'), join(out, 'src/cli/config.schema.json'));
   const built = readdirSync(out, { recursive: true, encoding: 'utf8' })

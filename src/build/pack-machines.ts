@@ -4,6 +4,7 @@ import { execSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { checkMachines } from '../machine-formats/source/derived.ts';
 import whole from '../../package.json' with { type: 'json' };
 import { change, compile, nameModules } from './build.ts';
 
@@ -35,6 +36,7 @@ const renamed = (text: string): string =>
   text.replaceAll(/waystate\/machines\b/g, manifest.name).replaceAll(/waystate(?=\/(hub|client)[`' ])/g, manifest.name);
 
 function assemble(folder: string): void {
+  checkMachines();
   const sources = entries.map(([, entry]) => join(root, entry['waystate-source']));
   compile(sources, join(folder, 'dist'));
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {

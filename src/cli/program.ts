@@ -1,6 +1,7 @@
 /** The command line: it puts the commands together, and has those of the server itself. Not here: the others (syntax/),
  *  which Node runs it (main.ts). @module */
 import { Command, CommanderError } from 'commander';
+import { UnsupportedMachineError } from '../machine-formats/source/refusal.ts';
 import { banner, demoBanner, invocationOf, linkLines } from '../server/logging/banner.ts';
 import { commandFor } from '../server/processes/built.ts';
 import { ConfigError } from '../config/config-error.ts';
@@ -132,7 +133,8 @@ export async function run(): Promise<void> {
   try {
     await program.parseAsync();
   } catch (error) {
-    if (error instanceof ConfigError) await report(Promise.resolve(misused(error.message)));
+    if (error instanceof ConfigError || error instanceof UnsupportedMachineError)
+      await report(Promise.resolve(misused(error.message)));
     else if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : 2;
     else throw error;
   }

@@ -1,9 +1,8 @@
 /** Golden traces of a machine: what it really does, step by step, for whoever builds it a second time. Walks that
  *  together take every branch of every cell come first, then random ones. The same build writes the same traces.
  *  docs/reference/export.md describes the format. @module */
+import { pathOf } from '../../machines/engine/states.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import { pathOf } from './plain.ts';
-import { portableOf } from './portable.ts';
 import { branchOf, tableOf } from './table.ts';
 
 /** What a machine was after an event, and what it ordered. */
@@ -68,7 +67,7 @@ export function goldenOf(entry: CatalogueEntry, seed = SEED): GoldenSuite {
 /** As a file: JSON lines. */
 export const goldenText = ({ header, traces }: GoldenSuite): string => [header, ...traces].map((line) => `${JSON.stringify(line)}\n`).join('');
 
-const eventsOf = ({ name, alphabet }: CatalogueEntry): readonly Event[] => [...alphabet, ...portableOf(name).events] as readonly Event[];
+const eventsOf = ({ alphabet }: CatalogueEntry): readonly Event[] => alphabet as readonly Event[];
 
 function shown(state: Snapshot, effects: readonly unknown[]): GoldenState {
   return { state: pathOf(state.value), effects: effects.map(effectOf), context: state.context as object };

@@ -1,48 +1,46 @@
 /** A machine's definition without functions: guards, actions and delays by name, and parameters as they are or as
  *  expressions. It is what XState and its editors read, and what the other formats are made from.
- *  Not here: what the names stand for (portable.ts). @module */
+ *  Not here: what the names stand for (source/). @module */
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import { portableOf } from './portable.ts';
-import type { Named } from './portable.ts';
+import type { MachineExpressions } from './expression.ts';
+import { checkMachines } from './source/derived.ts';
 
 /** A definition that JSON can hold. */
 export type PlainConfig = { readonly id: string } & Readonly<Record<string, unknown>>;
+
+/** What the functions in a machine's file say.
+ *  @throws UnsupportedMachineError; Error for a name that the catalogue lacks */
+export function expressionsOf({ name }: Pick<CatalogueEntry, 'name'>): MachineExpressions {
+  const expressions = checkMachines()[name];
+  if (expressions === undefined) throw new Error(`there is no machine ${name}`);
+  return expressions;
+}
 
 /** The definition of a machine, without functions.
  *  @throws Error when something of it is a function that has no expression
  *  @example
  *  JSON.stringify(plainConfig(catalogue[0])) */
-export function plainConfig({ name, step }: CatalogueEntry): PlainConfig {
-  const { params } = portableOf(name);
-  return plain(step.machine.config, params) as PlainConfig;
+export function plainConfig(entry: CatalogueEntry, { params } = expressionsOf(entry)): PlainConfig {
+  const plain = (value: unknown, path: readonly (string | number)[]): unknown => {
+    if (typeof value === 'function') return definitionOf(params, path.join('/'));
+    if (Array.isArray(value)) return value.map((part, index) => plain(part, [...path, index]));
+    if (typeof value !== 'object' || value === null) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, plain(part, [...path, key])]));
+  };
+  return plain(entry.step.machine.config, []) as PlainConfig;
 }
 
-function plain(value: unknown, params: Readonly<Record<string, Named>>): unknown {
-  if (typeof value === 'function') throw new Error(`${value.toString()} can't be written as data`);
-  if (Array.isArray(value)) return value.map((part) => plain(part, params));
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, key === 'params' && typeof part === 'function' ? namedParams(value, params) : plain(part, params)]));
+/** The machine of that definition, to be read and not run. */
+export function plainMachine(entry: CatalogueEntry, expressions = expressionsOf(entry)): AnyStateMachine {
+  const { implementations } = entry.step.machine;
+  return createMachine(plainConfig(entry, expressions) as never, implementations as never) as unknown as AnyStateMachine;
 }
 
-function namedParams(action: object, params: Readonly<Record<string, Named>>): Named {
-  const named = 'type' in action ? params[String(action.type)] : undefined;
-  if (named === undefined) throw new Error(`the parameters of ${JSON.stringify(action)} have no expression`);
-  return named;
-}
-
-/** The machine of that definition. Its guards are asked by name; its updates come out as if they were effects, and
- *  parameters as they are written. */
-export function plainMachine(entry: CatalogueEntry, ask: (guard: string) => boolean): AnyStateMachine {
-  const { guards, delays } = entry.step.machine.implementations;
-  const asked = Object.fromEntries(Object.keys(guards).map((guard) => [guard, () => ask(guard)]));
-  return createMachine(plainConfig(entry) as never, { guards: asked, delays } as never) as unknown as AnyStateMachine;
-}
-
-/** The path of a state, such as `opening.connecting`; no machine is in two states at once. */
-export function pathOf(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return String(value);
-  const [[name, inner] = ['', '']] = Object.entries(value) as [string, unknown][];
-  return `${name}.${pathOf(inner)}`;
+/** @throws Error for an unknown name, which must never count as false or as nothing */
+export function definitionOf<T>(table: Readonly<Record<string, T>>, name: string): T {
+  const found = table[name];
+  if (found === undefined) throw new Error(`${name} has no expression`);
+  return found;
 }

@@ -4,10 +4,8 @@
 import type { AnyStateNode } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { ecmaScript, pathsOf } from './expression.ts';
-import type { Expression } from './expression.ts';
-import { plainMachine } from './plain.ts';
-import { portableOf } from './portable.ts';
-import type { Named, Portable } from './portable.ts';
+import type { Expression, MachineExpressions, Named } from './expression.ts';
+import { definitionOf, expressionsOf, plainMachine } from './plain.ts';
 import { delaysOf } from './table.ts';
 
 /** An element, its attributes, and what is in it. */
@@ -26,14 +24,17 @@ const element = (name: string, attributes: Element['attributes'], inside: readon
  *  @example
  *  scxml(route); // '<?xml version="1.0" …<state id="open">…' */
 export function scxml(entry: CatalogueEntry): string {
-  const { name, about, spec, step } = entry;
-  const portable = portableOf(name);
-  const machine = plainMachine(entry, () => false);
+  const { about, spec, step } = entry;
+  const portable = expressionsOf(entry);
+  const machine = plainMachine(entry);
   const delays = Object.entries(delaysOf(entry)).map(([delay, milliseconds]) => `${delay}: '${milliseconds}ms'`);
   const kept = Object.entries(step.initial.context as Readonly<Record<string, Expression>>);
+  const updates = Object.values(portable.updates);
+  const assigned = new Set([...updates.flatMap(Object.keys), ...(updates.some(readsWritten) ? [RESULTS] : [])]);
   const data = [
     ...(delays.length === 0 ? [] : [element('data', { id: 'delays', expr: `{ ${delays.join(', ')} }` })]),
     ...kept.map(([id, value]) => element('data', { id, expr: ecmaScript(value) })),
+    ...[...assigned].filter((id) => !(id in step.initial.context)).map((id) => element('data', { id })),
   ];
   const root = element('scxml', {
     xmlns: 'http://www.w3.org/2005/07/scxml', 'xmlns:ws': 'urn:waystate:export', version: '1.0', name: step.machine.id, datamodel: 'ecmascript', initial: initialOf(machine.root),
@@ -49,24 +50,29 @@ const idOf = (node: AnyStateNode): string => node.path.join('.');
 const initialOf = (node: AnyStateNode): string => idOf(node.initial.target[0] as AnyStateNode);
 const isTimer = (event: string): boolean => event.startsWith('xstate.after.');
 
-function stateOf(node: AnyStateNode, portable: Portable): Element {
-  const events = [...node.transitions.keys()];
+function stateOf(node: AnyStateNode, portable: MachineExpressions): Element {
+  const events = [...node.transitions.keys(), ''];
   const timers = events.filter(isTimer);
   // A timer of a state begins and ends with it.
-  const begin = timers.map((timer) => element('onentry', {}, [element('send', { event: timer, id: timer, delayexpr: `delays.${timer.split('.')[2] ?? ''}` })]));
+  const begin = timers.map((timer) => {
+    const delay = String(node.after.find(({ eventType }) => eventType === timer)?.delay);
+    const delayexpr = /^\d/.test(delay) ? `delays[${delay}]` : `delays.${delay}`;
+    return element('onentry', {}, [element('send', { event: timer, id: timer, delayexpr })]);
+  });
   const end = timers.map((timer) => element('onexit', {}, [element('cancel', { sendid: timer })]));
   return element(node.type === 'final' ? 'final' : 'state', { id: idOf(node), initial: node.type === 'compound' ? initialOf(node) : undefined }, [
     ...begin, ...end, ...events.flatMap((event) => transitionsOf(node, event, portable)), ...childrenOf(node).map((child) => stateOf(child, portable)),
   ]);
 }
 
-function transitionsOf(node: AnyStateNode, event: string, portable: Portable): Element[] {
-  return (node.transitions.get(event) ?? []).map(({ target, guard, actions, reenter }) => {
+function transitionsOf(node: AnyStateNode, event: string, portable: MachineExpressions): Element[] {
+  return ((event === '' ? node.always : node.transitions.get(event)) ?? []).map(({ target, guard, actions, reenter }) => {
     // XState leaves a state only when it is told to; SCXML stays only when it is told to.
     const to = (target as readonly AnyStateNode[] | undefined)?.map(idOf).find((id) => reenter || id !== idOf(node));
     const name = guard === undefined ? undefined : typeOf(guard as Reference);
     return element('transition', {
-      event, cond: name === undefined ? undefined : ecmaScript(expressionOf(portable.guards, name)), 'ws:guard': name,
+      event: event || undefined,
+      cond: name === undefined ? undefined : ecmaScript(definitionOf(portable.guards, name)), 'ws:guard': name,
       target: to, type: to?.startsWith(`${idOf(node)}.`) === true && !reenter ? 'internal' : undefined,
     }, (actions as readonly Reference[]).flatMap((action) => deedOf(action, portable)));
   });
@@ -74,27 +80,27 @@ function transitionsOf(node: AnyStateNode, event: string, portable: Portable): E
 
 const typeOf = (named: Reference): string => (typeof named === 'string' ? named : named.type);
 
-function expressionOf<T>(table: Readonly<Record<string, T>>, name: string): T {
-  const found = table[name];
-  if (found === undefined) throw new Error(`${name} has no expression`);
-  return found;
-}
-
-function deedOf(action: Reference, { updates }: Portable): readonly Element[] {
+function deedOf(action: Reference, { updates }: MachineExpressions): readonly Element[] {
   const type = typeOf(action);
-  if (type.startsWith('note')) return assignments(type, expressionOf(updates, type));
+  if (type.startsWith('note')) return assignments(definitionOf(updates, type));
   const params = typeof action === 'string' ? {} : action.params ?? {};
   return [element('send', { event: type, target: '#_parent' }, Object.entries(params).map(([name, value]) => element('param', { name, expr: ecmaScript(value) })))];
 }
 
-/** One after the other comes to the same as all at once, if none reads what an earlier one has written. */
-function assignments(update: string, changes: Named): readonly Element[] {
-  const written = new Set<string>();
-  return Object.entries(changes).map(([location, value]) => {
-    if (pathsOf(value).some((path) => path.startsWith('context.') && written.has(path.split('.')[1] ?? ''))) throw new Error(`${update} reads what it has written; change the order`);
-    written.add(location);
-    return element('assign', { location, expr: ecmaScript(value) });
+/** Holds the results of an update that reads what it writes, since SCXML assigns one after the other. */
+const RESULTS = 'updated';
+
+const readsWritten = (changes: Named): boolean =>
+  Object.values(changes).some((value, index) => {
+    const earlier = Object.keys(changes).slice(0, index);
+    return pathsOf(value).some((path) => path.startsWith('context.') && earlier.includes(path.split('.')[1] ?? ''));
   });
+
+function assignments(changes: Named): readonly Element[] {
+  const assign = (location: string, expr: string): Element => element('assign', { location, expr });
+  if (!readsWritten(changes)) return Object.entries(changes).map(([key, value]) => assign(key, ecmaScript(value)));
+  const all = assign(RESULTS, `[${Object.values(changes).map(ecmaScript).join(', ')}]`);
+  return [all, ...Object.keys(changes).map((key, index) => assign(key, `${RESULTS}[${index}]`))];
 }
 
 function written({ name, attributes, inside }: Element, indent = ''): string {

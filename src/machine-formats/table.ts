@@ -1,18 +1,19 @@
 /** A machine compiled to a table: for each state and event the branches in the order in which they are tried, each with
- *  its guard, what it does in order, and the next state. XState itself is asked, with every answer that the guards can
- *  give, so levels, timers and priorities are right by construction. docs/reference/export.md describes the format.
- *  @module */
+ *  its guard, what it does in order, and the next state. It is the flattened machine (machines/engine/flat.ts), with
+ *  `always` folded into the branches that lead to it. docs/reference/export.md describes the format. @module */
 import { boshDelays } from '../../machines/bosh.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import { stepOf } from '../../machines/step.ts';
+import { delaysIn } from '../../machines/engine/delays.ts';
+import { ALWAYS, flatten } from '../../machines/engine/flat.ts';
+import type { FlatMachine } from '../../machines/engine/flat.ts';
+import { pathOf, snapshotAt, valueOf } from '../../machines/engine/states.ts';
+import { fixedTimers } from '../../machines/resource/timers.ts';
 import { lingerDelays } from '../../machines/transport.ts';
-import { defaultConfig } from '../core/config.ts';
-import { evaluate, pathsOf } from './expression.ts';
-import type { Expression } from './expression.ts';
+import { defaultConfig, defaultDelays } from '../core/config.ts';
+import { evaluate, operation, pathsOf, substitute } from './expression.ts';
+import type { Expression, MachineExpressions, Named } from './expression.ts';
 import { modelOf } from './model.ts';
-import { pathOf, plainMachine } from './plain.ts';
-import { portableOf } from './portable.ts';
-import type { Named } from './portable.ts';
+import { definitionOf, expressionsOf, plainMachine } from './plain.ts';
 
 /** One thing that a branch does: the context is changed, or an effect is ordered. */
 export type Deed =
@@ -30,6 +31,8 @@ export interface Branch {
 export interface TableState {
   readonly description: string;
   readonly final?: true;
+  /** Its own and those of the states around it. */
+  readonly tags?: readonly string[];
 }
 
 /** A machine as a table. */
@@ -52,61 +55,79 @@ export interface Table {
   readonly cells: Readonly<Record<string, Readonly<Record<string, readonly Branch[]>>>>;
 }
 
-type Snapshot = CatalogueEntry['step']['initial'];
-
 /** Compiles a machine.
  *  @example
  *  tableOf(route).cells.open['drain.begun']; // [{ guard: 'isOwed', do: [], next: 'draining' }, …] */
-export function tableOf(entry: CatalogueEntry): Table {
-  const { name, about, spec } = entry;
-  const { guards, updates } = portableOf(name);
-  const refused = new Set<string>();
-  let granted = new Set<string>();
-  let here = '';
-  const step = stepOf(plainMachine(entry, (guard) => {
-    const expression = guards[guard] ?? null;
-    // What only asks for the state has its answer in each cell.
-    if (isOfState(expression)) return Boolean(evaluate(expression, { event: {}, context: {}, state: here }));
-    return !refused.has(guard) && granted.add(guard) === granted;
-  }));
+export function tableOf(entry: CatalogueEntry, expressions = expressionsOf(entry)): Table {
+  const { name, about, spec, step } = entry;
+  const flat = flatten(plainMachine(entry, expressions));
   const events = step.machine.events.filter((event) => event !== '').sort();
+  const guards = new Map(Object.entries(expressions.guards).filter(([, each]) => !pathsOf(each).includes('state')));
 
-  /** Each guard that is asked says yes first, and no from then on. */
-  function branchesOf(state: Snapshot, type: string, found: (next: Snapshot) => void): Branch[] {
-    const branches: Branch[] = [];
-    refused.clear();
-    here = pathOf(state.value);
-    for (;;) {
-      granted = new Set();
-      const { state: next, effects, ignored } = step(state, { type } as never);
-      if (ignored) return branches;
-      const [guard, ...others] = granted;
-      if (others.length > 0) throw new Error(`${name}: one branch for ${type} asks ${guard} and ${others.join()}`);
-      found(next);
-      branches.push({ ...(guard !== undefined && { guard }), do: effects.map(deedOf), next: pathOf(next.value) });
-      if (guard === undefined) return branches;
-      refused.add(guard);
+  function branchFor({ conditions, deeds, state }: Macrostep): Branch {
+    if (conditions.length === 0) return { do: deeds, next: state };
+    const guard = conditions.map(([label]) => label).join(' and ');
+    guards.set(guard, operation('and', ...conditions.map(([, expression]) => expression)));
+    return { guard, do: deeds, next: state };
+  }
+
+  const reached = new Set([pathOf(step.initial.value)]);
+  const cells: Record<string, Record<string, readonly Branch[]>> = {};
+  for (const state of reached) {
+    const row = (cells[state] ??= {});
+    for (const event of events) {
+      const branches = [...macrosteps(flat, expressions, event, { conditions: [], deeds: [], state })].map(branchFor);
+      if (branches.length > 0) row[event] = branches;
+      for (const { next } of branches) reached.add(next);
     }
   }
-
-  const states = new Map<string, Snapshot>([[pathOf(step.initial.value), step.initial]]);
-  const cells: Record<string, Record<string, readonly Branch[]>> = {};
-  for (const [path, state] of states) {
-    const row = events.map((event) => [event, branchesOf(state, event, (next) => {
-      if (!states.has(pathOf(next.value))) states.set(pathOf(next.value), next);
-    })] as const);
-    cells[path] = Object.fromEntries(row.filter(([, branches]) => branches.length > 0));
-  }
+  const states = modelOf(entry).states.filter(({ id }) => reached.has(id)).map(({ id, description, kind }) => {
+    const tags = [...snapshotAt(step.machine, id).tags];
+    return [id, { description, ...(kind === 'final' && { final: true }), ...(tags.length > 0 && { tags }) }];
+  });
   return {
-    format: 'waystate-table', version: 1, machine: name, about, spec,
-    states: Object.fromEntries(modelOf(entry).states.filter(({ id }) => states.has(id)).map(({ id, description, kind }) => [id, { description, ...(kind === 'final' && { final: true as const }) }])),
+    format: 'waystate-table', version: 1, machine: name, about, spec, states: Object.fromEntries(states),
     events, context: step.initial.context as object, delays: delaysOf(entry),
     initial: pathOf(step.initial.value), initialEffects: step.initialEffects.map(deedOf),
-    guards: Object.fromEntries(Object.entries(guards).filter(([, expression]) => !isOfState(expression))), updates, cells,
+    guards: Object.fromEntries(guards), updates: expressions.updates, cells,
   };
 }
 
-const isOfState = (expression: Expression): boolean => pathsOf(expression).length > 0 && pathsOf(expression).every((path) => path === 'state');
+/** A transition and the `always` transitions behind it. */
+interface Macrostep {
+  /** Each guard that has held, over the context before the step. Those that have failed belong to earlier branches. */
+  readonly conditions: readonly (readonly [label: string, Expression])[];
+  readonly deeds: readonly Deed[];
+  readonly state: string;
+}
+
+/** The ways in which a step can go on, in the order in which they are tried. */
+function* macrosteps(flat: FlatMachine, all: MachineExpressions, event: string, from: Macrostep): Generator<Macrostep> {
+  for (const { guard, actions, next } of flat(valueOf(from.state), event)) {
+    const [label, condition] = guard === undefined ? ['', true] : conditionOf(guard, all, from);
+    if (!condition) continue;
+    const isCertain = typeof condition !== 'object';
+    yield* macrosteps(flat, all, ALWAYS, {
+      conditions: isCertain ? from.conditions : [...from.conditions, [label, condition]],
+      deeds: [...from.deeds, ...actions.map(deedOf)],
+      state: pathOf(next),
+    });
+    if (isCertain) return;
+  }
+  if (event === ALWAYS) yield from;
+}
+
+/** What a guard asks in the middle of a step, with a name that says where. */
+function conditionOf(guard: string, all: MachineExpressions, { state, deeds }: Macrostep): [string, Expression] {
+  const updates = deeds.flatMap((deed) => ('update' in deed ? deed.update : []));
+  const written = definitionOf(all.guards, guard);
+  const condition = updates.reduceRight(
+    (later, update) => substitute(later, state, definitionOf(all.updates, update)),
+    substitute(written, state, {}),
+  );
+  const where = pathsOf(written).includes('state') ? ` in ${state}` : '';
+  return [`${guard}${where}${updates.length > 0 ? ` after ${updates.join(', ')}` : ''}`, condition];
+}
 
 function deedOf(effect: unknown): Deed {
   const { type, params } = effect as { readonly type: string; readonly params?: Named };
@@ -115,9 +136,14 @@ function deedOf(effect: unknown): Deed {
 
 /** How long a machine's timers run, by name. */
 export function delaysOf({ step }: CatalogueEntry): Readonly<Record<string, number>> {
-  const { delays, offlineWait } = defaultConfig;
-  const defaults: Partial<Record<string, number>> = { ...delays, offlineWait, ...lingerDelays, ...boshDelays };
-  return Object.fromEntries(Object.keys(step.machine.implementations.delays).map((name) => [name, defaults[name] ?? 0]));
+  const { offlineWait = 0 } = defaultConfig;
+  const defaults: Record<string, number> = { ...defaultDelays, offlineWait, ...lingerDelays, ...boshDelays };
+  return Object.fromEntries(
+    delaysIn(step.machine).map(({ name, event }) => [
+      name,
+      fixedTimers.get(event.type)?.delayMs ?? definitionOf(defaults, name),
+    ]),
+  );
 }
 
 /** The first branch of a cell whose guard holds. */
@@ -125,6 +151,6 @@ export function branchOf(
   { cells, guards }: Table,
   from: { readonly event: { readonly type: string }; readonly context: object; readonly state: string },
 ): Branch | undefined {
-  const holds = ({ guard }: Branch): boolean => guard === undefined || Boolean(evaluate(guards[guard] ?? null, from));
+  const holds = ({ guard }: Branch) => guard === undefined || Boolean(evaluate(definitionOf(guards, guard), from));
   return cells[from.state]?.[from.event.type]?.find(holds);
 }

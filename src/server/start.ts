@@ -1,5 +1,6 @@
 /** The order in which the parts of a server start; they stop in the opposite one. Not here: the parts (the
  *  folders beside this file), signals and messages (src/cli/commands/serve.ts). @module */
+import { checkMachines } from '../machine-formats/source/derived.ts';
 import type { Cluster } from '../cluster/node/cluster.ts';
 import type { Feature } from '../core/kernel/feature.ts';
 import type { Observer } from '../core/kernel/observer.ts';
@@ -78,6 +79,7 @@ export interface Surroundings {
  *  const server = await startServer(parseConfig('{ "memory": true }', 'config.json'), { log });
  *  await server.stop(); */
 export async function startServer(config: Config, surroundings: Surroundings): Promise<RunningServer> {
+  checkMachines();
   const store = await (surroundings.store ?? openStore(config, surroundings.log));
   const endings: (() => unknown)[] = surroundings.program?.store === undefined ? [() => store.close()] : [];
   let phase: Phase = 'starting';

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
+import { pathOf } from '../../machines/engine/states.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { stepOf } from '../../machines/step.ts';
@@ -12,7 +13,7 @@ import { composedScopes } from '../../properties/checker/scopes.ts';
 import { formats } from '../../src/machine-formats/formats.ts';
 import { goldenOf } from '../../src/machine-formats/golden.ts';
 import { EMBEDDING_ONLY, modelOf } from '../../src/machine-formats/model.ts';
-import { pathOf, plainConfig } from '../../src/machine-formats/plain.ts';
+import { plainConfig } from '../../src/machine-formats/plain.ts';
 import { missingPrograms, verify } from '../../properties/spin.ts';
 
 const route = catalogue.find(({ name }) => name === 'route');

@@ -1,12 +1,10 @@
 /** The states of a machine that its events lead to, each with what is kept there. @module */
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import { portableOf } from '../../src/machine-formats/portable.ts';
 
 export type Snapshot = CatalogueEntry['step']['initial'];
 export type Event = { readonly type: string };
 
-/** The alphabet, and events that say what they may leave out. */
-export const eventsOf = ({ name, alphabet }: CatalogueEntry): readonly Event[] => [...alphabet, ...portableOf(name).events];
+export const eventsOf = ({ alphabet }: CatalogueEntry): readonly Event[] => alphabet;
 
 /** Counters are followed beyond every threshold, up to `most`. */
 export function reachedBy(entry: CatalogueEntry, most = 7): readonly Snapshot[] {

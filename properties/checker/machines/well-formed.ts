@@ -1,12 +1,12 @@
 /** T12: each machine of the catalogue is well-formed, by exhaustion over its alphabet. What is excepted
  *  is listed here, with its reason. Not here: what the machines must do (the other files). @module */
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { pathOf } from '../../../machines/engine/states.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { nodesOf } from '../../../machines/interpreter.ts';
 import type { Stepper } from '../../../machines/step.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
-import { pathOf } from '../../../src/machine-formats/plain.ts';
 import type { Check, CheckScope } from '../check.ts';
 import type { Move, System } from '../explore.ts';
 import { classesOf, farthestOf, isFollowed, stepTableOf } from './step-table.ts';

@@ -2,6 +2,7 @@
  *  (src/machine-formats/formats.ts), how the composed system is written in Promela (properties/checker/promela). @module */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { checkMachines } from '../../machine-formats/source/derived.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { Renderer } from '../../machine-formats/diagram/renderer.ts';
@@ -37,6 +38,7 @@ type ExportFile = readonly [name: string, text: () => string];
  *  @example
  *  await exportMachines({ format: ['scxml'], machine: ['route'], out: 'out' }); // out/route.scxml */
 export async function exportMachines({ format, machine: wanted, out }: ExportOptions): Promise<Outcome> {
+  checkMachines();
   const names = catalogue.map(({ name }) => name);
   const refusal = refuseUnknown(wanted, names);
   if (refusal !== undefined) return refusal;

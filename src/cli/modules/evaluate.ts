@@ -3,7 +3,7 @@
 import type * as t from '@babel/types';
 import { globals, methodOf } from './libraries.ts';
 import { declarations, Scope } from './scope.ts';
-import { returnsIn, unwrapped } from './syntax-tree.ts';
+import { returnsIn, unwrapped } from '../../machine-formats/source/syntax-tree.ts';
 import { assume, callOf, Conditional, newFunction, newObject, originOf, spread } from './values.ts';
 import { Unknown, withAssumptions } from './values.ts';
 

@@ -2,9 +2,16 @@
  *  or by passing them to a function. The order of statements is ignored, so it finds too much rather than too little.
  *  Not here: what that does to a value (scope.ts). @module */
 import type * as t from '@babel/types';
-import { ANY_KEY, childrenOf, dottedName, isCall, isFunction, isMember } from './syntax-tree.ts';
-import { returnsIn, targetsIn, unwrapped, writtenKey } from './syntax-tree.ts';
-import type { Call } from './syntax-tree.ts';
+import {
+  ANY_KEY,
+  childrenOf,
+  dottedName,
+  isCall,
+  isFunction,
+  isMember,
+} from '../../machine-formats/source/syntax-tree.ts';
+import { returnsIn, targetsIn, unwrapped, writtenKey } from '../../machine-formats/source/syntax-tree.ts';
+import type { Call } from '../../machine-formats/source/syntax-tree.ts';
 
 /** Ends a path, and stands for every key at every depth. */
 export const ANY_DEPTH = '**';

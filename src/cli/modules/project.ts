@@ -1,5 +1,5 @@
 /** A user's project as its bundler would see it: where an import leads, the syntax tree of a file, and the running of
- *  a module. All three are the work of jiti, which only this file loads. @module */
+ *  a module. All three are the work of jiti. @module */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -7,6 +7,7 @@ import type { Program } from '@babel/types';
 import { createJiti } from 'jiti';
 import type { Jiti } from 'jiti';
 import { parse as parseJsonc } from 'jsonc-parser';
+import { parseSource } from '../../machine-formats/source/parse.ts';
 import { fieldsOf } from '../../inspector/own/definition.ts';
 import { MOST_BYTES } from './source-files.ts';
 
@@ -81,21 +82,7 @@ export class Project {
     this.files.add(file);
     const text = sourceOf(file);
     const source = extname(file) === '.json' ? `export default ${text}` : text;
-    let program: Program | undefined;
-    // Babel hands a plugin the tree before it changes it, and is left with nothing to change.
-    const pre = ({ ast }: { readonly ast: { readonly program: Program } }): void => {
-      program = { ...ast.program };
-      ast.program.body = [];
-    };
-    const options = { filename: file, ts: !/\.[cm]?jsx?$/.test(file), jsx: /\.(jsx?|tsx)$/.test(file) };
-    const failure = this.#loaderFor(file).options.transform?.({ ...options, source, babel: { plugins: [{ pre }] } });
-    if (program !== undefined) return { file, text: source, program };
-    const { message, line } = fieldsOf(JSON.parse(/\{.*\}/s.exec(failure?.code ?? '')?.[0] ?? '{}'));
-    throw new SyntaxError(
-      `${String(message)
-        .replace(/^.*?: /, '')
-        .trim()} (${file}:${String(line)})`,
-    );
+    return { file, text: source, program: parseSource(file, source, this.#loaderFor(file)) };
   }
 
   /** Runs a module, with all that it imports.

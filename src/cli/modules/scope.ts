@@ -5,7 +5,7 @@ import { fieldsOf } from '../../inspector/own/definition.ts';
 import { ANY_DEPTH, below, leadsThrough, Mutations } from './mutations.ts';
 import type { Mutation } from './mutations.ts';
 import type { ParsedFile } from './project.ts';
-import { targetsIn } from './syntax-tree.ts';
+import { targetsIn } from '../../machine-formats/source/syntax-tree.ts';
 import { assume, callOf, newObject, originOf, spread, Unknown, withAssumptions } from './values.ts';
 import type { Place } from './values.ts';
 

@@ -5,7 +5,7 @@ import { declare, evaluate, placeOfCall, scopeOf } from './evaluate.ts';
 import { SourceMachine, xstateExports } from './libraries.ts';
 import type { Project } from './project.ts';
 import { Scope } from './scope.ts';
-import { childrenOf, dottedName, isFunction, unwrapped } from './syntax-tree.ts';
+import { childrenOf, dottedName, isFunction, unwrapped } from '../../machine-formats/source/syntax-tree.ts';
 import { newFunction, withAssumptions } from './values.ts';
 
 /** A call of `createMachine`, or of `Machine` in XState 4. */

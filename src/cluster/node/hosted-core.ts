@@ -70,7 +70,7 @@ export class HostedCore {
     this.core = core;
     this.sender = new RequestSender(context, address);
     this.#streams = new HostedStreams(context, address, {
-      acceptsStreams: () => this.state === 'serving',
+      acceptsStreams: () => this.#state.hasTag('serving'),
       feed: (input) => this.feed(input),
       run: (request) => this.run(request),
       store: (request, operation) => this.#request({ type: 'store', request, operation }),
@@ -81,10 +81,14 @@ export class HostedCore {
     return this.#state.value;
   }
 
+  get isClosed(): boolean {
+    return this.#state.hasTag('closed');
+  }
+
   open(): void {
     if (this.address.shard === PRE_AUTH) return this.#advance({ type: 'work.done' });
     this.run({ type: 'home.open' }, (reply) => {
-      if (this.state !== 'opening') return;
+      if (!this.#state.hasTag('opening')) return;
       if (reply === undefined) this.#startTimer('open', retryMs, () => this.open());
       else this.#advance({ type: 'work.done' });
       for (const event of this.#postponed.splice(0)) this.#advance(event);
@@ -94,14 +98,14 @@ export class HostedCore {
   /** Begins to stop or to move. An attempt to open ends first: it may have restored sessions that nobody else has any
    *  more. */
   leave(event: HomeEvent): void {
-    if (this.state === 'opening' && this.#shardRequests.size > 0) this.#postponed.push(event);
+    if (this.#state.hasTag('opening') && this.#shardRequests.size > 0) this.#postponed.push(event);
     else this.#advance(event);
   }
 
   /** Advances a leaving home whose present state has no work left. */
   proceed(): void {
     // Requests may have opened links to other servers since the home began to settle.
-    if (this.state === 'settling' && this.#isAtRest) this.run({ type: 'home.settle' });
+    if (this.#state.hasTag('settling') && this.#isAtRest) this.run({ type: 'home.settle' });
     if (this.#isDone) this.#advance({ type: 'work.done' });
   }
 
@@ -131,14 +135,14 @@ export class HostedCore {
   }
 
   receive(from: string, message: FromEdge | FromHome): void {
-    if (this.state === 'packing') return;
+    if (this.#state.hasTag('packing')) return;
     if (message.type === 'answer')
       return void (this.sender.settle(message.id) && this.#reply(message.id, message.reply));
     if (message.type === 'moving') this.#barrier.noteMoving(message.from);
     else if (message.type === 'moved') this.sender.noteMoved(message.from);
-    else if (this.state === 'opening') this.#early.push([from, message]);
+    else if (this.#state.hasTag('opening')) this.#early.push([from, message]);
     else if (message.type !== 'errand') this.#streams.receive(from, message);
-    else if (this.state === 'settling') this.#barrier.receive(from, message);
+    else if (this.#state.hasTag('settling')) this.#barrier.receive(from, message);
     else this.#takeRequest(from, message);
   }
 
@@ -151,7 +155,7 @@ export class HostedCore {
   }
 
   feed(told: Input | AnyOrder): void {
-    if (this.#isDropped || (this.state === 'packing' && !isForPacking(told))) return;
+    if (this.#isDropped || (this.#state.hasTag('packing') && !isForPacking(told))) return;
     const { at } = this.#context;
     const effects = isOrder(told) ? (this.core.order?.(told, at) ?? []) : this.core.step(told, at);
     for (const effect of effects)
@@ -186,33 +190,29 @@ export class HostedCore {
   }
 
   get #isDone(): boolean {
-    switch (this.state) {
-      case 'draining':
-        // A client's last stanza may need another home, which is there only as long as this one drains.
-        if (this.#state.context.isLast) return this.#streams.unclosedClients === 0 && this.core.census().streams === 0;
-        if (this.#state.context.isMoving) return this.#streams.unclosedClients === 0;
-        return this.sender.open + this.#streams.clients === 0;
-      case 'settling':
-        return this.#isAtRest && this.#streams.hasOnlyFlushedClients;
-      case 'packing':
-        return this.#isAtRest;
-      case 'closing':
-        return this.#isAtRest && this.#streams.size === 0;
-      default:
-        return false;
+    const state = this.#state;
+    if (state.hasTag('draining')) {
+      // A client's last stanza may need another home, which is there only as long as this one drains.
+      if (state.context.isLast) return this.#streams.unclosedClients === 0 && this.core.census().streams === 0;
+      if (state.context.isMoving) return this.#streams.unclosedClients === 0;
+      return this.sender.open + this.#streams.clients === 0;
     }
+    if (state.hasTag('settling')) return this.#isAtRest && this.#streams.hasOnlyFlushedClients;
+    if (state.hasTag('packing')) return this.#isAtRest;
+    return state.hasTag('closing') && this.#isAtRest && this.#streams.size === 0;
   }
 
   /** Starts the timer that keeps clients, rooms and other servers from holding up a move for long. */
   #startGraceTimer(waitedMs: number): void {
     const { state } = this;
+    const isDraining = this.#state.hasTag('draining');
     this.#startTimer(`${state} hurry`, graceMs, () => {
       if (this.state !== state) return;
       this.#startGraceTimer(waitedMs + graceMs);
       // A home at rest waits only for peers to close, and would have to bounce stanzas for them.
       if (!this.#isAtRest) this.#barrier.takeAll();
       this.run({ type: 'home.hurry' });
-      this.#streams.disconnectLingering(state !== 'draining' && waitedMs >= peerGraceMs);
+      this.#streams.disconnectLingering(!isDraining && waitedMs >= peerGraceMs);
     });
   }
 
@@ -222,7 +222,7 @@ export class HostedCore {
   ): void {
     // A replaced home's requests are ignored: its successor has sent the goodbyes of its sessions.
     const isStale = epoch < (this.#context.homes.get(shard)?.epoch ?? 0);
-    if (!isStale && this.state !== 'closing')
+    if (!isStale && !this.#state.hasTag('closing'))
       this.run(request, (reply) => this.sender.answer({ node, shard, epoch }, id, reply));
   }
 

@@ -116,7 +116,7 @@ export class Node implements Core {
       this.#deliverOwn();
       for (const hosted of this.#leaving) {
         hosted.proceed();
-        if (hosted.state === 'closed') this.#drop(hosted.address.shard);
+        if (hosted.isClosed) this.#drop(hosted.address.shard);
       }
     } while (dispatcher.own.length > 0);
     if (!dispatcher.hasTimer('links') && [...dispatcher.links.values()].some((link) => !link.isIdle))

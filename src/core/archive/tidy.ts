@@ -31,7 +31,7 @@ export function tidy(kernel: Kernel): void {
 function expire(kernel: Kernel, before: number): void {
   const { at: askedAt, tidyAt } = kernel;
   const limit = kernel.sizes.sweepBatch;
-  const goesOn = (): boolean => kernel.tidyAt === tidyAt && kernel.shutdown.matches('serving');
+  const goesOn = (): boolean => kernel.tidyAt === tidyAt && kernel.shutdown.hasTag('serving');
   const next = (): void => void (goesOn() && expire(kernel, before));
   const replied = (removed: number): void => {
     if (removed < limit || !goesOn()) return;

@@ -85,7 +85,7 @@ export class Acknowledgements {
 
   /** The stream is lost, and another one may take its place. */
   get isWaiting(): boolean {
-    return this.#state.value === 'waiting';
+    return this.#state.hasTag('waiting');
   }
 
   /** Whether all received stanzas are handled. */

@@ -140,8 +140,8 @@ export class ComponentStream implements PeerStream {
   /** Says goodbye, once. */
   stop(): void {
     this.#later(() => {
-      if (this.#state.value === 'closing') return;
-      this.#isParting = this.#state.value === 'established';
+      if (this.#state.hasTag('closing')) return;
+      this.#isParting = this.#state.hasTag('established');
       this.#advance({ type: 'stream.failed', condition: 'system-shutdown' });
     });
   }
@@ -182,7 +182,7 @@ export class ComponentStream implements PeerStream {
 
   #receive(element: Element): void {
     this.#inbox.take({
-      stanza: this.#state.value === 'established' ? element : undefined,
+      stanza: this.#state.hasTag('established') ? element : undefined,
       isForStore: () => keepsItsOrder(this.#kernel, element),
       begin: () => this.#process(element),
       failed: () => rejectUnprocessed(this.#kernel, element),
@@ -199,7 +199,7 @@ export class ComponentStream implements PeerStream {
     if (name === 'handshake') {
       const isKnown = service !== undefined && service.isShownBy(element.getText().trim().toLowerCase(), this.#id);
       // The newer stream wins, as with a resource (decision 0007): a gateway that has moved may have left a dead one behind.
-      if (isKnown && this.#state.value !== 'established' && service.stream !== undefined) this.#kernel.peers.get(service.stream)?.take({ type: 'stream.broken', stream: service.stream, condition: 'conflict' });
+      if (isKnown && !this.#state.hasTag('established') && service.stream !== undefined) this.#kernel.peers.get(service.stream)?.take({ type: 'stream.broken', stream: service.stream, condition: 'conflict' });
       this.#advance({ type: 'handshake.received', permitted: isKnown });
       return undefined;
     }
@@ -214,21 +214,21 @@ export class ComponentStream implements PeerStream {
   }
 
   #maySpeakFor(from: Jid | undefined): boolean {
-    const domain = this.#state.value === 'established' || this.#isParting ? this.#service?.domain : undefined;
+    const domain = this.#state.hasTag('established') || this.#isParting ? this.#service?.domain : undefined;
     return !!domain && !!from && maySpeakFor(this.#kernel, { source: 'component', domain }, from);
   }
 
   #advance(event: ComponentEvent | TimerEvent): void {
     const { state, effects } = this.#kernel.transit('component', this.#stream, stepComponent, this.#state, event);
     this.#state = state;
-    if (state.value !== 'established' && this.#service?.stream === this.#stream)
+    if (!state.hasTag('established') && this.#service?.stream === this.#stream)
       this.#service.detach(event.type === 'stream.ended');
-    if (state.value === 'closed') {
+    if (state.hasTag('closed')) {
       this.#kernel.peers.delete(this.#stream);
       this.#inbox.clear();
     }
     for (const effect of effects) this.#perform(effect);
-    if (state.value === 'closed') this.#ended();
+    if (state.hasTag('closed')) this.#ended();
   }
 
   #perform(effect: EffectOf<typeof stepComponent.machine>): void {

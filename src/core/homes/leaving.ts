@@ -51,7 +51,7 @@ function detachClients(kernel: Kernel): void {
   for (const service of kernel.services.values()) if (service !== roomsOf(kernel)) service.stop?.();
   for (const stream of [...kernel.streams.values()]) {
     const { id, resource, queue } = stream;
-    if (!stream.state.matches('negotiating') && resource?.session.value !== 'resumable')
+    if (!stream.state.hasTag('negotiating') && resource?.session.hasTag('resumable') !== true)
       enqueue(kernel, stream, { type: 'stream.broken', stream: id, condition: 'system-shutdown' });
     // A client that has closed its stream resends nothing. Any other resends the stanzas that are dropped here.
     else if (!stream.isBound || !queue.some(({ type }) => type === 'stream.ended')) {
@@ -64,7 +64,7 @@ function detachClients(kernel: Kernel): void {
 
 function disconnectClients(kernel: Kernel): void {
   for (const stream of [...kernel.streams.values()])
-    if (stream.state.value === 'closing') kernel.wiring.stream(stream, { type: 'stream.ended' });
+    if (stream.state.hasTag('closing')) kernel.wiring.stream(stream, { type: 'stream.ended' });
 }
 
 /** Stops waiting for the goodbyes of rooms (DESIGN D5). */

@@ -90,7 +90,7 @@ function packHeld(kernel: Kernel, held: HeldMessage | HeldStanza, stanzas: Stanz
   if (held.type === 'stanza') return { ...stanzas.pack(held.parcel), resourcepart: held.resource.resourcepart };
   if (held.type === 'probe') return { xml: serialize(held.probe), to: packJid(held.to) };
   const { entry } = held;
-  if (held.type !== 'queued' && entry.state.value !== 'lost') return undefined;
+  if (held.type !== 'queued' && !entry.state.hasTag('lost')) return undefined;
   const xml = held.type === 'queued' ? serialize(identified(kernel, entry, held.message)) : entry.xml;
   return { xml, to: packJid(entry.to), at: entry.at };
 }

@@ -107,7 +107,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     stream: { origin, lang, repeatsUntil, clientName, tasks },
   } = resource;
   invariant(
-    outbox?.resumption !== undefined && resource.session.value === 'detached' && tasks === 0,
+    outbox?.resumption !== undefined && resource.session.hasTag('detached') && tasks === 0,
     'a session moves when nothing of its stream is left',
   );
   const { state, written, waiting, resumption, expiresAt, detachedAt } = outbox;
@@ -171,6 +171,7 @@ export function unpackSession(
     outbox.detachedAt = moved.outbox.detachedAt ?? kernel.at;
     reportConnection(kernel, resource, true);
     if (moved.push !== undefined) kernel.push?.restored(resource, moved.push.isOverflowed);
+    kernel.resources.startTimers(resource);
     kernel.resources.awaitReturn(resource, Math.max(0, expiresAt - now));
   };
   return { resource, admit };

@@ -171,7 +171,7 @@ function debtorOf(
     case 'shown':
       return resource?.isShown === true ? [resource, ''] : undefined;
     case 'directed':
-      return resource?.directed?.get(content.to)?.value === 'told' ? [resource, content.to] : undefined;
+      return resource?.directed?.get(content.to)?.hasTag('told') === true ? [resource, content.to] : undefined;
     case 'occupant':
       return room?.sessions.get(content.to)?.nick === content.nick
         ? [room, `${content.to}\n${content.nick}`]
@@ -243,7 +243,7 @@ function isSeenAgain(kernel: Kernel, owner: BareJid, from: string, to: Jid): boo
   const { full, bare } = to;
   const resource = kernel.accounts.get(owner)?.resources.get(from.slice(owner.length + 1));
   if (resource === undefined) return false;
-  const isTold = [full ?? bare, bare].some((address) => resource.directed?.get(address)?.value === 'told');
+  const isTold = [full ?? bare, bare].some((address) => resource.directed?.get(address)?.hasTag('told') === true);
   // A room would take the goodbye for that of the new visit, whatever its nick.
   return (
     isTold || kernel.isInRoom(resource, to) || (resource.isShown && hearsBroadcast(kernel, resource, full ?? bare))

@@ -18,10 +18,7 @@ export function transferStream(
   stream: Stream,
   success: Extract<Input, { type: 'sasl.succeeded' }>,
 ): void {
-  if (
-    !stream.state.matches({ negotiating: 'authenticating' })
-    || successFault(kernel, stream, success.account) !== undefined
-  )
+  if (!stream.state.hasTag('authenticating') || successFault(kernel, stream, success.account) !== undefined)
     return receiveSuccess(kernel, stream, success);
   const { id, confirms, channel, origin, entropy, lang, peer, version, queue } = stream;
   const request = stream.login?.request;
@@ -78,6 +75,7 @@ export function evict(kernel: Kernel, id: StreamId): void {
   const stream = kernel.streams.get(id);
   const shutdown = { type: 'stream.broken', stream: id, condition: 'system-shutdown' } as const;
   if (stream === undefined) kernel.peers.get(id)?.take(shutdown);
-  else if (stream.resource?.session.value === 'resumable') kernel.effects.push({ type: 'disconnect', stream: id });
+  else if (stream.resource?.session.hasTag('resumable') === true)
+    kernel.effects.push({ type: 'disconnect', stream: id });
   else enqueue(kernel, stream, shutdown);
 }

@@ -68,7 +68,7 @@ function writeToSocket(host: WriteHost, resource: Resource, parcel: Parcel): voi
 function writeNow(host: WriteHost, resource: Resource, parcel: Parcel): void {
   const { outbox } = resource;
   const { xml } = parcel;
-  if (outbox === undefined || outbox.state.value === 'released') {
+  if (outbox === undefined || outbox.state.hasTag('released')) {
     const isSent = resource.isReachable;
     if (outbox === undefined) resource.uncounted += 1;
     if (isSent) writeToSocket(host, resource, parcel);
@@ -131,7 +131,7 @@ export function countHandled(host: WriteHost, resource: Resource, tasks: number)
   const { outbox } = resource;
   if (outbox === undefined) return;
   outbox.finished += 1;
-  if (tasks > 0 || outbox.state.value === 'released') return;
+  if (tasks > 0 || outbox.state.hasTag('released')) return;
   for (; outbox.finished > 0; outbox.finished -= 1) advanceOutbox(host, resource, { type: 'stanza.handled' });
 }
 
@@ -139,7 +139,7 @@ export function countHandled(host: WriteHost, resource: Resource, tasks: number)
 export function advanceOutbox(host: WriteHost, resource: Resource, event: AnyAcknowledgedEvent | TimerEvent): void {
   const { outbox } = resource;
   if (outbox === undefined) return;
-  const answered = outbox.state.value === 'asking' && event.type === 'ack.received' ? outbox.asked : undefined;
+  const answered = outbox.state.hasTag('asking') && event.type === 'ack.received' ? outbox.asked : undefined;
   const { state, effects } = host.transit('acknowledged', resource.jid, stepAcknowledged, outbox.state, event);
   outbox.state = state;
   for (const effect of effects) {

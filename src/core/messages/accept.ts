@@ -216,7 +216,7 @@ function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, ent
   // A note outlives its account in memory for a moment.
   if (isStored && entry === undefined) noteLeft(kernel, to.bare, id);
   if (isStored) return hasBeenStored(kernel, message, to, entry);
-  if (entry?.state.value === 'storing') advanceEntry(kernel, entry, { type: 'store.refused' });
+  if (entry?.state.hasTag('storing') === true) advanceEntry(kernel, entry, { type: 'store.refused' });
   // An anonymous user has sessions, and no archive (XEP-0175 §3).
   const isAnonymous = entry?.account.exists === false && entry.account.resources.size > 0;
   if (result === 'no-owner' && !isAnonymous) refuseUnknown(kernel, message, to);

@@ -77,7 +77,7 @@ function loseUnconfirmed(kernel: Kernel, resource: Resource): void {
   const { account, socket } = resource;
   if (socket !== undefined) socket.isLost = true;
   exemptNext(kernel, resource);
-  if (resource.route.value !== 'closed' && resource.outbox === undefined) kernel.missed.losing(resource);
+  if (!resource.route.hasTag('closed') && resource.outbox === undefined) kernel.missed.losing(resource);
   const lost = takeWritten(kernel, resource, Infinity).filter(
     (parcel) => isCopy(parcel) || parcel.kind.source === 'live',
   );

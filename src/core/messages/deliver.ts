@@ -49,7 +49,7 @@ const isSuperfluous = (entry: Entry, reach: Verdict): boolean =>
   entry.siblings.length > 1
   && (reach.reach === 'route'
     ? !lacks(reach.route, entry)
-    : entry.siblings.some((other) => other !== entry && other.state.value !== 'returned'));
+    : entry.siblings.some((other) => other !== entry && !other.state.hasTag('returned')));
 
 const isForAll = (message: Element, isForAnybody: boolean): boolean =>
   isForAnybody || messageTypeOf(message) === 'chat';

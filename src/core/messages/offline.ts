@@ -95,7 +95,7 @@ function sinceOf({ at: now, config: { domain } }: InboxHost, message: Element, a
 export function markDisplaced(host: InboxHost, { written, waiting }: Outbox): void {
   const aside = [...written, ...waiting]
     .filter(isCopy)
-    .filter(({ entry }) => entry.state.value === 'seen' && entry.copies.length === 1 && entry.isArchived);
+    .filter(({ entry }) => entry.state.hasTag('seen') && entry.copies.length === 1 && entry.isArchived);
   const kept = Math.max(host.config.offlineLimit, host.sizes.releaseBatch);
   for (const { entry } of aside.slice(0, -kept)) entry.isDisplaced = true;
 }

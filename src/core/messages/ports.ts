@@ -112,5 +112,5 @@ export const deliveryPortsOf = (host: InboxHost): Ports<Task> => ({
     host.ask({ op: 'account.read', account: account.jid }, goOn, goOn);
   },
   throttle: (isOn) => host.throttle(isOn),
-  isStopping: () => host.shutdown.value === 'stopping',
+  isStopping: () => host.shutdown.hasTag('stopping'),
 });

@@ -98,7 +98,7 @@ export function askSocket(host: InboxHost, route: Resource): void {
 /** Has such a transport asked if its count is awaited: to set a message aside, or to let the account go. */
 export function askIfAwaited({ inboxes, notes }: InboxHost, route: Resource): void {
   const keepsAccount = ({ copies }: Entry): boolean =>
-    route.route.value === 'closed' && (notes !== undefined || copies.length > 1);
+    route.route.hasTag('closed') && (notes !== undefined || copies.length > 1);
   const isAwaited = (parcel: Parcel): boolean =>
     isCopy(parcel) && !parcel.entry.hasLeft && (keepsAccount(parcel.entry) || parcel.mark !== undefined);
   if (route.socket?.confirms === false && route.socket.parcels.some(isAwaited)) inboxes.toAsk.add(route);

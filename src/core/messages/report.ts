@@ -31,7 +31,7 @@ export const superfluous: Ending = {
 /** Whether observers know a message as delivered: a client has it, or a socket does.
  *  @param besides a copy that doesn't count */
 export const hasFate = ({ state, receivers, copies }: Entry, besides?: Copy): boolean =>
-  state.value === 'received'
+  state.hasTag('received')
   || receivers.length > 0
   || copies.some((copy) => copy !== besides && copy.sequence !== undefined);
 
@@ -50,7 +50,7 @@ export function reportDelivery({ onFate }: ReportHost, first: Copy): void {
 /** The end of a message whose receipt on a route was positive. So is that of a chat state which another replaces. */
 export function deliveredTo(route: Resource, { isChatState }: StanzaKind): Ending {
   // A session that has ended counts no more: a chat state that it was deferring is only written.
-  const isCounted = route.outbox !== undefined && !(route.outbox.state.value === 'released' && isChatState);
+  const isCounted = route.outbox !== undefined && !(route.outbox.state.hasTag('released') && isChatState);
   const reason = route.deferred !== undefined && isChatState ? deferred : isCounted ? acknowledged : written;
   return { fate: 'delivered', routes: [route.jid], reason };
 }

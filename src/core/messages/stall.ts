@@ -13,7 +13,7 @@ function advanceStall(host: InboxHost, { socket, account, route, jid }: Resource
   const { state, effects, ignored } = stepStall(socket.stall, event);
   if (ignored) return;
   // A socket outlives its route, and observers would attribute the step to the next session of the full JID.
-  if (route.value !== 'closed') host.transit('stall', jid, stepStall, socket.stall, event);
+  if (!route.hasTag('closed')) host.transit('stall', jid, stepStall, socket.stall, event);
   socket.stall = state;
   for (const { type } of effects) {
     if (type === 'offerNow') followSessions(host, account);
@@ -67,7 +67,7 @@ export function takeWritten(host: InboxHost, resource: Resource | undefined, upT
   if (resource?.socket === undefined) return [];
   const { socket } = resource;
   const taken = socket.take(upTo);
-  if (socket.stall.value === 'reading') return taken;
+  if (socket.stall.hasTag('reading')) return taken;
   advanceStall(host, resource, { type: isBlockedWhileEmpty(resource) ? 'socket.congested' : 'socket.unblocked' });
   if (!socket.hasOverdue) advanceStall(host, resource, { type: 'overdue.cleared' });
   return taken;

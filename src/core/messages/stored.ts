@@ -40,7 +40,7 @@ export function readStored(host: InboxHost, resource: Resource, read: Read): voi
   const { account, cursor } = resource;
   const replied = retaining(host, account, (page?: OfflinePage) => {
     takePage(host, resource, read, page);
-    if (resource.delivery.value === 'confirming') reportAckDelay(host, resource);
+    if (resource.delivery.hasTag('confirming')) reportAckDelay(host, resource);
   });
   const range = {
     maxBytes: pageLengthOf(host.config),
@@ -52,7 +52,7 @@ export function readStored(host: InboxHost, resource: Resource, read: Read): voi
 
 /** Tells the delivery machine if the outbox waits before it requests an acknowledgement. */
 export function reportAckDelay(host: InboxHost, resource: Resource): void {
-  if (resource.isHeldBack && resource.outbox?.state.value === 'due')
+  if (resource.isHeldBack && resource.outbox?.state.hasTag('due') === true)
     advanceDelivery(host, resource, { type: 'ack.delayed' });
 }
 

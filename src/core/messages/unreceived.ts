@@ -70,11 +70,11 @@ export function updateNote({ notes, accounts, sizes }: InboxHost, owner: BareJid
   if (notes === undefined || watch?.isStale !== true) return;
   watch.isStale = false;
   const entries = accounts.get(owner)?.inbox.entries() ?? [];
-  const isOwed = ({ siblings }: Entry): boolean => !siblings.some(({ state }) => state.value === 'received');
+  const isOwed = ({ siblings }: Entry): boolean => !siblings.some(({ state }) => state.hasTag('received'));
   const owed: number[] = [];
   for (const entry of entries) if (entry.archived !== undefined && isOwed(entry)) owed.push(entry.archived);
   owed.sort((a, b) => a - b);
-  if (owed.length > 0 || entries.some(({ state }) => state.value === 'accepted'))
+  if (owed.length > 0 || entries.some(({ state }) => state.hasTag('accepted')))
     return notes.owe(watch, owner, '', noteOf(watch, owed, sizes.notedMessages));
   notes.release(watch);
   notes.unreceived.delete(owner);

@@ -14,7 +14,7 @@ import type { Documents } from './documents.ts';
 import { numberOf, unreadOf } from './unread.ts';
 
 /** Whether a client has had a message that has left its inbox. */
-export const isReceived = ({ state }: Entry): boolean => state.value === 'received' || state.value === 'aside';
+export const isReceived = ({ state }: Entry): boolean => state.hasTag('reachedClient');
 
 export class Chats {
   readonly #kernel: Kernel;

@@ -25,6 +25,7 @@ const ways = {
   missed: ['message.missed'],
   notified: ['message.missed', 'notification.sent'],
 } as const satisfies Record<string, readonly MissedEvent['type'][]>;
+const phases = Object.keys(ways) as (keyof typeof ways)[];
 
 /** A conversation as the store has it. */
 export interface StoredConversation extends Pick<
@@ -63,8 +64,7 @@ export class Conversation {
   }
 
   get phase(): keyof typeof ways | 'caughtUp' {
-    const { value } = this.state;
-    return value === 'caughtUp' ? value : value.behind;
+    return phases.find((phase) => this.state.hasTag(phase)) ?? 'caughtUp';
   }
 
   /** How many messages are unread. */

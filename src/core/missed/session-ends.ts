@@ -22,7 +22,7 @@ interface End {
 const isOpen = ({ traits, state, isMissed, copies }: Entry): boolean =>
   traits.isStorable
   && !isMissed
-  && state.value !== 'seen'
+  && !state.hasTag('seen')
   && !copies.some(({ route, sequence }) => sequence !== undefined && route.presumesReceipt);
 
 type OnSettled = NonNullable<Entry['onSettled']>;

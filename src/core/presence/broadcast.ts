@@ -2,6 +2,7 @@
  *  Spec: RFC 6121 §4.2, §4.4, §4.5. Not here: when (machines/presence.ts), directed presence (directed.ts), subscriptions
  *  (subscriptions.ts), probes that come in (probe.ts). @module */
 import { Element, parse } from 'ltx';
+import type { TimerEvent } from '../../../machines/step.ts';
 import { put } from '../../../machines/messages/held.ts';
 import { followRank } from '../../../machines/messages/sessions.ts';
 import type { PresenceEvent } from '../../../machines/presence.ts';
@@ -38,7 +39,7 @@ export function followPresence(
   kernel: Kernel,
   resource: Resource,
   before: PresenceBefore,
-  event: PresenceEvent,
+  event: PresenceEvent | TimerEvent,
   stanza: Element | undefined,
 ): void {
   const wasShown = before.isShown;
@@ -48,7 +49,8 @@ export function followPresence(
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
   if (from === undefined) return;
-  kernel.extensions.hasPassed({ stanza: stanza ?? unavailableFrom(resource), from, resource, account: undefined });
+  const said = stanza ?? resource.lastPresence ?? unavailableFrom(resource);
+  kernel.extensions.hasPassed({ stanza: said, from, resource, account: undefined });
 }
 
 /** The requests that wait for an answer (RFC 6121 §3.1.3), but for those of whom the user hears nothing any more. One that is being written

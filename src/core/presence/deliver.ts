@@ -32,7 +32,7 @@ export function deliverPresence(kernel: Kernel, to: Jid, stanza: Element, write 
   if (kernel.home !== undefined) noteNeighbour(kernel.home, account, to, stanza, isToWait);
   if (to.resource === undefined) return deliverToListening(kernel, account, stanza, write(to.bare), isToWait);
   const resource = account.resources.get(to.resource);
-  if (resource !== undefined && resource.route.value !== 'closed' && admits(kernel, resource, stanza))
+  if (resource !== undefined && !resource.route.hasTag('closed') && admits(kernel, resource, stanza))
     put(kernel, resource, parcelAs(kinds.presence, write(resource.jid)));
 }
 

@@ -92,8 +92,8 @@ function viewOf(kernel: Kernel, resource: Resource, concerned: Concerned, teller
     if (to !== undefined && isConcerned(to)) subscribers.set(contact, isShownTo(kernel, resource, contact));
   }
   const told = new Map<string, boolean>();
-  for (const [address, { value }] of resource.directed ?? []) {
-    const to = value === 'told' ? parseJid(address) : undefined;
+  for (const [address, state] of resource.directed ?? []) {
+    const to = state.hasTag('told') ? parseJid(address) : undefined;
     if (to !== undefined && isConcerned(to)) told.set(address, isAllowed(kernel, resource, 'other', to));
   }
   const heard = new Map<string, boolean>();
@@ -107,7 +107,7 @@ function viewOf(kernel: Kernel, resource: Resource, concerned: Concerned, teller
 /** Who a resource may believe to be available: of this server who is, of others who may be. */
 function* heardBy(kernel: Kernel, resource: Resource, { mentioned = [] }: Concerned, tellers: readonly Resource[]): Generator<string> {
   const { account } = resource;
-  const told = [...(resource.directed ?? [])].flatMap(([address, { value }]) => (value === 'told' ? [address] : []));
+  const told = [...(resource.directed ?? [])].flatMap(([address, state]) => (state.hasTag('told') ? [address] : []));
   const contacts: ReadonlySet<string> = new Set(account.roster === undefined || !resource.hearsPresence ? [] : subscriptionsOf(account.roster));
   const rooms = new Set(told.map((address) => parseJid(address)?.bare));
   for (const other of tellers) {
@@ -134,7 +134,7 @@ function tellOthers(kernel: Kernel, before: View, after: View): void {
   }
   // Whoever has heard it as a subscriber is not among them any more.
   for (const [address, wasAllowed] of before.told) {
-    if (wasAllowed && after.told.get(address) === false && resource.directed?.get(address)?.value === 'told') endDirected(kernel, resource, address);
+    if (wasAllowed && after.told.get(address) === false && resource.directed?.get(address)?.hasTag('told') === true) endDirected(kernel, resource, address);
   }
 }
 

@@ -43,7 +43,7 @@ export function speakForRoom(kernel: Kernel, resource: Resource, goodbye: Elemen
     releasePresence(kernel, resource);
     return write(kernel, resource, parcelOf(goodbye));
   }
-  if (stream.state.value === 'closed' || (manner === 'unrequested' && !admits(kernel, resource, goodbye))) return;
+  if (stream.state.hasTag('closed') || (manner === 'unrequested' && !admits(kernel, resource, goodbye))) return;
   kernel.send(stream, serialize(goodbye));
 }
 

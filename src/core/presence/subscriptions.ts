@@ -191,8 +191,9 @@ function perform(kernel: Kernel, account: Account, roster: Roster, contact: Bare
     }
     case 'deliverRequest': {
       const xml = serialize(sent.stanza);
-      for (const resource of account.listening()) if (admits(kernel, resource, sent.stanza))
-        put(kernel, resource, parcelAs(kinds.presence, xml));
+      for (const resource of account.resources.values())
+        if (resource.presence.hasTag('getsRequests') && admits(kernel, resource, sent.stanza))
+          put(kernel, resource, parcelAs(kinds.presence, xml));
       return undefined;
     }
     case 'replySubscribed':

@@ -34,8 +34,8 @@ export function note(
   const to = parseJid(peer);
   // What was withdrawn is worth remembering only where a broadcast would say it again.
   const isForgotten =
-    state.value === 'untold'
-    || (state.value === 'withdrawn' && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
+    state.hasTag('untold')
+    || (state.hasTag('withdrawn') && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
   if (isForgotten) directed.delete(peer);
   else directed.set(peer, state);
   renote(kernel, resource, peer);
@@ -47,14 +47,15 @@ export function note(
  *  @returns a task where that takes the store; {@link renote} undoes it if the presence is not sent after all */
 export function noteAhead(kernel: Kernel, resource: Resource, to: Jid): Task | undefined {
   const peer = to.full ?? to.bare;
-  if (kernel.notes === undefined || !isForeign(kernel, to) || resource.directed?.get(peer)?.value === 'told') return;
+  if (kernel.notes === undefined || !isForeign(kernel, to) || resource.directed?.get(peer)?.hasTag('told') === true)
+    return;
   oweGoodbye(kernel, resource, peer, true);
   return kernel.untilStored();
 }
 
 /** Brings the note of a goodbye in line with what an entity has been told. */
 export function renote(kernel: Kernel, resource: Resource, peer: string): void {
-  oweGoodbye(kernel, resource, peer, resource.directed?.get(peer)?.value === 'told');
+  oweGoodbye(kernel, resource, peer, resource.directed?.get(peer)?.hasTag('told') === true);
 }
 
 function oweGoodbye(kernel: Kernel, resource: Resource, peer: string, isOwed: boolean): void {
@@ -80,7 +81,7 @@ export function noteShown(kernel: Kernel, resource: Resource): void {
 
 /** Whether an address has been told that the resource is there, and has not parted since. */
 export function isPlaceTaken({ directed, parted }: Resource, address: string): boolean {
-  return directed?.get(address)?.value === 'told' && parted?.has(address) !== true;
+  return directed?.get(address)?.hasTag('told') === true && parted?.has(address) !== true;
 }
 
 /** How many entities a resource has told of itself that have not parted since. */
@@ -92,7 +93,7 @@ export function placesTaken(resource: Resource): number {
 
 /** Whether a contact has been told by directed presence that the resource is not available to it. */
 export function isWithdrawn(resource: Resource, peer: BareJid): boolean {
-  return resource.directed?.get(peer)?.value === 'withdrawn';
+  return resource.directed?.get(peer)?.hasTag('withdrawn') === true;
 }
 
 /** Whether an entity believes in a resource because of directed presence (RFC 6121 §4.6.6). In a room all occupants do,
@@ -106,23 +107,26 @@ export function isTold(kernel: Kernel, resource: Resource, peer: Jid): boolean {
 }
 
 const believes = ({ directed, parted }: Resource, address: string): boolean =>
-  directed?.get(address)?.value === 'told' && parted?.get(address)?.isKnown !== true;
+  directed?.get(address)?.hasTag('told') === true && parted?.get(address)?.isKnown !== true;
 
 /** Whether one resource was told of another, at its full JID or where it hears what is sent to its bare JID. */
 export function hasToldResource({ directed }: Resource, { jid, account, hearsPresence }: Resource): boolean {
-  return directed?.get(jid)?.value === 'told' || (hearsPresence && directed?.get(account.jid)?.value === 'told');
+  return (
+    directed?.get(jid)?.hasTag('told') === true
+    || (hearsPresence && directed?.get(account.jid)?.hasTag('told') === true)
+  );
 }
 
 /** The address at which a resource has told another of itself: its full JID, or else its bare JID. Presence that is
  *  shown again goes there, since only available resources hear the goodbye to a bare JID (RFC 6121 §8.5.2.1.2). */
 export const addressTold = ({ directed }: Resource, fullJid: string, bareJid: string): string =>
-  directed?.get(fullJid)?.value === 'told' ? fullJid : bareJid;
+  directed?.get(fullJid)?.hasTag('told') === true ? fullJid : bareJid;
 
 /** Notes that a recipient of directed presence has left: it no longer counts against the limit, and is forgotten later
  *  (directed.ts). A stanza that crosses its goodbye, such as another join, may make it see the resource again.
  *  @param isKnown it knows that the resource is not there for it: a room that has put it out */
 export function part(kernel: Kernel, resource: Resource, address: string, isKnown: boolean): void {
-  if (resource.directed?.get(address)?.value !== 'told') return;
+  if (resource.directed?.get(address)?.hasTag('told') !== true) return;
   resource.parted ??= new Map();
   resource.parted.set(address, { at: kernel.at, isKnown });
 }
@@ -135,9 +139,9 @@ export function partFromRoom(kernel: Kernel, resource: Resource, room: BareJid, 
 
 /** The address in a room at which the resource has told it of itself: this occupant's, or else that of another nick. */
 export function toldInRoom({ directed }: Resource, occupant: Jid): Jid | undefined {
-  if (directed?.get(occupant.full ?? '')?.value === 'told') return occupant;
-  for (const [address, { value }] of directed ?? [])
-    if (value === 'told' && address.startsWith(`${occupant.bare}/`)) return parseJid(address);
+  if (directed?.get(occupant.full ?? '')?.hasTag('told') === true) return occupant;
+  for (const [address, state] of directed ?? [])
+    if (state.hasTag('told') && address.startsWith(`${occupant.bare}/`)) return parseJid(address);
   return undefined;
 }
 
@@ -153,7 +157,7 @@ export function noteVisited(kernel: Kernel, resource: Resource, occupant: Jid, f
  *  now on (XEP-0045 §7.2.2, §7.6).
  *  @param last the address that it had last; that may be of an earlier visit, which the room has answered late */
 function moveWithin(kernel: Kernel, resource: Resource, last: string, occupant: Jid): void {
-  const before = resource.directed?.get(last)?.value === 'told' ? last : toldInRoom(resource, occupant)?.full;
+  const before = resource.directed?.get(last)?.hasTag('told') === true ? last : toldInRoom(resource, occupant)?.full;
   const after = occupant.full;
   if (before === undefined || after === undefined || before === after) return;
   forget(kernel, resource, before);

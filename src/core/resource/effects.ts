@@ -1,14 +1,16 @@
 /** Carries out the effects of one transition of a resource's machines, as `dispatch` hands them over.
  *  Not here: which effects follow from which (machines/resource/composition.ts), the states (host.ts). @module */
-import type { Element } from 'ltx';
+import { Element } from 'ltx';
+import type { LifecycleTimer } from '../../../machines/resource/timers.ts';
+import { fixedTimers, timers } from '../../../machines/resource/timers.ts';
+import { pathOf } from '../../../machines/engine/states.ts';
 import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
 import type { PresenceEvent } from '../../../machines/presence.ts';
-import { timers } from '../../../machines/resource/composition.ts';
 import type { Cause, Host, OuterEffect, RoomWire } from '../../../machines/resource/composition.ts';
 import type { RouteEvent } from '../../../machines/route.ts';
 import type { SessionEvent } from '../../../machines/session.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
-import type { VisitEvent, VisitPhase } from '../../../machines/visit.ts';
+import type { VisitEvent } from '../../../machines/visit.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import type { Wire, Wiring } from '../../../machines/wires.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -32,6 +34,7 @@ export interface Machines {
   roomTold(resource: Resource, address: string, stanza: Element): BareJid | undefined;
   openRoute(resource: Resource): void;
   awaitReturn(resource: Resource): void;
+  startTimers(resource: Resource, due: LifecycleTimer[]): void;
   awaitLateAnswers(full: FullJid): void;
 }
 
@@ -45,12 +48,13 @@ export interface Circumstances {
   readonly session?: string;
   /** For a visit's event: the visit, and its state before. */
   readonly visit?: Visit;
-  readonly phase?: VisitPhase;
+  readonly wasUnrequested?: boolean;
   /** For a room's answer: passes it to the client. */
   readonly deliver?: (() => void) | undefined;
 }
 
 export const returnTimerOf = ({ generation }: Resource): string => `session ${generation}`;
+export const fixedTimerOf = ({ generation }: Resource, timer: string): string => `${timer} ${generation}`;
 const drainTimerOf = ({ generation }: Resource): string => `route ${generation}`;
 
 const heardAsSubscriber = { type: 'resource.unavailable', broadcast: true } as const;
@@ -80,11 +84,22 @@ export class Effects implements Host<string> {
   /** A write can end the session, by overflowing its queue. */
   get isSuperseded(): boolean {
     const { session } = this.#given;
-    return this.#isOutdated || (session !== undefined && session !== this.#resource.session.value);
+    return this.#isOutdated || (session !== undefined && session !== pathOf(this.#resource.session.value));
   }
 
   get #said(): Element {
     return (this.#stanza ??= unavailableFrom(this.#resource));
+  }
+
+  /** The presence for an effect. After a delay or `always`, the client may have sent none, or the opposite. */
+  #available(): Element {
+    if (this.#stanza !== undefined && this.#stanza.attrs.type === undefined) return this.#stanza;
+    return (this.#stanza = this.#resource.lastPresence ?? new Element('presence', { from: this.#resource.jid }));
+  }
+
+  #unavailable(): Element {
+    if (this.#stanza?.attrs.type === undefined) this.#stanza = undefined;
+    return this.#said;
   }
 
   send(wire: Wire | RoomWire<string>): void {
@@ -114,14 +129,15 @@ export class Effects implements Host<string> {
     switch (effect.type) {
       case 'echoAvailable':
       case 'broadcastAvailable':
-        presence[effect.type === 'echoAvailable' ? 'echo' : 'broadcast'](resource, this.#said);
+        presence[effect.type === 'echoAvailable' ? 'echo' : 'broadcast'](resource, this.#available());
         this.#isOutdated = !resource.isShown;
         return;
       case 'echoUnavailable':
-        return presence.echo(resource, this.#said);
+        return presence.echo(resource, this.#unavailable());
       case 'broadcastUnavailable':
-        return presence.broadcast(resource, this.#said);
+        return presence.broadcast(resource, this.#unavailable());
       case 'endDirected':
+        this.#unavailable();
         return this.#findHearers();
       case 'routePresence':
       case 'sendUnavailable': {
@@ -133,10 +149,15 @@ export class Effects implements Host<string> {
         return this.#given.deliver?.();
       case 'speakForRoom':
         return this.#speakFor(effect.room as BareJid, event.type);
-      case 'startTimer':
+      case 'startTimer': {
+        const fixed = fixedTimers.get(effect.timer);
+        if (fixed !== undefined) return this.#machines.startTimers(resource, [fixed]);
         return effect.timer === 'drainTimeout' ? this.#awaitAnswers() : this.#machines.awaitReturn(resource);
-      case 'cancelTimer':
-        return this.#machines.environment.cancelTimer((to === 'route' ? drainTimerOf : returnTimerOf)(resource));
+      }
+      case 'cancelTimer': {
+        const nameOf = fixedTimers.has(effect.timer) ? fixedTimerOf : to === 'route' ? drainTimerOf : returnTimerOf;
+        return this.#machines.environment.cancelTimer(nameOf(resource, effect.timer));
+      }
       case 'redistributeQueue':
         return effects[to === 'route' ? 'redistributeQueue' : 'releaseQueue'](resource);
       case 'closeRoute':
@@ -197,9 +218,9 @@ export class Effects implements Host<string> {
 
   #speakFor(room: BareJid, event: string): void {
     const resource = this.#resource;
-    const { visit, phase } = this.#given;
+    const { visit, wasUnrequested } = this.#given;
     const manners: Partial<Record<string, Speaking>> = { 'wait.ended': 'last', 'session.replacing': 'now' };
-    const manner = phase === 'unrequested' ? phase : (manners[event] ?? 'queued');
+    const manner = wasUnrequested === true ? 'unrequested' : (manners[event] ?? 'queued');
     this.#machines.ports.rooms.speak(resource, goodbye(room, visit?.nick ?? '', resource.jid), manner);
   }
 

@@ -3,6 +3,8 @@
  *  Not here: the effects (effects.ts), what they use of the core (ports.ts). @module */
 import type { Element } from 'ltx';
 import type { EventObject } from 'xstate';
+import { fixedTimersIn, timers } from '../../../machines/resource/timers.ts';
+import { pathOf } from '../../../machines/engine/states.ts';
 import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
 import type { Ordered } from '../../../machines/interpreter.ts';
 import { stepPresence } from '../../../machines/presence.ts';
@@ -10,10 +12,10 @@ import type { PresenceEvent } from '../../../machines/presence.ts';
 import { dispatch, roomEvents, welcomeOf } from '../../../machines/resource/composition.ts';
 import { stepRoute } from '../../../machines/route.ts';
 import type { RouteEvent } from '../../../machines/route.ts';
-import { resumptionTimeout, stepSession } from '../../../machines/session.ts';
+import { stepSession } from '../../../machines/session.ts';
 import type { SessionEvent } from '../../../machines/session.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
-import { isOwing, isWithheld, phaseOf, stepVisit } from '../../../machines/visit.ts';
+import { isOwing, isWithheld, stepVisit } from '../../../machines/visit.ts';
 import type { VisitEvent } from '../../../machines/visit.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { newRoute, notificationWires } from '../../../machines/wires.ts';
@@ -24,7 +26,7 @@ import type { Resource } from '../state/resources.ts';
 import type { Task } from '../store/task.ts';
 import { detached } from '../xml/detached.ts';
 import { answerOf, isJoin } from './answers.ts';
-import { Effects, returnTimerOf } from './effects.ts';
+import { Effects, fixedTimerOf, returnTimerOf } from './effects.ts';
 import type { Machines } from './effects.ts';
 import type { Environment, ResourcePorts } from './ports.ts';
 import { Visits } from './visits.ts';
@@ -54,21 +56,21 @@ export class ResourceHost implements Machines {
     const { session: before, route } = resource;
     const { state, effects } = this.environment.transit('session', resource.jid, stepSession, before, event);
     resource.session = state;
-    if (state.value === 'ended' && this.#isTerminated(resource, event))
+    if (state.hasTag('ended') && this.#isTerminated(resource, event))
       resource.push?.advance({ type: 'session.terminated' });
-    const notice = state.value === before.value ? undefined : notificationWires[state.value];
-    if (notice !== undefined) resource.push?.advance(notice);
-    dispatch(new Effects(this, resource, { session: state.value }), { to: 'session', event }, effects);
+    for (const { tag, event: notice } of notificationWires)
+      if (state.hasTag(tag) && !before.hasTag(tag)) resource.push?.advance(notice);
+    dispatch(new Effects(this, resource, { session: pathOf(state.value) }), { to: 'session', event }, effects);
     if (effects.some(({ type }) => type === 'drainRoute')) this.ports.session.drainBegun(resource);
     // A wrong wiring has closed the route while the session went on; the rest of that is due now.
-    if (state.value === 'ended' && before.value !== 'ended' && route.value === 'closed')
+    if (state.hasTag('ended') && !before.hasTag('ended') && route.hasTag('closed'))
       this.#followRoute(resource, event, [{ type: 'closeRoute' }]);
   }
 
   /** Whether it is the server that ends a session, while its client may not notice. */
   #isTerminated({ claim }: Resource, { type }: EventObject): boolean {
     if (!this.ports.session.isServing()) return true;
-    return claim === undefined && (type === 'session.abandoned' || type === resumptionTimeout.type);
+    return claim === undefined && (type === 'session.abandoned' || type === timers.resumptionTimeout.event.type);
   }
 
   /** Starts the timer of a detached session, or starts it anew: its client has so many milliseconds to come back. */
@@ -76,11 +78,18 @@ export class ResourceHost implements Machines {
     const { environment } = this;
     environment.cancelTimer(returnTimerOf(resource));
     if (resource.outbox !== undefined) resource.outbox.expiresAt = environment.at + timeMs;
-    environment.startTimer(returnTimerOf(resource), '', () => this.session(resource, resumptionTimeout), timeMs);
+    const expire = (): void => this.session(resource, timers.resumptionTimeout.event);
+    environment.startTimer(returnTimerOf(resource), '', expire, timeMs);
+  }
+
+  /** Starts timers of a fixed length; without `due`, those of a resource that has just been bound or restored. */
+  startTimers(resource: Resource, due = fixedTimersIn(resource)): void {
+    for (const { to, timer, event, delayMs } of due)
+      this.environment.startTimer(fixedTimerOf(resource, timer), '', () => this[to](resource, event), delayMs);
   }
 
   /** @param stanza the presence that the client has sent, `from` stamped, without `to` */
-  presence(resource: Resource, event: PresenceEvent, stanza?: Element): void {
+  presence(resource: Resource, event: PresenceEvent | TimerEvent, stanza?: Element): void {
     const { presence: ports } = this.ports;
     const { isShown, isAvailable, hasOptedOut, priority, hearsPresence, jid, presence } = resource;
     const { state, effects } = this.environment.transit('presence', jid, stepPresence, presence, event);
@@ -101,14 +110,14 @@ export class ResourceHost implements Machines {
 
   openRoute(resource: Resource): void {
     const { jid, route } = resource;
-    if (route.value !== 'closed') return;
+    if (!route.hasTag('closed')) return;
     this.#keepRoute(resource, this.environment.transit('route', jid, reopen, route, newRoute.event as never).state);
   }
 
   #keepRoute(resource: Resource, state: Resource['route']): void {
-    const before = resource.route.value;
+    const before = resource.route;
     resource.route = state;
-    if (state.value !== before) this.ports.session.routeChanged(resource, before);
+    if (state.value !== before.value) this.ports.session.routeChanged(resource, before);
   }
 
   #followRoute(resource: Resource, event: EventObject, effects: readonly Ordered[]): void {
@@ -136,8 +145,7 @@ export class ResourceHost implements Machines {
     if (visit === false) return undefined;
     this.ports.rooms.visited(resource, to);
     // An occupant that asks for another nick keeps its own until the room says otherwise (XEP-0045 §7.6).
-    const isIn = phaseOf(visit.state) === 'present' || phaseOf(visit.state) === 'unrequested';
-    if (stanza.attrs.type === undefined && !isIn) visit.nick = detached(to.resource);
+    if (stanza.attrs.type === undefined && !visit.state.hasTag('inRoom')) visit.nick = detached(to.resource);
     return to.bare;
   }
 
@@ -159,7 +167,7 @@ export class ResourceHost implements Machines {
     } else if (answer.type === 'room.entered') {
       this.#welcome(resource, from, deliver);
     } else {
-      const isOtherNick = known !== undefined && phaseOf(known.state) === 'present' && from.resource !== known.nick;
+      const isOtherNick = known !== undefined && known.state.hasTag('present') && from.resource !== known.nick;
       this.visit(resource, from.bare, answer, deliver);
       if (answer.type === 'room.refused' && isOtherNick) this.ports.rooms.refused(resource, from);
     }
@@ -176,27 +184,25 @@ export class ResourceHost implements Machines {
     delete visit.unreachableSince;
     this.visit(resource, occupant.bare, event, deliver);
     // What a room says late, of a nick under which the client has left it since, makes nobody believe anew.
-    if (isOwing(visit.state))
-      rooms.visited(resource, occupant, phaseOf(visit.state) === 'present' ? formerNick : undefined);
+    if (isOwing(visit.state)) rooms.visited(resource, occupant, visit.state.hasTag('present') ? formerNick : undefined);
   }
 
   /** @param deliver for a room's answer: passes it to the client */
   visit(resource: Resource, room: BareJid, event: VisitEvent, deliver?: () => void): void {
     const visit = this.visits.get(resource.jid, room);
     if (visit === undefined) return;
-    const phase = phaseOf(visit.state);
+    const wasUnrequested = visit.state.hasTag('unrequested');
     const effects = this.#step(resource.jid, room, visit, event);
     if (effects.length === 0) return;
-    dispatch(new Effects(this, resource, { visit, phase, deliver }), { to: 'visit', event, room }, effects);
+    dispatch(new Effects(this, resource, { visit, wasUnrequested, deliver }), { to: 'visit', event, room }, effects);
   }
 
   #step(full: FullJid, room: BareJid, visit: Visit, event: VisitEvent): readonly Ordered[] {
     const { state, effects } = this.environment.transit('visit', `${full} ${room}`, stepVisit, visit.state, event);
-    const phase = phaseOf(state);
-    if (phase === 'left' && phaseOf(visit.state) !== phase) visit.leftAt = this.environment.at;
+    if (state.hasTag('left') && !visit.state.hasTag('left')) visit.leftAt = this.environment.at;
     if (state.context.visits === 0) delete visit.unreachableSince;
     visit.state = state;
-    if (phase === 'none') this.visits.delete(full, room);
+    if (state.hasTag('none')) this.visits.delete(full, room);
     return effects;
   }
 
@@ -206,15 +212,14 @@ export class ResourceHost implements Machines {
     const [{ visits }, { jid }] = [this, resource];
     this.#expireIfLeft(jid, room);
     const known = visits.get(jid, room);
-    if (known !== undefined && (isOwing(known.state) || (!isTold && phaseOf(known.state) === 'unrequested')))
-      return known;
+    if (known !== undefined && (isOwing(known.state) || (!isTold && known.state.hasTag('unrequested')))) return known;
     if (known !== undefined || isTold) return this.#admit(resource, room);
     return visits.countUnrequested(jid) < this.environment.config.directedLimit ? visits.add(jid, room) : undefined;
   }
 
   #expireIfLeft(full: FullJid, room: BareJid, visit = this.visits.get(full, room)): void {
     const { at, config } = this.environment;
-    if (visit === undefined || phaseOf(visit.state) !== 'left') return;
+    if (visit === undefined || !visit.state.hasTag('left')) return;
     if (at - (visit.leftAt ?? 0) >= config.delays.drainTimeout) this.#step(full, room, visit, roomEvents.expired);
   }
 

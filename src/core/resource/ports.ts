@@ -52,7 +52,7 @@ export interface SessionPorts {
   /** How long a session waits for its client, in milliseconds. */
   resumptionTime(resource: Resource): number;
   /** The route has entered another state; its effects follow. */
-  routeChanged(resource: Resource, before: Resource['route']['value']): void;
+  routeChanged(resource: Resource, before: Resource['route']): void;
   /** All effects of a session that ends in order have been carried out. */
   drainBegun(resource: Resource): void;
   /** The resource is gone, and its stream has heard of that. */
@@ -72,7 +72,12 @@ export interface PresencePorts {
   hearsBroadcast(resource: Resource, address: string): boolean;
   /** All effects of a presence event have been carried out.
    *  @param stanza what the client has sent, if anything */
-  changed(resource: Resource, before: PresenceBefore, event: PresenceEvent, stanza: Element | undefined): void;
+  changed(
+    resource: Resource,
+    before: PresenceBefore,
+    event: PresenceEvent | TimerEvent,
+    stanza: Element | undefined,
+  ): void;
   /** The addresses that have been sent directed presence, and have not been forgotten. */
   addresses(resource: Resource): readonly string[];
   /** Steps the directed presence of one address, and returns its effects. */

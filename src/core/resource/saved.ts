@@ -5,7 +5,7 @@ import { farewellOf, visitOf } from '../../../machines/resource/farewell-view.ts
 import type { FarewellState } from '../../../machines/resource/farewell-view.ts';
 import { stepRoute } from '../../../machines/route.ts';
 import { stepSession } from '../../../machines/session.ts';
-import { isWithheld, phaseOf, stepVisit } from '../../../machines/visit.ts';
+import { isWithheld, stepVisit } from '../../../machines/visit.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { mapEntries, packState, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState } from '../kernel/moved.ts';
@@ -25,7 +25,7 @@ export interface SavedMachines {
 }
 
 export function saveMachines({ jid, session, presence, route }: Resource, visits: Visits): SavedMachines {
-  const unrequested = [...visits.of(jid)].filter(([, { state }]) => phaseOf(state) === 'unrequested');
+  const unrequested = [...visits.of(jid)].filter(([, { state }]) => state.hasTag('unrequested'));
   return {
     session: packState(session),
     presence: packState(presence),

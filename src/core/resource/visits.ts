@@ -1,6 +1,6 @@
 /** The states of all visits, by full JID and room. They may outlive a route (decision 0011). Not here: what happens to
  *  them (host.ts). @module */
-import { isOwing, phaseOf, stepVisit } from '../../../machines/visit.ts';
+import { isOwing, stepVisit } from '../../../machines/visit.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { detached } from '../xml/detached.ts';
 
@@ -45,19 +45,19 @@ export class Visits {
   /** Whether a session has asked to enter a room, or is in, and has not left. */
   isStaying(full: FullJid, room: BareJid): boolean {
     const visit = this.current(full, room);
-    return visit !== undefined && phaseOf(visit.state) !== 'leaving';
+    return visit !== undefined && !visit.state.hasTag('leaving');
   }
 
   /** The rooms whose visit has ended, and which may still answer. */
   ended(full: FullJid): BareJid[] {
-    const hasEnded = ({ state }: Visit): boolean => !isOwing(state) && phaseOf(state) !== 'unrequested';
+    const hasEnded = ({ state }: Visit): boolean => !isOwing(state) && !state.hasTag('unrequested');
     return [...this.of(full)].flatMap(([room, visit]) => (hasEnded(visit) ? room : []));
   }
 
   /** How many rooms have shown a full JID in unasked. */
   countUnrequested(full: FullJid): number {
     let count = 0;
-    for (const { state } of this.of(full).values()) if (phaseOf(state) === 'unrequested') count += 1;
+    for (const { state } of this.of(full).values()) if (state.hasTag('unrequested')) count += 1;
     return count;
   }
 

@@ -54,7 +54,7 @@ function transferOwnership(room: Room): readonly Sent[] {
     return changeAffiliation(room, successor[0], { ...successor[1], affiliation: 'owner' }, {});
   // Under the server's own name, the room would no longer count towards the limit of users' rooms.
   if (users.length > 0) room.creator = room.jid.domain as BareJid;
-  if (users.length > 0 || room.state.value !== 'persistent') return [];
+  if (users.length > 0 || !room.state.hasTag('persistent')) return [];
   room.configuration = { ...room.configuration, isPersistent: false };
   return advanceRoom(room, { type: 'configuration.submitted', persistent: false, occupied: room.occupants.size > 0 });
 }

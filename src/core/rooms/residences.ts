@@ -62,7 +62,7 @@ export class Residences {
     if (room.isDestroyed) return void (this.loaded.has(bare) && this.#advance(bare, { type: 'room.destroyed' }));
     const occupied = room.occupants.size > 0;
     // Observers would see this for each message of each room.
-    if (occupied && this.#states.get(bare)?.value === 'occupied') return;
+    if (occupied && this.#states.get(bare)?.hasTag('occupied') === true) return;
     this.loaded.set(bare, room);
     this.#advance(bare, { type: 'room.used', occupied });
     if (!occupied) this.#trim();
@@ -81,7 +81,7 @@ export class Residences {
   #expire(bare: BareJid): void {
     const room = this.loaded.get(bare);
     // A core that ends must not write behind its handoff state.
-    if (room === undefined || !this.#kernel.shutdown.matches('serving')) return;
+    if (room === undefined || !this.#kernel.shutdown.hasTag('serving')) return;
     this.#advance(bare, { type: 'room.expired', hold: this.#keeper.holdOf(room) });
     const [oldest] = this.#retained;
     if (oldest !== undefined && this.#retained.size > this.#mostRetained) this.#expire(oldest);
@@ -90,9 +90,9 @@ export class Residences {
   #advance(bare: BareJid, event: ResidenceEvent): void {
     const before = this.#states.get(bare) ?? stepResidence.initial;
     const { state, effects } = this.#kernel.transit('residence', bare, stepResidence, before, event);
-    if (state.value === 'absent') this.#states.delete(bare);
+    if (state.hasTag('absent')) this.#states.delete(bare);
     else this.#states.set(bare, state);
-    if (state.value === 'retained') this.#retained.add(bare);
+    if (state.hasTag('retained')) this.#retained.add(bare);
     else this.#retained.delete(bare);
     if (this.#idle.delete(bare)) this.#kernel.cancelTimer(timerOf(bare));
     const room = this.loaded.get(bare);

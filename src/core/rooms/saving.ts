@@ -64,7 +64,7 @@ export class Saving {
     for (const [bare, change] of [...this.unconfirmed]) {
       if (!this.unconfirmed.has(bare)) continue;
       const room = loaded.get(bare);
-      if (room?.state.value === 'persistent') {
+      if (room?.state.hasTag('persistent') === true) {
         yield* ask({ op: 'room.write', record: recordOf(room), listing: listingOf(room) });
         this.#noteStored(room);
       } else if (!this.#tombstones.has(bare)) yield* ask({ op: 'room.remove', room: bare });
@@ -77,7 +77,7 @@ export class Saving {
   }
 
   #noteStored(room: Room): void {
-    if (room.state.value === 'persistent') this.inStore.add(room);
+    if (room.state.hasTag('persistent')) this.inStore.add(room);
   }
 
   /** Removes a room with its archive. One that an owner has destroyed leaves a tombstone. */
@@ -119,7 +119,7 @@ export class Saving {
       if (isDurable) this.#noteStored(room);
       const doneLater = (isLaterDurable: boolean): void => waiting.forEach((each) => each(isLaterDurable));
       // A room that is no longer persistent has been removed from the store meanwhile.
-      if (waiting.length > 0 && room.state.value === 'persistent') this.#write(room, doneLater);
+      if (waiting.length > 0 && room.state.hasTag('persistent')) this.#write(room, doneLater);
       else doneLater(true);
       done(isDurable);
     };

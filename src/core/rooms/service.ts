@@ -234,7 +234,7 @@ class Rooms implements Service, RoomsAtHome {
     const { isIndexed, saving } = this.#directory;
     for (const [bare, room] of this.loaded) {
       if (isIndexed && room.occupants.size === 0 && this.#directory.holdOf(room) === 'none') continue;
-      const isUnsaved = isIndexed && room.state.value === 'persistent' && saving.unconfirmed.has(bare);
+      const isUnsaved = isIndexed && room.state.hasTag('persistent') && saving.unconfirmed.has(bare);
       yield [bare, () => ({ ...packRoom(room), ...(isUnsaved && { isUnsaved }) })];
     }
   }
@@ -242,7 +242,7 @@ class Rooms implements Service, RoomsAtHome {
   /** Takes a room that comes from another home. */
   admit(unpack: (surroundings: Surroundings) => Room): void {
     const room = unpack(this.#surroundings);
-    if (room.state.value === 'persistent') this.#directory.saving.inStore.add(room);
+    if (room.state.hasTag('persistent')) this.#directory.saving.inStore.add(room);
     this.#directory.save(room);
   }
 

@@ -106,7 +106,7 @@ export class Surveys {
     const directory = this.#directory;
     const { unconfirmed } = directory.saving;
     const isWanted = ({ state, jid }: Room): boolean =>
-      needsAll || state.value !== 'persistent' || unconfirmed.has(jid.bare);
+      needsAll || !state.hasTag('persistent') || unconfirmed.has(jid.bare);
     const listings = directory.listings(!onlyPublic, isWanted).filter(({ isPublic }) => isPublic || !onlyPublic);
     return { ...noRooms, listings, ...(directory.isIndexed && { unconfirmed: [...unconfirmed.keys()] }) };
   }

@@ -162,7 +162,7 @@ export class WakeRounds {
       const { latest, earlier } = rounds;
       // A device that is woken must find the message in the archive, and a server.
       yield* kernel.until((done) => this.#archiving.whenSent(room.jid.bare, done));
-      if (!kernel.shutdown.matches('serving')) return 'stopped';
+      if (!kernel.shutdown.hasTag('serving')) return 'stopped';
       const batch = users.slice(start, start + wakeBatch);
       const author = batch.filter((user) => user === latest.author);
       const tasks = [

@@ -48,7 +48,7 @@ export function bindAs(kernel: Kernel, stream: Stream, jid: BareJid, resourcepar
   kernel.run(
     prepare(kernel, stream, jid, resourcepart),
     (account) => {
-      if (stream.state.matches('negotiating')) bind(kernel, stream, account, resourcepart);
+      if (stream.state.hasTag('negotiating')) bind(kernel, stream, account, resourcepart);
       release(kernel, account);
       kernel.wiring.whenIdle(stream);
     },
@@ -66,7 +66,7 @@ function* prepare(kernel: Kernel, stream: Stream, jid: BareJid, resourcepart: st
   if (former !== undefined) yield* kernel.until((done) => awaitIdle(kernel, former.stream, stream, done));
   const hasFormer = stream.client !== undefined && connectedOf(account).some(({ client }) => client === stream.client);
   // While the clients are being asked, all are silent that have not answered yet.
-  const mustWait = stream.state.matches('negotiating') && !hasFormer && isFullFor(kernel, account, resourcepart)
+  const mustWait = stream.state.hasTag('negotiating') && !hasFormer && isFullFor(kernel, account, resourcepart)
     && (kernel.waitingToBind.has(jid) || silentOf(account) === undefined);
   if (mustWait) yield* kernel.until((done) => askClients(kernel, account, done));
   return account;
@@ -132,6 +132,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   account.resources.set(resourcepart, resource);
   stream.resource = resource;
   kernel.inboxes.sockets.set(stream.id, resource);
+  kernel.resources.startTimers(resource);
   noteArrival(kernel, resource);
   beginWait(kernel, resource);
   // The program around the core may have made the account without a word.

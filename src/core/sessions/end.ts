@@ -36,7 +36,7 @@ export function beginDrain(kernel: Kernel, resource: Resource): void {
   arriveOrNot(kernel, resource);
   takeTurns(kernel);
   // A stop ends all sessions at once, and no new ones follow, so the limit would only cut goodbyes and receipts short.
-  if (!kernel.shutdown.matches('serving')) return;
+  if (!kernel.shutdown.hasTag('serving')) return;
   const [oldest] = kernel.draining;
   if (oldest !== undefined && kernel.draining.size > kernel.config.drainingLimit)
     kernel.resources.route(oldest, { type: 'route.displaced' });
@@ -59,11 +59,12 @@ export function awaitAck(kernel: Kernel, resource: Resource): void {
 }
 
 /** A route has entered another state. */
-export function followRoute(kernel: Kernel, resource: Resource, before: Resource['route']['value']): void {
-  const { value } = resource.route;
-  if (resource.isDraining && (before === 'open' || before === 'detached')) noteDraining(kernel, resource);
-  if (value === 'draining') kernel.draining.add(resource);
-  else if (value === 'detached') detach(kernel, resource);
+export function followRoute(kernel: Kernel, resource: Resource, before: Resource['route']): void {
+  const { route } = resource;
+  const hasEntered = (tag: 'draining' | 'detached'): boolean => route.hasTag(tag) && !before.hasTag(tag);
+  if (resource.isDraining && before.hasTag('takesMessages')) noteDraining(kernel, resource);
+  if (hasEntered('draining')) kernel.draining.add(resource);
+  else if (hasEntered('detached')) detach(kernel, resource);
 }
 
 /** The stream is lost, or another one is to have the session. */
@@ -97,7 +98,7 @@ export function redistributeQueue(kernel: Kernel, resource: Resource): void {
 /** The client will acknowledge nothing more: what it has not is decided about again, in slices if it is much. */
 export function releaseOutbox(kernel: Kernel, resource: Resource): void {
   const { outbox, route } = resource;
-  if (route.value !== 'closed') kernel.missed.losing(resource);
+  if (!route.hasTag('closed')) kernel.missed.losing(resource);
   if (outbox === undefined) return;
   if (outbox.resumption !== undefined) kernel.resumable.delete(outbox.resumption.id);
   markDisplaced(kernel, outbox);
@@ -112,10 +113,10 @@ export function closeRoute(kernel: Kernel, resource: Resource): void {
   kernel.draining.delete(resource);
   kernel.missed.losing(resource);
   kernel.missed.ended(resource);
-  if (resource.outbox !== undefined && resource.stream.state.value !== 'closed') {
+  if (resource.outbox !== undefined && !resource.stream.state.hasTag('closed')) {
     // Or the client sends again what was handled (XEP-0198 §4).
     kernel.send(resource.stream, ackXml(resource.outbox.state.context.handled));
-    if (resource.stream.state.value === 'suspended') remember(kernel, resource);
+    if (resource.stream.state.hasTag('suspended')) remember(kernel, resource);
   }
   releaseOutbox(kernel, resource);
   askIfAwaited(kernel, resource);

@@ -35,7 +35,7 @@ export function endSessions(kernel: Kernel, account: BareJid, error: StreamError
 export function barLogins(kernel: Kernel, account: BareJid): void {
   if (kernel.home !== undefined && kernel.home.config.shard !== PRE_AUTH) kernel.home.tell({ op: 'home.bar', account });
   for (const stream of kernel.streams.values())
-    if (stream.state.matches({ negotiating: 'authenticating' })) (stream.barred ??= new Set()).add(account);
+    if (stream.state.hasTag('authenticating')) (stream.barred ??= new Set()).add(account);
 }
 
 /** The password has been changed: whoever got in with the former one is out, and gets no more push notifications. A

@@ -46,7 +46,7 @@ export const portsOf = (kernel: Kernel): ResourcePorts => ({
   },
   session: {
     stepStream: (stream, event) => void kernel.wiring.stream(stream, event),
-    isServing: () => kernel.shutdown.matches('serving'),
+    isServing: () => kernel.shutdown.hasTag('serving'),
     resumptionTime: (resource) => resumptionTimeOf(kernel, resource),
     routeChanged: (resource, before) => followRoute(kernel, resource, before),
     drainBegun: (resource) => beginDrain(kernel, resource),

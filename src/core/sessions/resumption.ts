@@ -148,7 +148,7 @@ export function dropClaim(kernel: Kernel, resource: Resource): void {
 /** Limits the detached sessions of one account; the oldest is ended. Sessions that are being resumed don't count, and
  *  there is no limit during a handoff. */
 export function limitAway(kernel: Kernel, { resources }: Account): void {
-  if (kernel.shutdown.matches('moving')) return;
+  if (kernel.shutdown.hasTag('moving')) return;
   const away = [...resources.values()].filter(({ isDetached, claim }) => isDetached && claim === undefined);
   if (away[0] !== undefined && away.length > kernel.resumptionLimits.sessions)
     kernel.dismiss(away[0], {
@@ -170,7 +170,7 @@ export function conclude(kernel: Kernel, resource: Resource): void {
  *  bind the same full JID at once (XEP-0198 §9.2). */
 export function refuseClaim(kernel: Kernel, resource: Resource): void {
   const { outbox, claim, route } = resource;
-  if (outbox === undefined || outbox.isOwed || claim === undefined || route.value !== 'closed') return;
+  if (outbox === undefined || outbox.isOwed || claim === undefined || !route.hasTag('closed')) return;
   resource.claim = undefined;
   claim.stream.claims = undefined;
   claim.stream.handledBefore = outbox.handled;

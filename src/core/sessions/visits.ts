@@ -6,7 +6,7 @@ import type { Resource } from '../state/resources.ts';
 /** A home that stops sends nothing: its successor reports the sessions that it takes over. */
 export function reportConnection(kernel: Kernel, { jid: session }: Resource, isDetached: boolean): void {
   const { home, events, config, shutdown, resources } = kernel;
-  if (home === undefined || !events.wants('message.sent') || !shutdown.matches('serving')) return;
+  if (home === undefined || !events.wants('message.sent') || !shutdown.hasTag('serving')) return;
   for (const [to] of resources.visits.owing(session)) {
     if (!to.endsWith(`@${config.rooms?.domain}`) || home.owns(to)) continue;
     kernel.run(home.askAt(to, { type: 'visit.connection', to, session, isDetached }));

@@ -47,6 +47,6 @@ export class Outbox {
 
   /** The stream is lost, and another one may come. */
   get isDetached(): boolean {
-    return this.state.value === 'waiting';
+    return this.state.hasTag('waiting');
   }
 }

@@ -13,7 +13,7 @@ import { initialStates } from '../../../machines/resource/composition.ts';
 import { stepReceiver } from '../../../machines/receiver.ts';
 import { stepRoster } from '../../../machines/roster.ts';
 import { stepStream } from '../../../machines/stream.ts';
-import { isHearing, viewOf } from '../../../machines/view.ts';
+import { viewOf } from '../../../machines/view.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import type { Eligibility } from '../../../machines/whether.ts';
 import type { PresenceView } from '../../../machines/which.ts';
@@ -284,7 +284,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   }
 
   get hasEnded(): boolean {
-    return this.session.value === 'ended';
+    return this.session.hasTag('ended');
   }
 
   /** Stanzas for it are held back (machines/messages/held.ts). */
@@ -294,7 +294,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
 
   /** The delivery machine knows that its socket takes no more. */
   get isCongested(): boolean {
-    return this.delivery.value === 'congested' || this.delivery.context.isCongested;
+    return this.delivery.hasTag('congested') || this.delivery.context.isCongested;
   }
 
   /** Its client seems to read nothing: the session is detached, or its socket is stalled (decision 0045). */
@@ -303,7 +303,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   }
 
   get isStalled(): boolean {
-    return this.socket?.stall.value === 'stalled';
+    return this.socket?.stall.hasTag('stalled') === true;
   }
 
   /** Its transport confirms nothing by itself and is not known to be full, so what is written counts as received. */
@@ -313,8 +313,9 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
 
   /** The state of `delivery` under the names that extensions and other cluster nodes know. */
   get flush(): ResourceView['flush'] {
-    const { value } = this.delivery;
-    return value === 'confirming' ? 'leaving' : value === 'reading' || value === 'congested' ? value : undefined;
+    const { delivery } = this;
+    if (delivery.hasTag('confirming')) return 'leaving';
+    return delivery.hasTag('reading') ? 'reading' : delivery.hasTag('congested') ? 'congested' : undefined;
   }
 
   /** Its stream is lost, and may be resumed. */
@@ -324,7 +325,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
 
   /** Something can be sent to it: its session or route is there, and its transport lives or will be replaced. */
   get isReachable(): boolean {
-    return (this.route.value !== 'closed' || !this.hasEnded) && (this.stream.state.value !== 'closed' || this.isDetached);
+    return (!this.route.hasTag('closed') || !this.hasEnded) && (!this.stream.state.hasTag('closed') || this.isDetached);
   }
 
   /** It has said that it is available, to whomever. */
@@ -335,7 +336,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   /** It hears presence that is sent to the bare JID: one in invisible mode also before it has sent any
    *  (RFC 6121 §8.5.2.1.2, XEP-0186 §3.1.1). */
   get hearsPresence(): boolean {
-    return isHearing(this.presence.value);
+    return this.presence.hasTag('getsPresence');
   }
 
   /** Whether it is available to others than itself. */
@@ -348,7 +349,7 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   }
 
   get isInterested(): boolean {
-    return this.roster.value !== 'connected';
+    return this.roster.hasTag('interested');
   }
 
   get priority(): number {

@@ -13,7 +13,7 @@ export const MOST_SLOW_LOGINS = 100;
 export function extendLogin(kernel: Kernel, stream: Stream, timer: string, timedOut: () => void): boolean {
   const { slowLogins, config } = kernel;
   const restMs = (config.delays.slowLoginTimeout ?? 0) - config.delays.unauthenticatedTimeout;
-  const hasSeenCertificate = stream.channel.secure && stream.state.matches('negotiating');
+  const hasSeenCertificate = stream.channel.secure && stream.state.hasTag('negotiating');
   // A stream may have left without ending: for another home of a cluster, or after a broken invariant.
   for (const id of slowLogins) if (!kernel.streams.has(id)) slowLogins.delete(id);
   if (restMs <= 0 || !hasSeenCertificate || slowLogins.size >= MOST_SLOW_LOGINS) return false;

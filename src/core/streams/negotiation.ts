@@ -39,12 +39,12 @@ type StreamEffect = EffectOf<typeof stepStream.machine>;
 export function advanceStream(kernel: Kernel, stream: Stream, event: StreamEvent | TimerEvent): boolean {
   const { state, effects, ignored } = kernel.transit('stream', stream.id, stepStream, stream.state, event);
   stream.state = state;
-  if (stream.isBound && state.value !== 'bound') forgetRequest(kernel, stream);
-  stream.isBound = state.value === 'bound';
-  if (kernel.slowLogins.size > 0 && !state.matches('negotiating')) kernel.slowLogins.delete(stream.id);
-  if (state.value === 'closed') kernel.streams.delete(stream.id);
+  if (stream.isBound && !state.hasTag('bound')) forgetRequest(kernel, stream);
+  stream.isBound = state.hasTag('bound');
+  if (kernel.slowLogins.size > 0 && !state.hasTag('negotiating')) kernel.slowLogins.delete(stream.id);
+  if (state.hasTag('closed')) kernel.streams.delete(stream.id);
   // It has ended before it had the session that it asked for.
-  if (stream.claims !== undefined && !state.matches('negotiating') && !stream.isBound) dropClaim(kernel, stream.claims);
+  if (stream.claims !== undefined && !state.hasTag('negotiating') && !stream.isBound) dropClaim(kernel, stream.claims);
   for (const effect of effects) {
     perform(kernel, stream, effect);
     if (stream.resource !== undefined) kernel.resources.stream(stream.resource, event, effect);
@@ -88,7 +88,7 @@ export function receiveSuccess(
   const refusal = successFault(kernel, stream, account);
   if (refusal === undefined) stream.account = account;
   if (refusal === undefined) stream.loginExpiry = expiry;
-  if (refusal === undefined && login !== undefined && stream.state.matches({ negotiating: 'authenticating' })) {
+  if (refusal === undefined && login !== undefined && stream.state.hasTag('authenticating')) {
     stream.client = client;
     stream.clientName = clientNameOf(login);
     Object.assign(login, { data, token });
@@ -114,7 +114,7 @@ export function receiveUnbound(kernel: Kernel, stream: Stream, element: Element)
   if (event === undefined) return;
   const isExpected = advanceStream(kernel, stream, event);
   // What follows waits for the outcome of the exchange.
-  if (event.type.startsWith('auth.')) stream.isBusy = stream.state.matches({ negotiating: 'authenticating' });
+  if (event.type.startsWith('auth.')) stream.isBusy = stream.state.hasTag('authenticating');
   if (!isExpected) advanceStream(kernel, stream, { type: 'stream.failed', condition: 'policy-violation', text: `<${element.name}/> has no place here` });
 }
 
@@ -124,7 +124,7 @@ function eventOf(kernel: Kernel, stream: Stream, element: Element): StreamEvent 
   if (xmlns === NS.tls && element.name === 'starttls') return { type: 'tls.requested', offered: stream.channel.startTls && !stream.channel.secure };
   if (isSasl(stream, xmlns)) return saslEvent(stream, element);
   if (xmlns === NS.streams && element.name === 'error') return { type: 'stream.ended' }; // RFC 6120 §4.9.1.1
-  if (xmlns === NS.streamManagement && stream.state.matches({ negotiating: 'binding' })) return resumptionEvent(kernel, stream, element);
+  if (xmlns === NS.streamManagement && stream.state.hasTag('binding')) return resumptionEvent(kernel, stream, element);
   if (xmlns === NS.streamManagement && element.name === 'enable' && isBeforeLogin(stream)) {
     return resumptionEvent(kernel, stream, element);
   }
@@ -132,7 +132,7 @@ function eventOf(kernel: Kernel, stream: Stream, element: Element): StreamEvent 
   if (xmlns !== undefined || (element.name !== 'iq' && element.name !== 'message' && element.name !== 'presence')) {
     return { type: 'stream.failed', condition: 'unsupported-stanza-type' }; // RFC 6120 §4.9.3.24
   }
-  if (element.name === 'iq' && stream.state.matches({ negotiating: 'binding' }) && bindRequestOf(element) !== undefined) {
+  if (element.name === 'iq' && stream.state.hasTag('binding') && bindRequestOf(element) !== undefined) {
     stream.bindRequest = element;
     return { type: 'bind.requested' };
   }
@@ -141,8 +141,7 @@ function eventOf(kernel: Kernel, stream: Stream, element: Element): StreamEvent 
 }
 
 /** Whether a stream is open, and neither a TLS handshake nor a login is under way. */
-const isBeforeLogin = ({ state }: Stream): boolean =>
-  (['unsecured', 'secured', 'unauthenticated'] as const).some((negotiating) => state.matches({ negotiating }));
+const isBeforeLogin = ({ state }: Stream): boolean => state.hasTag('awaitsLogin');
 
 /** Only a session that was there before can be had without binding (XEP-0198 §3, §5). */
 function resumptionEvent(kernel: Kernel, stream: Stream, element: Element): StreamEvent | undefined {
@@ -172,7 +171,7 @@ function answerStranger(kernel: Kernel, stream: Stream, iq: Element): boolean {
 
 /** Whether a stranger may say more than that it wants TLS. */
 const isOpen = (stream: Stream): boolean =>
-  stream.state.matches({ negotiating: 'secured' }) || (stream.state.matches({ negotiating: 'unsecured' }) && !stream.channel.tlsRequired);
+  stream.state.hasTag('secured') || (stream.state.hasTag('unsecured') && !stream.channel.tlsRequired);
 
 function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
   switch (effect.type) {

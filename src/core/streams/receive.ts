@@ -44,14 +44,14 @@ export function receive(kernel: Kernel, stream: Stream, input: Queued): void {
   switch (input.type) {
     case 'stream.element':
       if (stream.isBound) receiveBound(kernel, stream, input.element);
-      else if (stream.state.matches('negotiating')) receiveUnbound(kernel, stream, input.element);
-      else if (stream.state.value === 'suspended') receiveLastWord(kernel, stream, input.element);
+      else if (stream.state.hasTag('negotiating')) receiveUnbound(kernel, stream, input.element);
+      else if (stream.state.hasTag('suspended')) receiveLastWord(kernel, stream, input.element);
       break;
     case 'stream.ended':
       advanceStream(kernel, stream, { type: 'stream.ended' });
       break;
     case 'stream.broken':
-      if (stream.resource?.session.value === 'resumable' && interrupt(kernel, stream, stream.resource, input.condition)) break;
+      if (stream.resource?.session.hasTag('resumable') === true && interrupt(kernel, stream, stream.resource, input.condition)) break;
       advanceStream(kernel, stream, { type: 'stream.failed', condition: input.condition, ...(input.text === undefined ? {} : { text: input.text }) });
       break;
     case 'stream.lost':

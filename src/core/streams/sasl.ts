@@ -19,7 +19,7 @@ export const isSasl = ({ channel }: Stream, xmlns: string | undefined): boolean 
 /** What an element of SASL means to a stream. */
 export function saslEvent(stream: Stream, element: Element): StreamEvent {
   const isSecond = element.attrs.xmlns === NS.sasl2;
-  const isBegun = stream.state.matches({ negotiating: 'authenticating' });
+  const isBegun = stream.state.hasTag('authenticating');
   // An exchange has one profile, and the second allows nothing else while it goes on (XEP-0388 §2.4).
   if (isBegun && (isSecond !== (stream.login !== undefined) || element.name === 'authenticate')) {
     return {

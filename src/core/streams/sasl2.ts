@@ -60,7 +60,10 @@ export function clientNameOf({ request }: Login): string | undefined {
   const [agent] = ownChildren(request, 'user-agent');
   if (agent === undefined) return undefined;
   const [software, device] = ['software', 'device'].map((part) =>
-    ownText(agent, part).trim().slice(0, MOST_NAME).replace(/[\s\p{C}]+/gu, ' '),
+    ownText(agent, part)
+      .trim()
+      .slice(0, MOST_NAME)
+      .replace(/[\s\p{C}]+/gu, ' '),
   );
   const name = software && device ? `${software} (${device})` : software || device;
   return name ? detached(name) : undefined;
@@ -99,7 +102,7 @@ export function complete(kernel: Kernel, stream: Stream, login: Login): void {
 /** Does the next thing that a client has asked for with its log-in.
  *  @returns whether it goes on by itself when that is done */
 export function takeNextStep(kernel: Kernel, stream: Stream): boolean {
-  const step = stream.state.matches({ negotiating: 'completing' }) ? stream.login?.steps.shift() : undefined;
+  const step = stream.state.hasTag('completing') ? stream.login?.steps.shift() : undefined;
   if (step !== undefined) kernel.wiring.stream(stream, { type: step });
   return step !== undefined && step !== 'sasl2.completed';
 }
@@ -127,5 +130,5 @@ export function sendOutcome(kernel: Kernel, stream: Stream): void {
   stream.resumeRequest = undefined;
   kernel.send(stream, `<success xmlns="${NS.sasl2}">${parts.join('')}</success>`);
   kernel.effects.push({ type: 'trust', stream: stream.id });
-  if (resource?.outbox?.state.value === 'off') beginCounting(kernel, resource);
+  if (resource?.outbox?.state.hasTag('off') === true) beginCounting(kernel, resource);
 }

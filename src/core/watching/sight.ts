@@ -1,6 +1,7 @@
 /** What decides whether one sees another online, as facts, read from what is in memory: nothing is loaded for it, and what
  *  is not there is not known. Spec: RFC 6121 §4. Not here: the presence itself (presence/broadcast.ts), what the facts mean to
  *  whoever asks (src/inspector/views/sight.ts). @module */
+import { pathOf } from '../../../machines/engine/states.ts';
 import type { SubscriptionState } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -110,8 +111,8 @@ function inSight(kernel: Kernel, resource: Resource, other: Jid): ResourceInSigh
   const senders = [other, ...[...(kernel.accounts.get(bare)?.resources.values() ?? [])].flatMap(({ jid }) => parseJid(jid) ?? [])];
   return {
     jid: resource.jid,
-    route: String(resource.route.value),
-    presence: String(resource.presence.value),
+    route: pathOf(resource.route.value),
+    presence: pathOf(resource.presence.value),
     priority: resource.priority,
     isShown: resource.isShown,
     hearsPresence: resource.hearsPresence,
@@ -121,7 +122,7 @@ function inSight(kernel: Kernel, resource: Resource, other: Jid): ResourceInSigh
       const denial = denied('presence-in', sender);
       return denial === undefined ? [] : [[sender.full ?? sender.bare, denial]];
     })),
-    told: directed.filter(([, { value }]) => value === 'told').map(([peer]) => peer),
-    withdrawn: directed.filter(([, { value }]) => value === 'withdrawn').map(([peer]) => peer),
+    told: directed.filter(([, state]) => state.hasTag('told')).map(([peer]) => peer),
+    withdrawn: directed.filter(([, state]) => state.hasTag('withdrawn')).map(([peer]) => peer),
   };
 }

@@ -50,8 +50,8 @@ export function standingOf({ id, state, resource, openedAt }: Stream): Standing 
   const ofResource = {
     session: session?.value, presence: presence?.value, roster: roster?.value, route: route?.value,
     delivery: delivery?.value, ...(outbox !== undefined && { acknowledged: outbox.state.value }),
-    ...(receiver !== undefined && receiver.value !== 'bound' && { receiver: receiver.value }),
-    ...(socket !== undefined && socket.stall.value !== 'reading' && { stall: socket.stall.value }),
+    ...(receiver !== undefined && !receiver.hasTag('bound') && { receiver: receiver.value }),
+    ...(socket !== undefined && !socket.stall.hasTag('reading') && { stall: socket.stall.value }),
   };
   const states = { stream: state.value, ...(resource !== undefined && ofResource) };
   return { stream: id, jid, states, ...(openedAt !== undefined && { openedAt }) };

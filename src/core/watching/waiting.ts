@@ -96,7 +96,7 @@ function* heldFor(account: Account): Generator<WaitingMessage> {
     if (held.type === 'probe') continue;
     const { entry, senders } = held;
     // One that the archive takes, or that has copies, is listed there.
-    if (entry.state.value !== 'queued' && entry.state.value !== 'lost') continue;
+    if (!entry.state.hasTag('awaitsTurn')) continue;
     const busy = sessions.filter(({ isHeldBack, awaited }) => isHeldBack || awaited !== undefined);
     const cause = busy.find(({ jid }) => jid === entry.to.full) ?? busy[0];
     const isInLine =

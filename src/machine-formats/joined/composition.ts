@@ -1,10 +1,10 @@
 /** The joined machines of a resource as one JSON document: the tables that `stepResource` runs, and the answers of the
  *  functions behind `recipientsOf`. docs/reference/export.md describes the format. @module */
+import { definitionOf } from '../plain.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
 import { expansions } from '../../../machines/resource/expansions.ts';
 import { messageTypes, routeViewOf } from '../../../machines/resource/recipients.ts';
 import * as rules from '../../../machines/resource/rules.ts';
-import type { VisitPhase } from '../../../machines/visit.ts';
 import type { MessageType } from '../../../machines/vocabulary.ts';
 import { whetherToBare, whetherToFull } from '../../../machines/whether.ts';
 import { which } from '../../../machines/which.ts';
@@ -23,7 +23,7 @@ export function tableNamed(name: string): Table {
 /** Names the branch of a table that an event takes. */
 export function branchOf({ machine, cells, guards }: Table, from: Readable & { event: { type: string } }): string {
   const branches = cells[from.state]?.[from.event.type] ?? [];
-  const turn = branches.findIndex(({ guard }) => guard === undefined || Boolean(evaluate(guards[guard] ?? null, from)));
+  const turn = branches.findIndex(({ guard }) => guard === undefined || evaluate(definitionOf(guards, guard), from));
   return `${machine} ${from.state} ${from.event.type} ${turn}`;
 }
 
@@ -72,7 +72,7 @@ export function compositionOf() {
     ignoredIfUnchanged: rules.ignoredIfUnchanged,
     retention: {
       machine: 'visit',
-      states: byName(statesOf(machines.visit), (path) => rules.retention[path.split('.').at(-1) as VisitPhase]),
+      states: byName(statesOf(machines.visit), (value) => rules.retentionOf({ value })),
       mostAnswered: rules.MOST_ANSWERED,
     },
     rebinding: rules.rebinding,

@@ -1,11 +1,11 @@
 /** Test vectors of `initialResource` and `stepResource`, for whoever builds them a second time.
  *  docs/reference/export.md describes the format. @module */
+import { pathOf } from '../../../machines/engine/states.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../../../machines/resource/api.ts';
 import { visitsOf } from '../../../machines/resource/draft.ts';
 import type { AnyPlainState } from '../../../machines/resource/draft.ts';
 import { MOST_ANSWERED } from '../../../machines/resource/rules.ts';
 import { initialResource, stepResource, takeEvent } from '../../../machines/resource/step.ts';
-import { pathOf } from '../plain.ts';
 import type { Table } from '../table.ts';
 import { branchOf, resourceTables } from './composition.ts';
 import { SEED, coveringHistories, randomHistories, vectorText } from './histories.ts';

@@ -206,16 +206,16 @@ export class BoshConnection extends Connection {
   /** Zero while the answer to a held request has room for more. */
   override get unsent(): number {
     const length = [...this.#answered, ...this.#waiting].reduce((sum, batch) => sum + batch.length, 0);
-    return this.session.state === 'holding' && length < answerLength ? 0 : length;
+    return this.session.state.hasTag('holding') && length < answerLength ? 0 : length;
   }
 
   override flush(): void {
     super.flush();
     const { session } = this;
-    if (session.state === 'terminating' && this.#isClosed) return this.#answerTerminate();
-    if (session.state !== 'idle' && session.state !== 'abandoned' && session.state !== 'holding') return;
+    if (session.state.hasTag('terminating') && this.#isClosed) return this.#answerTerminate();
+    if (!session.state.hasTag('takesOutput')) return;
     const frames = this.#waiting.flatMap((batch) => batch.frames);
-    if (frames.length > 0 && session.state !== 'holding') return;
+    if (frames.length > 0 && !session.state.hasTag('holding')) return;
     this.#answered = this.#waiting.splice(0);
     // Clients skip the stanzas in an answer that terminates, so the end of the stream gets an answer of its own.
     if (frames.length > 0) {
@@ -226,7 +226,7 @@ export class BoshConnection extends Connection {
   }
 
   protected override reportBlocked(): void {
-    if (this.session.state === 'abandoned') this.writer.reportBlocked();
+    if (this.session.state.hasTag('abandoned')) this.writer.reportBlocked();
     else super.reportBlocked();
   }
 

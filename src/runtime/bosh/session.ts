@@ -39,16 +39,9 @@ export interface Carried {
 
 type BoshMachine = typeof stepBosh.machine;
 
-class BoshLifecycle extends MachineRunner<BoshMachine> {
-  get state(): 'idle' | 'holding' | 'abandoned' | 'unacknowledged' | 'terminating' | 'closing' | 'ended' | 'forgotten' {
-    const { value } = this.snapshot;
-    return typeof value === 'string' ? value : value.open;
-  }
-}
-
 export class BoshSession {
   readonly #carried: Carried;
-  readonly #lifecycle: BoshLifecycle;
+  readonly #lifecycle: MachineRunner<BoshMachine>;
   readonly #usesAcks: boolean;
   /** The client has asked for `hold` above 1, as StanzaJS does. It throws on any element in an answer that terminates,
    *  and polls until it gets such an answer. */
@@ -79,7 +72,7 @@ export class BoshSession {
     this.#needsEmptyEnd = (first.hold ?? 1) > 1;
     this.#received = this.#answered = this.#dropped = first.rid - 1;
     this.#greeting = greeting;
-    this.#lifecycle = new BoshLifecycle(
+    this.#lifecycle = new MachineRunner(
       stepBosh,
       {
         perform: (effect) => this.#perform(effect),
@@ -90,12 +83,12 @@ export class BoshSession {
     );
   }
 
-  get state(): BoshLifecycle['state'] {
+  get state(): typeof stepBosh.initial {
     return this.#lifecycle.state;
   }
 
   get hasEnded(): boolean {
-    return this.state === 'ended' || this.state === 'forgotten';
+    return this.state.hasTag('ended');
   }
 
   receive(request: BoshRequest): void {
@@ -119,7 +112,7 @@ export class BoshSession {
 
   /** Tells the machine of the requests that are next in order, as far as the connection has room for them. */
   proceed(): void {
-    while (this.#carried.hasRoom() && this.state !== 'terminating') {
+    while (this.#carried.hasRoom() && !this.state.hasTag('terminating')) {
       const next = this.#open.get(this.#received + 1)?.request;
       if (next === undefined) return;
       this.#received += 1;

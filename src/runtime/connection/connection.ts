@@ -205,7 +205,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   }
 
   whenSent(done: (sent: boolean) => void): void {
-    if (this.#lifecycle.state === 'lost') done(false);
+    if (this.#lifecycle.state.hasTag('lost')) done(false);
     else this.writer.output.whenWritten(done);
   }
 

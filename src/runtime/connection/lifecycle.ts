@@ -17,25 +17,16 @@ export class Lifecycle extends MachineRunner<TransportMachine> {
     super(stepTransport, connection, clock);
   }
 
-  /** The innermost state. */
-  get state(): 'open' | 'halfClosed' | 'closing' | 'closed' | 'leaving' | 'lingering' | 'gone' | 'lost' {
-    const { value } = this.snapshot;
-    return typeof value === 'string' ? value : value.ending;
-  }
-
   get isSending(): boolean {
-    const { state } = this;
-    return state === 'open' || state === 'halfClosed';
+    return this.snapshot.hasTag('sending');
   }
 
   get isDiscarding(): boolean {
-    const { state } = this;
-    return state === 'leaving' || state === 'lingering';
+    return this.snapshot.hasTag('discarding');
   }
 
   get isGone(): boolean {
-    const { state } = this;
-    return state === 'gone' || state === 'lost';
+    return this.snapshot.hasTag('gone');
   }
 
   get isListening(): boolean {

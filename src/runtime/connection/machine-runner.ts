@@ -31,6 +31,10 @@ export class MachineRunner<M extends AnyStateMachine> {
     this.#clock = clock;
   }
 
+  get state(): SnapshotFrom<M> {
+    return this.snapshot;
+  }
+
   /** @returns false when the event means nothing in this state */
   advance(event: EventFrom<M> | TimerEvent): boolean {
     const { state, effects: ordered, ignored } = this.#step(this.snapshot, event);

@@ -241,11 +241,11 @@ export class Notifier implements Push {
     for (const resource of [...(kernel.accounts.get(account)?.resources.values() ?? [])]) {
       const { push, isDraining, session } = resource;
       const isRegistered = services.some(({ client }) => client === deviceOf(resource));
-      if (isDraining || session.value === 'ended' || isRegistered === (push !== undefined)) continue;
+      if (isDraining || session.hasTag('ended') || isRegistered === (push !== undefined)) continue;
       if (push === undefined) this.#trackEarlier(resource, this.#attach(resource));
       else push.advance({ type: 'push.ended' });
       if (push?.state.context.isOverflowed === true) kernel.dismiss(resource, { condition: 'resource-constraint' });
-      else if (session.value === 'detached') kernel.resources.awaitReturn(resource);
+      else if (session.hasTag('detached')) kernel.resources.awaitReturn(resource);
     }
   }
 
@@ -288,7 +288,7 @@ export class Notifier implements Push {
   /** A device that is woken during a stop would find no server, so that is left to the next core. */
   #wake(resource: Resource): void {
     const { notes, shutdown } = this.#kernel;
-    if (notes === undefined || shutdown.matches('serving')) return this.#send(resource, [plainNotice('silent')]);
+    if (notes === undefined || shutdown.hasTag('serving')) return this.#send(resource, [plainNotice('silent')]);
     notes.owe({}, resource.account.jid, '', { type: 'push', client: deviceOf(resource), isSilent: true });
   }
 

@@ -66,7 +66,7 @@ export class PushSession implements SessionPush {
   }
 
   get endsAt(): number | undefined {
-    return this.state.matches({ detached: 'expected' }) && this.#hidesMessage() ? this.#reviewAt : undefined;
+    return this.state.hasTag('expected') && this.#hidesMessage() ? this.#reviewAt : undefined;
   }
 
   advance(event: NotificationEvent | TimerEvent): void {
@@ -77,7 +77,7 @@ export class PushSession implements SessionPush {
       this.#services.cancel();
       this.#mostQueued = Infinity;
     }
-    if (state.value === 'ended') {
+    if (state.hasTag('ended')) {
       resource.push = undefined;
       kernel.notes?.release(resource, NOTE);
     }
@@ -162,7 +162,7 @@ export class PushSession implements SessionPush {
     this.#mostQueued = MOST_QUEUED;
     if (!this.#hidesMessage()) return this.limitQueue();
     // A session that another stream has claimed has no timer that could run out.
-    const isClaimed = this.#resource.session.value === 'returning';
+    const isClaimed = this.#resource.session.hasTag('returning');
     this.#kernel.resources.session(
       this.#resource,
       isClaimed ? { type: 'session.abandoned', reason: 'resumptionTimeout' } : resumptionTimeout,

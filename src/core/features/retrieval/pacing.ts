@@ -39,7 +39,7 @@ export function* untilRead(kernel: Kernel, resource: Resource): Task<boolean> {
   if (resource.isDraining) return false;
   // Some clients never acknowledge their last few stanzas, so a small rest is not waited for.
   if (!isCongested && ((outbox ?? socket)?.length ?? 0) <= pageLengthOf(kernel.config) / 4) return true;
-  if (kernel.shutdown.value !== 'serving') return false;
+  if (!kernel.shutdown.hasTag('serving')) return false;
   const retrieval = retrievalOf(resource);
   const isRead = yield* kernel.detachUntil<boolean>((done) => {
     const interrupt = (retrieval.interrupt = () => end(false));

@@ -180,7 +180,7 @@ function* purge(kernel: Kernel, resource: Resource): Task<IqAnswer> {
 
 function passed(host: Host, { resource: view }: PassedPresence): void {
   const resource = view && resourceOf(view);
-  if (resource?.receiver.value !== 'fetching') return;
+  if (resource?.receiver.hasTag('fetching') !== true) return;
   const state = retrievalOf(resource);
   const { wasAvailable = false } = state;
   state.wasAvailable = isAvailableForStored(resource);

@@ -115,7 +115,7 @@ export class DomainCheck {
   #reach(scope: Scope): void {
     const isConnected = this.#isConnected;
     this.#isConnected = false;
-    if (!this.#kernel.shutdown.matches('serving')) return;
+    if (!this.#kernel.shutdown.hasTag('serving')) return;
     if (this.#believers.checksOf(scope).length === 0) {
       this.#waitedMs = 0;
       this.#trust();

@@ -19,7 +19,7 @@ export class Outages {
   /** Stanzas to or from a domain may have been lost. */
   noteLost(domain: string): void {
     const { at, home, reconciler, shutdown } = this.#kernel;
-    if (!shutdown.matches('serving')) return;
+    if (!shutdown.hasTag('serving')) return;
     reconciler?.noteLost(domain);
     if (Math.abs(at - (this.#failed.get(domain) ?? -Infinity)) < REPORT_MS) return;
     this.#failed.set(domain, at);
@@ -30,7 +30,7 @@ export class Outages {
    *  `component` was an outage even if no failure has shown it. */
   noteConnected(domain: string, kind: 'link' | 'peer' | 'component'): void {
     const { home, reconciler, shutdown } = this.#kernel;
-    if (!shutdown.matches('serving')) return;
+    if (!shutdown.hasTag('serving')) return;
     const isConnected = kind !== 'peer';
     if (this.#failed.take(domain) !== undefined || kind === 'component') {
       reconciler?.noteBack(domain);

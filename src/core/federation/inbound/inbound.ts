@@ -99,7 +99,7 @@ export class Inbound implements PeerStream, Resumable {
   }
 
   get isEstablished(): boolean {
-    return this.#state.value === 'established';
+    return this.#state.hasTag('established');
   }
 
   get id(): StreamId {
@@ -297,7 +297,7 @@ export class Inbound implements PeerStream, Resumable {
   }
 
   get #isOver(): boolean {
-    return this.#state.value === 'closing' || this.#state.value === 'closed';
+    return this.#state.hasTag('closing') || this.#state.hasTag('closed');
   }
 
   #fail(condition: StreamErrorCondition, text?: string): void {
@@ -309,14 +309,14 @@ export class Inbound implements PeerStream, Resumable {
     const { state, effects, ignored } = this.#kernel.transit('peer', this.#stream.id, stepPeer, this.#state, event);
     this.#state = state;
     if (wasEstablished && !this.isEstablished) this.#management.retire();
-    if (state.value === 'closed') {
+    if (state.hasTag('closed')) {
       this.#kernel.peers.delete(this.#stream.id);
       this.#management.release();
       if (event.type !== 'stream.lost') this.#host.release(this.#stream.id);
       this.#inbox.clear();
     }
     for (const effect of effects) this.#perform(effect);
-    if (state.value === 'closed') this.#host.ended(this.#stream.id);
+    if (state.hasTag('closed')) this.#host.ended(this.#stream.id);
     const isMisplaced = ignored && (event.type === 'header.received' || event.type === 'auth.requested' || event.type === 'key.received' || event.type === 'tls.requested');
     if (isMisplaced) this.#fail('policy-violation');
   }

@@ -3,6 +3,7 @@
  *  waits (link-queue.ts), what is on its way (acknowledgements.ts), what is said on the stream (link-stream.ts), keys that are asked about (verifications.ts), which links there
  *  are (federation.ts). @module */
 import type { Element } from 'ltx';
+import { pathOf } from '../../../../machines/engine/states.ts';
 import { stepLink } from '../../../../machines/link.ts';
 import type { LinkEvent, LinkFailure } from '../../../../machines/link.ts';
 import { hasClosedLinks } from '../../../../machines/shutdown.ts';
@@ -51,17 +52,15 @@ export type AdoptedFate = 'link.idle' | 'stream.suspended' | 'stream.lost';
 
 /** The state and the event that have led to an effect. */
 interface Cause {
-  readonly before: typeof stepLink.initial.value;
+  readonly before: typeof stepLink.initial;
   readonly event: string;
 }
 
-const pathOf = (state: Cause['before']): string =>
-  typeof state === 'string' ? state : Object.entries(state).flat().join('.');
-
-/** The states of the machine, as an administrator's list calls them; all others are steps of connecting. */
-const statusOf: Readonly<Record<string, LinkStatus['state']>> = {
-  up: 'up', suspended: 'suspended', closing: 'closing', leaving: 'closing',
-};
+/** A state as an administrator's list calls it. */
+function statusOf(state: Cause['before']): LinkStatus['state'] {
+  if (state.hasTag('up')) return 'up';
+  return state.hasTag('suspended') ? 'suspended' : state.hasTag('ending') ? 'closing' : 'connecting';
+}
 
 /** From one domain of this server to one of another. */
 export class Link implements PeerStream, LinkStreamOwner, SendingLink {
@@ -103,7 +102,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   /** The link, and its other direction if its own stream carries both (XEP-0288). */
   *statuses(): Generator<LinkStatus> {
-    const both = { domain: this.to, local: this.from, state: statusOf[pathOf(this.#state.value)] ?? 'connecting' };
+    const both = { domain: this.to, local: this.from, state: statusOf(this.#state) };
     yield { ...both, direction: 'outgoing', waiting: this.#queue.length, lastFailure: this.#host.failures.of(this) };
     if (this.isUp && this.#stream?.isBidirectional === true) yield { ...both, direction: 'incoming', waiting: 0 };
   }
@@ -118,7 +117,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   }
 
   get isUp(): boolean {
-    return this.#state.value === 'up';
+    return this.#state.hasTag('up');
   }
 
   /** Whether stanzas are on their way that only the answer to a ping can acknowledge. */
@@ -148,7 +147,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   verify(verification: Verification): void {
     this.#verifications.add(verification);
     // While SASL is under way, or its success restarts the stream, it waits (RFC 6120 §6.4.6).
-    if (this.isUp || this.#state.matches({ opening: 'proving' })) this.#ask();
+    if (this.isUp || this.#state.hasTag('proving')) this.#ask();
     else this.#advance({ type: 'verification.queued' });
   }
 
@@ -160,12 +159,12 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   /** A stream that the other server has opened carries stanzas to it from now on, unless there is one already.
    *  @param counts what is acknowledged on it */
   adopt(stream: StreamId, counts: Acknowledgements | undefined): void {
-    if (this.#state.value === 'idle') this.#use(stream, counts);
+    if (this.#state.hasTag('idle')) this.#use(stream, counts);
   }
 
   /** The stream that was adopted, if one was. */
   get adopted(): StreamId | undefined {
-    return this.#isAdopted && this.#state.value !== 'suspended' ? this.#stream?.id : undefined;
+    return this.#isAdopted && !this.#state.hasTag('suspended') ? this.#stream?.id : undefined;
   }
 
   /** On the stream that was adopted stanzas are acknowledged from now on. */
@@ -180,12 +179,12 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   /** Whether the link waits for the other server to come back to a stream. */
   isWaitingFor(counts: Acknowledgements): boolean {
-    return this.#state.value === 'suspended' && this.#stream?.management.counts === counts;
+    return this.#state.hasTag('suspended') && this.#stream?.management.counts === counts;
   }
 
   /** The other server has come back: what waits goes over its new stream. */
   proceed(stream: StreamId, counts: Acknowledgements): void {
-    if (this.#state.value === 'suspended') this.#use(stream, counts);
+    if (this.#state.hasTag('suspended')) this.#use(stream, counts);
   }
 
   #use(stream: StreamId, counts: Acknowledgements | undefined): void {
@@ -212,7 +211,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   /** Says goodbye, once; nothing more is to be carried. */
   stop(): void {
     if (this.isAwaitingPing) return this.#pings?.finish();
-    if (this.#isAdopted || this.#state.value === 'closing') return;
+    if (this.#isAdopted || this.#state.hasTag('closing')) return;
     if (!this.isUp) return this.#advance({ type: 'stream.failed' });
     const stream = this.#stream;
     // Not every server sends a last acknowledgement unasked.
@@ -227,7 +226,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#refuseBlocked();
     if (this.#isAdopted) return;
     if (this.isUp) this.#stream?.fail(streamErrorXml('policy-violation'));
-    else if (this.#state.matches('opening')) this.failed();
+    else if (this.#state.hasTag('opening')) this.failed();
   }
 
   #refuseBlocked(): void {
@@ -251,12 +250,12 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   #follow(event: LinkEvent | undefined): void {
     if (event === undefined) return;
     if (event.type === 'stream.failed') return this.failed();
-    const isProof = event.type === 'key.accepted' || (event.type === 'features.received' && this.#state.matches({ opening: 'restarted' }));
+    const isProof = event.type === 'key.accepted' || (event.type === 'features.received' && this.#state.hasTag('restarted'));
     this.#advance(isProof && this.#stream?.management.isOffered === true ? { type: 'management.offered' } : event);
   }
 
   #advance(event: LinkEvent | TimerEvent): void {
-    const cause = { before: this.#state.value, event: event.type };
+    const cause = { before: this.#state, event: event.type };
     const { state, effects } = this.#kernel.transit('link', this.name, stepLink, this.#state, event);
     this.#state = state;
     this.#isAdvancing = true;
@@ -265,10 +264,10 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     } finally {
       this.#isAdvancing = false;
     }
-    const isBroken = cause.before === 'up' && (event.type === 'stream.failed' || event.type === 'stream.lost');
+    const isBroken = cause.before.hasTag('up') && (event.type === 'stream.failed' || event.type === 'stream.lost');
     if (isBroken && !isBlocked(this.#kernel, this.to))
       this.#host.failures.note(this, { at: this.#kernel.at, cause: 'lost' });
-    if (state.value === 'idle') this.#rest(isBroken);
+    if (state.hasTag('idle')) this.#rest(isBroken);
     else if (this.isUp) this.#flush();
     else if (isBroken) this.#host.outages.noteLost(this.to);
     if (!hasClosedLinks(this.#kernel.shutdown)) return;
@@ -314,7 +313,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     if (!isStopping) this.#host.failures.note(this, { at: this.#kernel.at, cause });
     this.#host.outages.noteLost(this.to);
     this.#queue.restore();
-    this.#queue.refuse(condition, { code: 'link-failed', domain: this.to, state: pathOf(before), event, cause });
+    this.#queue.refuse(condition, { code: 'link-failed', domain: this.to, state: pathOf(before.value), event, cause });
     this.#verifications.fail(condition);
   }
 

@@ -9,7 +9,7 @@ import type { Affiliated, Room, Session } from './room.ts';
 
 /** Whether a room is persistent and members-only. */
 export const isGroup = ({ state, configuration }: Room): boolean =>
-  configuration.isMembersOnly && state.value === 'persistent';
+  configuration.isMembersOnly && state.hasTag('persistent');
 
 /** The affiliation of a group's owner, admin or member who is a user of this server; undefined for anybody else. */
 export function localMemberOf(room: Room, user: BareJid): Affiliated | undefined {

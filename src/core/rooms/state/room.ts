@@ -177,11 +177,11 @@ export class Room {
   }
 
   get isLocked(): boolean {
-    return this.state.value === 'locked';
+    return this.state.hasTag('locked');
   }
 
   get isDestroyed(): boolean {
-    return this.state.value === 'destroyed';
+    return this.state.hasTag('destroyed');
   }
 }
 
@@ -190,7 +190,8 @@ export const addressOf = (jid: Jid): string => jid.full ?? jid.bare;
 
 /** The role of an occupant (XEP-0045 §5.1). */
 export function roleOf({ state }: Occupant): Role {
-  return typeof state.value === 'string' ? state.value : state.value.present;
+  if (state.hasTag('participant')) return 'participant';
+  return state.hasTag('moderator') ? 'moderator' : state.hasTag('visitor') ? 'visitor' : 'none';
 }
 
 /** The affiliation of a user, or of everybody of its domain (XEP-0045 §9.2). */

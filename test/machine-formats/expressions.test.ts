@@ -1,10 +1,10 @@
 /** What the expressions say is what the machines' functions say. docs/reference/export.md. @module */
 import { describe, expect, test } from 'vitest';
+import { pathOf } from '../../machines/engine/states.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 import { ecmaScript, evaluate } from '../../src/machine-formats/expression.ts';
 import type { Expression } from '../../src/machine-formats/expression.ts';
-import { pathOf } from '../../src/machine-formats/plain.ts';
-import { portable, portableOf } from '../../src/machine-formats/portable.ts';
+import { expressionsOf } from '../../src/machine-formats/plain.ts';
 import { eventsOf, reachedBy } from './reached.ts';
 import type { Event, Snapshot } from './reached.ts';
 
@@ -13,18 +13,14 @@ type Guard = ((args: { context: object; event: Event }, params: undefined) => bo
 const guardsOf = ({ step }: (typeof catalogue)[number]) => step.machine.implementations.guards as unknown as Readonly<Record<string, Guard>>;
 
 describe('export: expressions', () => {
-  test('there are expressions for the machines of the catalogue and for no others', () => {
-    expect(Object.keys(portable).filter((name) => !catalogue.some((entry) => entry.name === name))).toEqual([]);
-  });
-
   test.each(catalogue)('$name: every guard and every update has an expression, and no expression is left over', (entry) => {
-    const { guards, updates } = portableOf(entry.name);
+    const { guards, updates } = expressionsOf(entry);
     expect(Object.keys(guards)).toEqual(Object.keys(guardsOf(entry)));
     expect(Object.keys(updates)).toEqual(Object.keys(entry.step.machine.implementations.actions).filter((name) => name.startsWith('note')));
   });
 
   test.each(catalogue)('$name: every guard answers as its function does, in every state and to every event', (entry) => {
-    const { guards } = portableOf(entry.name);
+    const { guards } = expressionsOf(entry);
     const answers = new Map<string, Set<boolean>>();
     const differences: unknown[] = [];
     for (const state of reachedBy(entry)) {
@@ -49,7 +45,7 @@ describe('export: expressions', () => {
     [{ var: 'event.type' }, 'e', '_event.name'], [{ var: 'event.text' }, 'a', '_event.data.text'], [{ var: 'event.none' }, null, '_event.data.none'],
     [{ var: 'context.count' }, 1, 'count'], [{ var: 'context.owed.text' }, null, '(owed === null ? null : owed.text)'],
     [{ '===': [{ var: 'state' }, 'a.b'] }, true, 'In(\'a.b\')'],
-    [{ '===': [{ var: 'context.count' }, 1] }, true, 'count === 1'], [{ '!==': [{ var: 'context.owed' }, null] }, false, 'owed !== null'],
+    [{ '===': [{ var: 'context.count' }, 1] }, true, 'count === 1'], [{ '!==': [{ var: 'context.owed' }, null] }, false, 'owed != null'],
     [{ '<': [{ var: 'context.count' }, 1] }, false, 'count < 1'], [{ '<=': [{ var: 'context.count' }, 1] }, true, 'count <= 1'],
     [{ '>': [{ var: 'context.count' }, 1] }, false, 'count > 1'], [{ '>=': [{ '+': [{ var: 'context.count' }, 1] }, 2] }, true, '(count + 1) >= 2'],
     [{ max: [0, { '-': [{ var: 'context.count' }, 3] }] }, 0, 'Math.max(0, (count - 3))'],
