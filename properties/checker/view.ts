@@ -29,7 +29,8 @@ export function viewOf(
   priority: number,
   eligible?: Variant['eligible'],
 ): View | undefined {
+  if (!isRouted) return undefined;
   const { isDraining, hasOptedOut, isAvailable } = viewOfStates(route, presence);
-  if (!isRouted || (eligible === 'available only' && !isAvailable)) return undefined;
+  if (eligible === 'available only' && !isAvailable) return undefined;
   return { isDraining: isDraining && eligible !== 'draining too', hasOptedOut, isAvailable, priority };
 }
