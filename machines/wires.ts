@@ -66,8 +66,8 @@ export const wires = {
 
 /** What the notification machine of a session is told, by the tag that the session gains. It is told before the
  *  session's effects are carried out, so that all that is not acknowledged causes one notification together. */
-export const notificationWires = [
-  { tag: 'resumable', event: { type: 'session.resumed' } },
-  { tag: 'detached', event: { type: 'session.detached' } },
-  { tag: 'ended', event: { type: 'push.ended' } },
-] as const satisfies readonly { readonly tag: string; readonly event: NotificationEvent }[];
+export const notificationWires: Readonly<Partial<Record<string, NotificationEvent>>> = {
+  resumable: { type: 'session.resumed' },
+  detached: { type: 'session.detached' },
+  ended: { type: 'push.ended' },
+};

@@ -57,7 +57,7 @@ function indexPage(): string {
     'resource, and the core carries them over ([machines/wires.ts](../../../machines/wires.ts)).', '',
     table(['Machine', 'Effect', 'Machine', 'Event'], wireRows()), '',
     'The notification machine of a session is told of the state that the session enters, before any of these effects.', '',
-    table(['State of the session', 'Event'], notificationWires.map(({ tag, event }) => [`\`${tag}\``, `\`${event.type}\``])),
+    table(['State of the session', 'Event'], Object.entries(notificationWires).map(([state, event]) => [`\`${state}\``, `\`${event?.type}\``])),
   );
 }
 

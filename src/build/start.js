@@ -10,8 +10,10 @@ const isBuilt =
     .then((module) => module.isBuilt())
     .catch(() => false));
 if (!isBuilt && (command === 'serve' || command === 'inspect') && !process.argv.includes('--help')) {
-  // Only the inspector needs these files.
-  await import('./generated.js')
+  // Only the inspector needs these files. The command itself says why a machine is refused.
+  await import('../machine-formats/source/derived.ts')
+    .then(({ checkMachines }) => checkMachines())
+    .then(() => import('./generated.js'))
     .then(({ updateForInspector }) => updateForInspector())
     .catch(() => console.error("The inspector's data could not be written, so some views may be old or fail."));
 }

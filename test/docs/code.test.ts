@@ -17,6 +17,7 @@ import type { CodeBlock } from './pages.ts';
 /** What is not checked here, and why. */
 const unchecked: Readonly<Record<string, string>> = {
   text: 'what a program prints, or a picture in letters',
+  diff: 'applied to a copy of the checkout (change-a-machine.long.test.ts)',
   mermaid: 'made from a machine by docs/tools/generate.ts, and compared with it (generate.test.ts)',
 };
 

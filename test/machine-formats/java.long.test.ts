@@ -4,6 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { hasJdk } from './jdk.ts';
 import { compositionOf } from '../../src/machine-formats/joined/composition.ts';
 import { cases } from '../../src/inspector/play/guarantees/cases.ts';
 
@@ -11,10 +12,6 @@ type Composition = ReturnType<typeof compositionOf>;
 
 const root = join(import.meta.dirname, '../..');
 const program = join(root, 'docs/examples/Port.java');
-
-const hasJdk = Number(/\d+/.exec(String(spawnSync('javac', ['--version']).stdout))?.[0]) >= 17;
-if (!hasJdk)
-  console.warn('Not tested, because it is not installed: a JDK, 17 or later (apt-get install default-jdk-headless)');
 
 test.runIf(process.env['WAYSTATE_REQUIRE_ALL'])('a JDK is installed (WAYSTATE_REQUIRE_ALL)', () => {
   expect(hasJdk).toBe(true);

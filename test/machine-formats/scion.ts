@@ -48,7 +48,7 @@ function begin(model: object): Chart {
   });
   /** A chart that has come to its end is in no state any more; it stays in the last one here. */
   const answer = (configuration: readonly string[]): GoldenState => {
-    const { delays: _, ...context } = chart.getSnapshot()[3];
+    const { delays: _, updated: __, ...context } = chart.getSnapshot()[3];
     state = configuration[0] ?? state;
     const ordered = effects;
     effects = [];

@@ -58,8 +58,10 @@ export class ResourceHost implements Machines {
     resource.session = state;
     if (state.hasTag('ended') && this.#isTerminated(resource, event))
       resource.push?.advance({ type: 'session.terminated' });
-    for (const { tag, event: notice } of notificationWires)
-      if (state.hasTag(tag) && !before.hasTag(tag)) resource.push?.advance(notice);
+    for (const tag of state.tags) {
+      const notice = before.tags.has(tag) ? undefined : notificationWires[tag];
+      if (notice !== undefined) resource.push?.advance(notice);
+    }
     dispatch(new Effects(this, resource, { session: pathOf(state.value) }), { to: 'session', event }, effects);
     if (effects.some(({ type }) => type === 'drainRoute')) this.ports.session.drainBegun(resource);
     // A wrong wiring has closed the route while the session went on; the rest of that is due now.

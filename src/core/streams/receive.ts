@@ -2,6 +2,7 @@
  *  that. Spec: RFC 6120 §8, §10. Not here: whose turn it is (queue.ts), what each kind of stanza leads
  *  to (messages/deliver.ts, presence/broadcast.ts, presence/subscriptions.ts, routing/iq.ts). @module */
 import type { Element } from 'ltx';
+import { availableEventOf } from '../stanzas/presence-event.ts';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { exists, release, rosterOf } from '../accounts/account.ts';
 import { bindRequestOf } from '../sessions/binding.ts';
@@ -33,7 +34,6 @@ import type { Queued, Resource, Stream } from '../state/resources.ts';
 import { canReach, isLocal, isOfDomain, route } from '../kernel/destination.ts';
 import { parcelOfError } from '../messages/admission.ts';
 import { beyond, bounceOf, dropAuthorClaim, StanzaError } from '../stanzas/error.ts';
-import { priorityOf } from '../stanzas/stanza.ts';
 import { isSubscriptionType, repeatAnswer, sendSubscription } from '../presence/subscriptions.ts';
 import type { SubscriptionType } from '../presence/subscriptions.ts';
 import { signError, untilErrorKept } from '../messages/returned.ts';
@@ -229,9 +229,10 @@ function broadcastPresence(kernel: Kernel, resource: Resource, stanza: Element):
     kernel.resources.presence(resource, { type: 'presence.unavailable' }, stanza);
     return undefined;
   }
-  const priority = priorityOf(stanza);
-  if (priority === undefined) return refuse(kernel, resource, stanza, new StanzaError('bad-request', 'A priority is an integer from -128 to 127.'));
-  const become = (): void => kernel.resources.presence(resource, { type: 'presence.available', priority }, stanza);
+  const event = availableEventOf(stanza);
+  if (event === undefined)
+    return refuse(kernel, resource, stanza, new StanzaError('bad-request', 'A priority is an integer from -128 to 127.'));
+  const become = (): void => kernel.resources.presence(resource, event, stanza);
   if (resource.account.roster !== undefined) {
     become();
     return undefined;

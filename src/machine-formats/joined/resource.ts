@@ -1,10 +1,13 @@
 /** Test vectors of `initialResource` and `stepResource`, for whoever builds them a second time.
  *  docs/reference/export.md describes the format. @module */
-import { pathOf } from '../../../machines/engine/states.ts';
+import { catalogue } from '../../../machines/catalogue.ts';
+import { routeMachine } from '../../../machines/route.ts';
+import { fixedTimers } from '../../../machines/resource/timers.ts';
+import { hasTag, pathOf } from '../../../machines/engine/states.ts';
 import type { ResourceEffect, ResourceEvent, ResourceState } from '../../../machines/resource/api.ts';
 import { visitsOf } from '../../../machines/resource/draft.ts';
 import type { AnyPlainState } from '../../../machines/resource/draft.ts';
-import { MOST_ANSWERED } from '../../../machines/resource/rules.ts';
+import { MOST_ANSWERED, entries } from '../../../machines/resource/rules.ts';
 import { initialResource, stepResource, takeEvent } from '../../../machines/resource/step.ts';
 import type { Table } from '../table.ts';
 import { branchOf, resourceTables } from './composition.ts';
@@ -40,10 +43,11 @@ const inRoom = (room: string): readonly ResourceEvent[] => [
 const ofPresence: readonly ResourceEvent[] = [
   { type: 'presence.available' },
   ...[-200, 200, 1.5].map((priority) => ({ type: 'presence.available', priority }) as const),
-  { type: 'presence.unavailable' },
-  { type: 'presence.invisible', probe: true },
-  { type: 'presence.invisible', probe: false },
-  { type: 'presence.visible' },
+  ...(catalogue.find(({ name }) => name === 'presence')?.alphabet as readonly ResourceEvent[]).filter(
+    // Those above stand for the examples that have only a priority.
+    (event) => Object.hasOwn(entries, event.type) && Object.keys(event).join() !== 'type,priority',
+  ),
+  ...[...fixedTimers.values()].map(({ timer }) => ({ type: 'timer.expired', timer }) as const),
 ];
 const ofEnd: readonly ResourceInput[] = [
   { type: 'stream.ended' },
@@ -86,14 +90,14 @@ export function resourceSystem(): System<ResourceState, ResourceInput> {
     initial: initialResource(),
     step(before, input) {
       if (input === 'rebind') {
-        if (before.route.value !== 'closed') return undefined;
+        if (!hasTag(routeMachine, before.route, 'closed')) return undefined;
         return { state: initialResource(before), marks: visitsOf(before).map(({ visit }) => pathOf(visit.value)) };
       }
       const { state, taken } = takeEvent(before, input);
       const branches = taken.map(({ machine, event, before: { value, context } }) =>
         branchOf(tables[machine] as Table, { event, state: pathOf(value), context: context as object }),
       );
-      const place = `${before.session.value} ${before.route.value} ${JSON.stringify({ ...input, room: undefined })}`;
+      const place = JSON.stringify([before.session.value, before.route.value, { ...input, room: undefined }]);
       return { state, marks: [place, ...branches] };
     },
   };
@@ -153,7 +157,7 @@ export function resourceTraces(): readonly ResourceTrace[] {
   const system = resourceSystem();
   // A session that ends at every fifth step would not come far.
   const often = [...resourceInputs, ...resourceInputs.filter((input) => input !== 'rebind' && 'room' in input)];
-  const inputsOf = ({ route }: ResourceState) => (route.value === 'closed' ? ofEnd : often);
+  const inputsOf = ({ route }: ResourceState) => (hasTag(routeMachine, route, 'closed') ? ofEnd : often);
   return [
     ...coveringHistories(system, scopes).map((history, index) => traceOf(`cover ${index + 1}`, history)),
     ...randomHistories(system, inputsOf, { count: 6, length: 50 }).map((history, index) =>

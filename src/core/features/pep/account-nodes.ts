@@ -1,6 +1,7 @@
 /** The PEP nodes of a core's accounts: loading them, and notifying those who are interested. Spec: XEP-0163 §4. Not
  *  here: what is asked of nodes (pubsub/requests.ts), what clients find (pep.ts). @module */
 import { Element } from 'ltx';
+import { availableEventOf } from '../../stanzas/presence-event.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
 import { hearsOfPresence, isSubscriber, subscribersOf, subscriptionsOf } from '../../accounts/contacts.ts';
@@ -115,7 +116,8 @@ export class AccountNodes {
 
   /** Sends a client's presence once more, with something else in it. */
   showAgain(resource: Resource, presence: Element): void {
-    this.#kernel.resources.presence(resource, { type: 'presence.available', priority: resource.priority }, presence);
+    const event = availableEventOf(presence);
+    if (event !== undefined) this.#kernel.resources.presence(resource, event, presence);
   }
 
   /** Handles presence: a client that becomes available gets the last items of the nodes that it asks for (§4.3.2). */

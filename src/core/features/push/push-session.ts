@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { stepNotification } from '../../../../machines/notification.ts';
 import type { NotificationEvent } from '../../../../machines/notification.ts';
-import { resumptionTimeout } from '../../../../machines/session.ts';
+import { timers } from '../../../../machines/resource/timers.ts';
 import type { TimerEvent } from '../../../../machines/step.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Resource } from '../../state/resources.ts';
@@ -165,7 +165,7 @@ export class PushSession implements SessionPush {
     const isClaimed = this.#resource.session.hasTag('returning');
     this.#kernel.resources.session(
       this.#resource,
-      isClaimed ? { type: 'session.abandoned', reason: 'resumptionTimeout' } : resumptionTimeout,
+      isClaimed ? { type: 'session.abandoned', reason: 'resumptionTimeout' } : timers.resumptionTimeout.event,
     );
   }
 

@@ -1,0 +1,30 @@
+/** `npm run generate`: writes all committed files that follow from the machines, except the long reports. @module */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { checkMachines } from '../../src/machine-formats/source/derived.ts';
+import { UnsupportedMachineError } from '../../src/machine-formats/source/refusal.ts';
+import { writeMatrices } from './matrices.ts';
+
+/** Each has a process of its own, since it imports what those before it write. */
+const commands = [
+  ['properties/explore.ts', '--update', '--machines'],
+  ['docs/tools/theorems.ts'],
+  ['docs/tools/generate.ts'],
+];
+
+try {
+  checkMachines();
+  writeMatrices();
+  // The pages are written for a machine that breaks a statement too, since they help to see why.
+  for (const command of commands) {
+    const { status } = spawnSync(process.execPath, command, {
+      cwd: join(import.meta.dirname, '../..'),
+      stdio: 'inherit',
+    });
+    if (status !== 0) process.exitCode = 1;
+  }
+} catch (error) {
+  if (!(error instanceof UnsupportedMachineError)) throw error;
+  console.error(error.message);
+  process.exitCode = 2;
+}
