@@ -3,6 +3,7 @@
  *  construction. The compiled step, the exported tables and the proofs all use this. Spec: DESIGN D21. @module */
 import { createMachine } from 'xstate';
 import type { AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
+import { valueOf } from './states.ts';
 import { interpret, nodesOf } from '../interpreter.ts';
 import type { Ordered } from '../interpreter.ts';
 
@@ -48,13 +49,13 @@ export function flatten(machine: AnyStateMachine): FlatMachine {
   };
 }
 
-/** A state to which `always` transitions can lead back, whatever their guards. A step of such a machine has no bound. */
+/** A state to which `always` transitions can lead back, whatever their guards. A step might then never end. */
 export function cycleOf(machine: AnyStateMachine, flat = flatten(machine)): AnyStateNode | undefined {
   const nodes = nodesOf(machine.root);
   if (nodes.every(({ always }) => always === undefined)) return undefined;
   return nodes.find(({ type, path }) => {
     if (type !== 'atomic') return false;
-    const start = (path as StateValue[]).reduceRight((inner, name) => ({ [name as string]: inner }));
+    const start = valueOf(path);
     const successorsOf = (value: StateValue) => flat(value, ALWAYS).map(({ next }) => JSON.stringify(next));
     const reached = new Set(successorsOf(start));
     for (const each of reached) for (const next of successorsOf(JSON.parse(each) as StateValue)) reached.add(next);

@@ -10,9 +10,11 @@ export function pathOf(value: unknown): string {
   return `${name}.${pathOf(inner)}`;
 }
 
-/** The value that XState has for a path. */
-export const valueOf = (path: string): StateValue =>
-  (path.split('.') as StateValue[]).reduceRight((inner, name) => ({ [name as string]: inner }));
+/** The value that XState has for a path, which may be given as its names. */
+export const valueOf = (path: string | readonly string[]): StateValue =>
+  ((typeof path === 'string' ? path.split('.') : path) as readonly StateValue[]).reduceRight((inner, name) => ({
+    [name as string]: inner,
+  }));
 
 const snapshots = new WeakMap<AnyStateMachine, Map<string, Snapshot>>();
 

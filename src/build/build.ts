@@ -41,7 +41,7 @@ export function build(out = dist): void {
   compile(files.filter(isRoot).map((file) => join(root, file)), out);
   for (const file of files.filter((name) => isAmbient(name) || (isAsset(name) && /\.[a-z]+$/.test(name)))) cpSync(join(root, file), join(out, file));
   // A package has the expressions in place of the code that derives them.
-  const derived = `let all;\nexport const checkMachines = () => (all ??= JSON.parse(${JSON.stringify(expressions)}));\n`;
+  const derived = `const all = ${expressions};\nexport const checkMachines = () => all;\n`;
   writeFileSync(join(out, 'src/machine-formats/source/derived.js'), derived);
   // Configuration files of 0.3.0 and before name the schema at this place.
   cpSync(join(out, 'src/config/config.schema.json'), join(out, 'src/cli/config.schema.json'));

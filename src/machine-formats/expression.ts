@@ -143,7 +143,8 @@ export function evaluate(expression: Expression, from: Readable): unknown {
  *  ecmaScript({ '>': [{ var: 'context.owed' }, 0] }); // 'owed > 0' */
 export function ecmaScript(expression: Expression): string {
   const found = operationOf(expression);
-  if (found === undefined) return isList(expression) ? `[${expression.map((part) => ecmaScript(part)).join(', ')}]` : literal(expression);
+  if (found === undefined)
+    return isList(expression) ? `[${expression.map((part) => ecmaScript(part)).join(', ')}]` : literal(expression);
   const { name, parts } = found;
   const [first, second] = parts;
   if (name === 'var') return variable(String(first));

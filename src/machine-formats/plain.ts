@@ -35,7 +35,8 @@ export function plainConfig(entry: CatalogueEntry, { params } = expressionsOf(en
 /** The machine of that definition, to be read and not run. */
 export function plainMachine(entry: CatalogueEntry, expressions = expressionsOf(entry)): AnyStateMachine {
   const { implementations } = entry.step.machine;
-  return createMachine(plainConfig(entry, expressions) as never, implementations as never) as unknown as AnyStateMachine;
+  const config = plainConfig(entry, expressions);
+  return createMachine(config as never, implementations as never) as unknown as AnyStateMachine;
 }
 
 /** @throws Error for an unknown name, which must never count as false or as nothing */

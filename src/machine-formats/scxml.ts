@@ -66,7 +66,8 @@ function stateOf(node: AnyStateNode, portable: MachineExpressions): Element {
 }
 
 function transitionsOf(node: AnyStateNode, event: string, portable: MachineExpressions): Element[] {
-  return ((event === '' ? node.always : node.transitions.get(event)) ?? []).map(({ target, guard, actions, reenter }) => {
+  const transitions = event === '' ? node.always : node.transitions.get(event);
+  return (transitions ?? []).map(({ target, guard, actions, reenter }) => {
     // XState leaves a state only when it is told to; SCXML stays only when it is told to.
     const to = (target as readonly AnyStateNode[] | undefined)?.map(idOf).find((id) => reenter || id !== idOf(node));
     const name = guard === undefined ? undefined : typeOf(guard as Reference);

@@ -38,7 +38,8 @@ test.each([
   '({ event: { n = 5 } }) => n > 2',
   "({ event }) => 'n' in event && event.n !== undefined && !event.is",
   "(args) => ['back', 'other'].includes(args.event.type) || below(args.context.x)(0)",
-  '({ context, event }) => { const n = event.n ?? 1; if (n < 0) { const n = 0; if (context.x > n) return true; } return n > 1; }',
+  `({ context, event }) => {
+    const n = event.n ?? 1; if (n < 0) { const n = 0; if (context.x > n) return true; } return n > 1; }`,
 ])('the expression of %s answers as the function does', (guard) => {
   const top = 'const MOST = 2 * 1; function below(a) { return (b) => a < b; }';
   const { entry, expressions } = load({ top, guards: `g: ${guard}` });

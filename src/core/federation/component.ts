@@ -199,7 +199,9 @@ export class ComponentStream implements PeerStream {
     if (name === 'handshake') {
       const isKnown = service !== undefined && service.isShownBy(element.getText().trim().toLowerCase(), this.#id);
       // The newer stream wins, as with a resource (decision 0007): a gateway that has moved may have left a dead one behind.
-      if (isKnown && !this.#state.hasTag('established') && service.stream !== undefined) this.#kernel.peers.get(service.stream)?.take({ type: 'stream.broken', stream: service.stream, condition: 'conflict' });
+      if (isKnown && !this.#state.hasTag('established') && service.stream !== undefined)
+        this.#kernel.peers.get(service.stream)
+          ?.take({ type: 'stream.broken', stream: service.stream, condition: 'conflict' });
       this.#advance({ type: 'handshake.received', permitted: isKnown });
       return undefined;
     }

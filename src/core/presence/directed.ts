@@ -63,7 +63,8 @@ export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element
 }
 
 /** Those whom a resource has withdrawn from take no place, and stay withdrawn from. */
-const toldBy = ({ directed }: Resource): string[] => [...(directed ?? [])].flatMap(([address, state]) => (state.hasTag('told') ? [address] : []));
+const toldBy = ({ directed }: Resource): string[] =>
+  [...(directed ?? [])].flatMap(([address, state]) => (state.hasTag('told') ? [address] : []));
 
 /** Users of other homes who have gone give up their places. */
 function* endWithGone(kernel: Kernel, home: Home, resource: Resource): Task {

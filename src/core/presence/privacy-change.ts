@@ -134,7 +134,8 @@ function tellOthers(kernel: Kernel, before: View, after: View): void {
   }
   // Whoever has heard it as a subscriber is not among them any more.
   for (const [address, wasAllowed] of before.told) {
-    if (wasAllowed && after.told.get(address) === false && resource.directed?.get(address)?.hasTag('told') === true) endDirected(kernel, resource, address);
+    if (wasAllowed && after.told.get(address) === false && resource.directed?.get(address)?.hasTag('told') === true)
+      endDirected(kernel, resource, address);
   }
 }
 

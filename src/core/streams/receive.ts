@@ -51,7 +51,8 @@ export function receive(kernel: Kernel, stream: Stream, input: Queued): void {
       advanceStream(kernel, stream, { type: 'stream.ended' });
       break;
     case 'stream.broken':
-      if (stream.resource?.session.hasTag('resumable') === true && interrupt(kernel, stream, stream.resource, input.condition)) break;
+      if (stream.resource?.session.hasTag('resumable') && interrupt(kernel, stream, stream.resource, input.condition))
+        break;
       advanceStream(kernel, stream, { type: 'stream.failed', condition: input.condition, ...(input.text === undefined ? {} : { text: input.text }) });
       break;
     case 'stream.lost':
@@ -230,8 +231,10 @@ function broadcastPresence(kernel: Kernel, resource: Resource, stanza: Element):
     return undefined;
   }
   const event = availableEventOf(stanza);
-  if (event === undefined)
-    return refuse(kernel, resource, stanza, new StanzaError('bad-request', 'A priority is an integer from -128 to 127.'));
+  if (event === undefined) {
+    const error = new StanzaError('bad-request', 'A priority is an integer from -128 to 127.');
+    return refuse(kernel, resource, stanza, error);
+  }
   const become = (): void => kernel.resources.presence(resource, event, stanza);
   if (resource.account.roster !== undefined) {
     become();

@@ -250,7 +250,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   #follow(event: LinkEvent | undefined): void {
     if (event === undefined) return;
     if (event.type === 'stream.failed') return this.failed();
-    const isProof = event.type === 'key.accepted' || (event.type === 'features.received' && this.#state.hasTag('restarted'));
+    const isProof =
+      event.type === 'key.accepted' || (event.type === 'features.received' && this.#state.hasTag('restarted'));
     this.#advance(isProof && this.#stream?.management.isOffered === true ? { type: 'management.offered' } : event);
   }
 
