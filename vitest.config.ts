@@ -29,7 +29,7 @@ const waiting = [
   'browser/browser-arrival.long.test.ts',
 ];
 
-/** Files that compute for over a minute. They follow, since vitest would begin those with little source last. */
+/** Files that compute for half a minute or more. They follow, since vitest begins small files last. */
 const computing = [
   'properties/simulate.test.ts',
   'package/package.long.test.ts',
@@ -38,6 +38,11 @@ const computing = [
   'released/suites.long.test.ts',
   'test/command-line.long.test.ts',
   'package/node.long.test.ts',
+  'machines/edits.long.test.ts',
+  'properties/prove-faults.long.test.ts',
+  'properties/ways.long.test.ts',
+  'properties/guarantees.long.test.ts',
+  'properties/wrong-cores.test.ts',
 ];
 
 /** The files of `npm test` that take longest. Without recorded times, vitest would order them by their size. */

@@ -26,9 +26,12 @@ export class SteppedClock {
    *  @returns whether a timer has fired */
   step(end: number): boolean {
     let first: unknown;
-    for (const [id, { at }] of this.#timers) {
-      if (at <= end && at < (this.#timers.get(first)?.at ?? Infinity)) first = id;
-    }
+    let earliest = Infinity;
+    this.#timers.forEach(({ at }, id) => {
+      if (at > end || at >= earliest) return;
+      first = id;
+      earliest = at;
+    });
     const timer = this.#timers.get(first);
     this.#timers.delete(first);
     this.#now = timer?.at ?? end;

@@ -13,6 +13,9 @@ import { branchOf, tableOf } from '../../src/machine-formats/table.ts';
 import type { Branch } from '../../src/machine-formats/table.ts';
 import { eventsOf, reachedBy } from './reached.ts';
 
+const suites = new Map(catalogue.map((entry) => [entry.name, goldenOf(entry)]));
+const suiteOf = ({ name }: (typeof catalogue)[number]) => suites.get(name)!;
+
 describe('export: the step table', () => {
   test.each(catalogue)('$name: in every state, to every event, the table answers as the machine does', (entry) => {
     const table = tableOf(entry);
@@ -68,7 +71,7 @@ const unreachable = [
 describe('export: golden traces', () => {
   test.each(catalogue)('$name: they take every branch of every cell, and are ignored wherever an event can be', (entry) => {
     const table = tableOf(entry);
-    const { header, traces } = goldenOf(entry);
+    const { header, traces } = suiteOf(entry);
     const taken = new Set<Branch>();
     const met = new Set<string>();
     for (const { steps } of traces) {
@@ -87,8 +90,9 @@ describe('export: golden traces', () => {
 
   test('the same build writes the same traces, and another seed others', () => {
     for (const entry of catalogue) {
-      expect(goldenText(goldenOf(entry))).toBe(goldenText(goldenOf(entry)));
-      expect(goldenText(goldenOf(entry, 7))).not.toBe(goldenText(goldenOf(entry)));
+      const text = goldenText(suiteOf(entry));
+      expect(goldenText(goldenOf(entry))).toBe(text);
+      expect(goldenText(goldenOf(entry, 7))).not.toBe(text);
     }
   });
 });
