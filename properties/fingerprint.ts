@@ -4,8 +4,17 @@ import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
-/** Comments that begin a line, and white space. */
-const LAYOUT = /^[ \t]*\/\*[^]*?\*\/|^[ \t]*\/\/.*|\s/gm;
+/** A text in quotes, which is kept, or a comment. */
+const COMMENTS = /('(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`[^`]*`)|\/\*[^]*?\*\/|\/\/.*/g;
+/** In code without white space: a state's tags or description, and the type of the tags. */
+const LABELS = /\b(tags|description):(\[[^\]]*\]|'([^'\\]|\\.)*'|"[^"]*"|\{\}as[\w'|]+),?|(export)?type\w+Tag=[^;]*;/g;
+
+const codeOf = (source: string): string =>
+  source
+    .replaceAll(COMMENTS, '$1')
+    .replaceAll(/\s/g, '')
+    .replaceAll(LABELS, '')
+    .replaceAll(/,(?=[)\]}])/g, '');
 
 /** A hash of the sources in a folder of machines. It reads the sources and not the machines' tables, because those lack
  *  the guards' code, the wires and the delivery decision. It leaves out the hub, which no report is about. */
@@ -13,7 +22,7 @@ export function fingerprintOf(folder: string): string {
   const hash = createHash('sha256');
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll(sep, '/'));
   for (const file of files.filter((each) => each.endsWith('.ts') && !each.startsWith('hub/')).sort())
-    hash.update(`${file}\n${readFileSync(join(folder, file), 'utf8').replaceAll(LAYOUT, '')}\n`);
+    hash.update(`${file}\n${codeOf(readFileSync(join(folder, file), 'utf8'))}\n`);
   return hash.digest('hex').slice(0, 12);
 }
 

@@ -26,6 +26,7 @@ const { values, positionals: topics } = readCommandLine({
     + 'more. With --show it prints the details of the theorems, and runs nothing.',
   options: {
     show: { type: 'boolean', about: 'prints each TOPIC, such as T2, T2.a, models or reports; without one, everything' },
+    check: { type: 'boolean', about: 'runs nothing, and fails if one of the reports is older than the machines' },
     only: {
       type: 'list',
       value: 'REPORT',
@@ -50,6 +51,13 @@ async function show(): Promise<void> {
   console.log(topics.length === 0 ? detailsOf(sheet) : texts.join('\n\n'));
 }
 
+async function check(): Promise<void> {
+  const { isOlder, readReport } = await import('./theorems/reports.ts');
+  const older = values.only.filter((name) => isOlder(readReport(name)));
+  for (const name of older) console.error(`${name}.json is older than the machines: npm run report -- --only ${name}`);
+  process.exitCode = older.length === 0 ? 0 : 1;
+}
+
 /** A failure does not stop the others: a report also states what has failed. */
 function run(command: readonly string[]): void {
   console.log(`\n> node ${command.join(' ')}`);
@@ -59,6 +67,7 @@ function run(command: readonly string[]): void {
 
 if (values.show) await show();
 else if (topics.length > 0) refuse(`The topic "${topics[0]}" needs --show.`);
+else if (values.check) await check();
 else {
   for (const name of values.only) run([...commands[name], '--json', join('docs', 'reference', 'reports', `${name}.json`)]);
   run(['docs/tools/theorems.ts']);

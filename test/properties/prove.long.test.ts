@@ -36,6 +36,12 @@ beforeAll(async () => {
 const theoremOf = (statement: string): ProvedTheorem | undefined =>
   provedTheorems.find(({ name }) => statement.split(' ')[0] === name);
 
+/** Whether a theorem is proved for a mutant, although the explorer refutes it. */
+async function isMissed(theorem: ProvedTheorem, mutant: string): Promise<boolean> {
+  const wrong = wrongServer(mutant);
+  return (await prove(ask, theorem, wrong)).failing === undefined && wrong.runTo(theorem.name) !== undefined;
+}
+
 describe("what is wrong can't be proved", () => {
   const controls = negativeControls.flatMap(({ name, refutes }) => {
     const theorem = theoremOf(refutes);
@@ -68,11 +74,12 @@ describe("what is wrong can't be proved", () => {
     'no mutant of the %s that breaks a theorem within bounds',
     { timeout: 600_000 },
     async (machine) => {
-      const mutants = mutantsOf(machine);
+      // The list may be older than the machine, so it only suggests which mutants to try.
+      const names = mutantNamesOf(entryOf(machine));
+      const mutants = mutantsOf(machine).filter(({ mutant }) => names.includes(mutant));
       const missed: string[] = [];
       for (const { mutant, theorem } of sampleOf(mutants))
-        if ((await prove(ask, theorem, wrongServer(mutant))).failing === undefined)
-          missed.push(`${theorem.name} of ${mutant}`);
+        if (await isMissed(theorem, mutant)) missed.push(`${theorem.name} of ${mutant}`);
       expect(mutants.length).toBeGreaterThan(20);
       expect(missed).toEqual([]);
     },
@@ -109,8 +116,9 @@ describe("what is wrong can't be proved", () => {
         .map(([operator]) => `inbox: ${where}: ${operator}`),
     );
     const missed: string[] = [];
-    for (const mutant of sampleOf(mutants))
-      if ((await prove(ask, theorem, wrongServer(mutant))).failing === undefined) missed.push(mutant);
+    const names = mutantNamesOf(entryOf('inbox'));
+    for (const mutant of sampleOf(mutants.filter((each) => names.includes(each))))
+      if (await isMissed(theorem, mutant)) missed.push(mutant);
     expect(mutants.length).toBeGreaterThan(200);
     expect(missed).toEqual([]);
   }, 600_000);
