@@ -36,6 +36,8 @@ type PresenceTag =
   | 'unavailable'
   /** It gets no messages to the bare JID (DESIGN D3). */
   | 'optedOut'
+  /** Its presence is broadcast to nobody (XEP-0186). */
+  | 'invisible'
   /** It gets presence for the bare JID (RFC 6121 §8.5.2.1.2, XEP-0186 §3.1.1). */
   | 'getsPresence'
   /** It gets a request to subscribe as soon as one comes (RFC 6121 §3.1.3). */
@@ -129,7 +131,7 @@ export const presenceMachine = setup({
       },
     },
     hidden: {
-      tags: ['unavailable', 'getsPresence', 'getsRequests'],
+      tags: ['unavailable', 'getsPresence', 'getsRequests', 'invisible'],
       description: 'A connected resource in invisible mode that is not available; it hears of its contacts, and nobody hears of it.',
       meta: { spec: 'XEP-0186 §3.1.1' },
       on: {
@@ -144,7 +146,7 @@ export const presenceMachine = setup({
       },
     },
     invisible: {
-      tags: ['available', 'getsPresence', 'getsRequests'],
+      tags: ['available', 'getsPresence', 'getsRequests', 'invisible'],
       description: 'A resource that has said that it is available, in invisible mode: it takes messages as an available one does, and nobody is told of it.',
       meta: { spec: 'XEP-0186 §3.1.1' },
       on: {
@@ -159,7 +161,7 @@ export const presenceMachine = setup({
       },
     },
     invisibleNegative: {
-      tags: ['available', 'optedOut', 'getsPresence', 'getsRequests'],
+      tags: ['available', 'optedOut', 'getsPresence', 'getsRequests', 'invisible'],
       description: 'An invisible resource that has opted out of messages to the bare JID by a negative priority.',
       meta: { spec: ['XEP-0186 §3.1.1', 'RFC 6121 §4.7.2.3'] },
       on: {

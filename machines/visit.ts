@@ -398,15 +398,5 @@ export interface VisitState {
   readonly context: VisitContext;
 }
 
-/** The innermost state of a visit. */
-export type VisitPhase =
-  'none' | 'left' | 'inDoubt' | 'spokenFor' | 'unrequested' | 'asked' | 'present' | 'leaving' | 'owedToFormer';
-
-export function phaseOf({ value }: Pick<VisitState, 'value'>): VisitPhase {
-  if (typeof value === 'string') return value as VisitPhase;
-  const { visiting, outside } = value as Readonly<Record<string, VisitPhase>>;
-  return visiting ?? outside ?? 'none';
-}
-
 /** Whether the room owes a goodbye to any session of the full JID. */
 export const isOwing = ({ context }: VisitState): boolean => context.visits + context.former > 0;

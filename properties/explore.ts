@@ -2,7 +2,7 @@
  *  themselves; every schedule of the real core, and of two of them, in its programmes; then the negative controls, each of
  *  which must be refuted. `--scope full` takes the large scopes too, `--only NAME` one check, `--json FILE`
  *  keeps a summary. `--accept TRACE` does none of this: it follows what a real server did in the composed system, and says where no way is left.
- *  `--update` (`npm run counts`) plays only the programmes and the account's scopes, and records their counts in
+ *  `--update` (`npm run counts`) plays the programmes and the scopes of machines and account, and records their counts in
  *  the two files counts.json; `--programme TEXT` plays only those with that text in their name.
  *  @module */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -12,6 +12,7 @@ import { AccountSystem } from './checker/account/system.ts';
 import type { Check, CheckScope } from './checker/check.ts';
 import { Composed } from './checker/composed.ts';
 import { explore } from './checker/explore.ts';
+import { machineChecks } from './checker/machines/checks.ts';
 import { statements } from './checker/monitors.ts';
 import { checkSchedules } from './checker/schedules/check.ts';
 import type { ScheduleCheck } from './checker/schedules/check.ts';
@@ -31,6 +32,7 @@ import { checks } from './checks.ts';
 import { exploreCluster } from './cluster/commands.ts';
 import { readCommandLine } from './command-line.ts';
 import { fingerprint } from './fingerprint.ts';
+import { requireSupportedMachines } from './supported.ts';
 
 const { values } = readCommandLine({
   name: 'explore',
@@ -44,13 +46,15 @@ const { values } = readCommandLine({
       type: 'string', value: 'NAME', about: 'run one check',
       choices: [...new Set([...checks.map(({ name }) => name), 'core', 'two cores', 'cluster'])],
     },
-    programme: { type: 'string', about: 'play only the programmes and scopes of the account with this in their name' },
-    update: { type: 'boolean', about: 'play only the programmes and scopes of the account, and record their counts' },
+    programme: { type: 'string', about: 'play only the programmes and scopes with this in their name' },
+    update: { type: 'boolean', about: 'record the counts of the programmes, the machines and the account' },
+    machines: { type: 'boolean', about: 'play only the small scopes of the machines, which takes seconds' },
     json: { type: 'string', value: 'FILE', about: 'write a summary' },
     accept: { type: 'string', value: 'FILE', about: 'only check whether the explored system allows this trace' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where counterexamples are saved' },
   },
 });
+requireSupportedMachines();
 const isFull = values.scope === 'full';
 const isWanted = (name: string): boolean => values.only === undefined || values.only === name;
 /** Ten programmes are longer than this, and take nine tenths of the time. */
@@ -59,8 +63,10 @@ const isInScope = (programme: Programme): boolean =>
   values.scope !== 'test' || countsOf(programme).steps < LONG_PROGRAMME_STEPS;
 const summary: object[] = [];
 const counts = new Map(programmes.map((each) => [each.name, countsOf(each)]));
-const accountCounts = new Map(
-  accountChecks.flatMap((check) => check.scopes.map(({ name, pinned }) => [`${check.name}: ${name}`, pinned])),
+/** The checks whose counts are in checker/counts.json. */
+const recorded = [composedCheck, ...machineChecks, ...accountChecks];
+const scopeCounts = new Map(
+  recorded.flatMap((check) => check.scopes.map(({ name, pinned }) => [`${check.name}: ${name}`, pinned])),
 );
 let failures = 0;
 
@@ -85,7 +91,9 @@ const storyOf = (check: Check, scope: string, way: readonly string[], broken: st
 
 const scopesOf = (check: Check): readonly CheckScope[] =>
   check.scopes.filter(({ run }) =>
-    (values.scope === 'test' && accountChecks.includes(check) ? run === 'test' : run !== 'full' || isFull));
+    (values.machines || (values.scope === 'test' && accountChecks.includes(check))
+      ? run === 'test'
+      : run !== 'full' || isFull));
 
 /** @returns what has been seen in the scope; of an account, the statements that have a witness */
 function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckScope): readonly string[] {
@@ -112,9 +120,12 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
   if (pinned !== undefined && pinned.join() !== counted.join() && found.broken.size === 0) {
     const change = `the counts were ${pinned.join(', ')}`;
     if (values.update) {
-      accountCounts.set(`${check.name}: ${name}`, counted);
+      scopeCounts.set(`${check.name}: ${name}`, counted);
       console.log(`  UPDATED  ${change}`);
-    } else fail(`${change}: the system has changed${isAccount ? '; if that is intended, run npm run counts' : ''}`);
+    } else {
+      const remedy = recorded.includes(check) ? '; if that is intended, run npm run counts' : '';
+      fail(`${change}: the system has changed${remedy}`);
+    }
   }
   if (found.broken.size === 0) console.log(`  checked up to these bounds: ${Object.keys(check.statements).join(', ')}`);
   summary.push({ check: check.name, scope: name, bounds, states: found.states, transitions: found.transitions, depth: found.depth, seconds, broken: [...found.broken.keys()], seen: Object.fromEntries(seen) });
@@ -198,17 +209,17 @@ async function exploreAll(): Promise<void> {
 
 function writeCounts(): void {
   writeFileSync(new URL('checker/schedules/counts.json', import.meta.url), formatCounts(counts));
-  const lines = [...accountCounts].map(([name, counted]) => `  ${JSON.stringify(name)}: [${counted?.join(', ')}]`);
-  writeFileSync(new URL('checker/account/counts.json', import.meta.url), `{\n${lines.join(',\n')}\n}\n`);
+  const lines = [...scopeCounts].map(([name, counted]) => `  ${JSON.stringify(name)}: [${counted?.join(', ')}]`);
+  writeFileSync(new URL('checker/counts.json', import.meta.url), `{\n${lines.join(',\n')}\n}\n`);
 }
 
-/** Plays only the chosen programmes and scopes of the account. One that breaks a theorem keeps its recorded counts. */
+/** Plays only the chosen programmes and scopes. One that breaks a theorem keeps its recorded counts. */
 function playProgrammes(): void {
   const isNamed = ({ name }: { readonly name: string }): boolean => name.includes(values.programme ?? '');
-  const isChosen = (each: Programme): boolean => isNamed(each) && isInScope(each);
+  const isChosen = (each: Programme): boolean => !values.machines && isNamed(each) && isInScope(each);
   const chosen = programmes.filter((each) => isChosen(each) && isWanted(hasNetwork(each) ? 'two cores' : 'core'));
-  const scopes = accountChecks
-    .filter(({ name }) => isWanted(name))
+  const scopes = recorded
+    .filter((check) => isWanted(check.name) && !(values.machines && accountChecks.includes(check)))
     .flatMap((check) => scopesOf(check).filter(isNamed).map((scope) => [check, scope] as const));
   if (chosen.length + scopes.length === 0) fail('no programme matches --only and --programme');
   for (const [check, scope] of scopes) checkScope(check, scope);
@@ -231,7 +242,7 @@ function acceptFile(file: string): number {
 }
 
 if (values.accept === undefined) {
-  if (values.update || values.programme !== undefined) playProgrammes();
+  if (values.update || values.machines || values.programme !== undefined) playProgrammes();
   else await exploreAll();
   process.exitCode = failures === 0 ? 0 : 1;
 } else process.exitCode = acceptFile(values.accept);

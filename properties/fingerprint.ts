@@ -7,7 +7,8 @@ import { join, sep } from 'node:path';
 /** A text in quotes, which is kept, or a comment. */
 const COMMENTS = /('(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`[^`]*`)|\/\*[^]*?\*\/|\/\/.*/g;
 /** In code without white space: a state's tags or description, and the type of the tags. */
-const LABELS = /\b(tags|description):(\[[^\]]*\]|'([^'\\]|\\.)*'|"[^"]*"|\{\}as[\w'|]+),?|(export)?type\w+Tag=[^;]*;/g;
+const LABELS =
+  /\b(tags|description):((''|\{\})as[\w'|]+|\[[^\]]*\]|'([^'\\]|\\.)*'|"[^"]*"),?|(export)?type\w+Tag=[^;]*;/g;
 
 const codeOf = (source: string): string =>
   source

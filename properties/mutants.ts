@@ -1,5 +1,6 @@
 /** `npm run mutants`: wrong versions of every machine, each of which a theorem must refute, or which can't
- *  be told from the machine. With `--code`, wrong versions of the server's source (mutants/code/campaign.ts). @module */
+ *  be told from the machine. With `--code`, wrong versions of the server's source (mutants/code/campaign.ts); with
+ *  `--source`, of the guards and updates (mutants/source/campaign.ts). @module */
 import { writeFileSync } from 'node:fs';
 import { catalogue } from '../machines/catalogue.ts';
 import { checks } from './checks.ts';
@@ -12,6 +13,7 @@ import { reportOf } from './mutants/report.ts';
 import { Trial, summaryOf } from './mutants/run.ts';
 import type { Extent, Verdict } from './mutants/run.ts';
 import survivors from './mutants/survivors.json' with { type: 'json' };
+import { requireSupportedMachines } from './supported.ts';
 
 const { values } = readCommandLine({
   name: 'mutants',
@@ -23,6 +25,7 @@ const { values } = readCommandLine({
     list: { type: 'string', value: 'FILE', about: 'keeps each mutant of a machine with its result' },
     'every-killer': { type: 'boolean', about: 'counts every statement that finds a mutant, not only the first' },
     json: { type: 'string', value: 'FILE', about: 'where the report goes' },
+    source: { type: 'boolean', about: 'changes the text of guards and updates instead, and tries the proofs' },
     code: { type: 'boolean', about: "applies the written faults to the server's code; the options below need it" },
     generated: { type: 'boolean', about: 'takes a sample of mechanical mutants instead of the written faults' },
     sample: { type: 'integer', min: 1, about: 'how many mechanical mutants; 150 unless it is given' },
@@ -36,6 +39,7 @@ const { values } = readCommandLine({
     survivors: { type: 'boolean', about: 'tries the survivors of the report again, and updates it' },
   },
 });
+requireSupportedMachines();
 
 const isAsked = (name: string): boolean =>
   (values.machine?.some((machine) => name.startsWith(`${machine}: `)) ?? true) && name.includes(values.name ?? '');
@@ -75,4 +79,8 @@ if (values.code) {
   const { campaign } = await import('./mutants/code/campaign.ts');
   process.exitCode = (await campaign(values).catch((error: Error) => refuse(error.message))) ? 0 : 1;
 } else if (misplaced !== undefined) refuse(`--${misplaced} needs --code.`);
-else run(values.scope === 'test' ? 'test' : 'pull request');
+else if (values.source) {
+  if (values.json !== undefined || values.list !== undefined) refuse('--source prints its report, and writes no file.');
+  const { campaign } = await import('./mutants/source/campaign.ts');
+  process.exitCode = (await campaign(isAsked)) ? 0 : 1;
+} else run(values.scope === 'test' ? 'test' : 'pull request');

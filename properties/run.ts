@@ -17,6 +17,7 @@ import { gapsOf, recordRare, tableOf } from './simulator/coverage/report.ts';
 import { monitors } from './simulator/theorems/resources.ts';
 import { allTheorems } from './theorems.ts';
 import { wrongCores } from './world/wrong-cores.ts';
+import { requireSupportedMachines } from './supported.ts';
 
 const { values } = readCommandLine({
   name: 'properties',
@@ -44,6 +45,7 @@ const { values } = readCommandLine({
     json: { type: 'string', value: 'FILE', about: "keeps a summary of the core's theorems" },
   },
 });
+requireSupportedMachines();
 
 const { only, path, core, judge, traces, runs, thorough: isThorough, seed = Date.now() % 0x7fff_0000 } = values;
 const cores = ['cluster', 'intercepted', ...wrongCores.map(({ name }) => name)];

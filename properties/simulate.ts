@@ -18,6 +18,7 @@ import { recordRare } from './simulator/coverage/report.ts';
 import { describeFailure } from './simulator/failures.ts';
 import { reportOf } from './simulator/finding.ts';
 import type { History } from './simulator/generator/history.ts';
+import { requireSupportedMachines } from './supported.ts';
 
 /** About how many tasks of the event loop one act causes. */
 const TICKS_PER_ACT = 60;
@@ -45,6 +46,7 @@ const { values } = readCommandLine({
     json: { type: 'string', value: 'FILE', about: 'keeps the counts and the failures of a campaign' },
   },
 });
+requireSupportedMachines();
 
 const { ticks, history: file, cluster: isCluster, seed: first = randomInt(2 ** 31) } = values;
 if (isCluster && (values['update-rare'] || (ticks ?? values.servers ?? file) !== undefined))

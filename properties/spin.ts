@@ -24,6 +24,7 @@ import { negativeControls } from './checker/variants.ts';
 import type { NegativeControl } from './checker/variants.ts';
 import { readCommandLine } from './command-line.ts';
 import { fingerprint } from './fingerprint.ts';
+import { requireSupportedMachines } from './supported.ts';
 
 /** What SPIN has found in a model. */
 export interface SpinReport {
@@ -183,6 +184,7 @@ function main(): boolean {
       keep: { type: 'string', value: 'DIR', about: 'keep the models in Promela' },
     },
   });
+  requireSupportedMachines();
   const missing = missingPrograms();
   if (missing.length > 0) {
     console.log(`Skipped: the comparison with SPIN, because there is no ${missing.join(' and no ')} (apt-get install spin gcc)`);
@@ -195,7 +197,9 @@ function main(): boolean {
     writeFileSync(join(keep, `${name.replaceAll(/[^\w.]+/g, '-')}.pml`), model);
   };
   console.log('The composed system: its explorer, and SPIN');
-  const wanted = composedScopes.filter(({ run, scope }) => values.scope === 'full' || (run !== 'full' && !scope.symmetry));
+  const wanted = composedScopes
+    .filter(({ scope }) => scope.further === undefined)
+    .filter(({ run, scope }) => values.scope === 'full' || (run !== 'full' && !scope.symmetry));
   const scopes = wanted.map(({ name, scope }) => {
     const comparison = compareScope(name, scope, { limit: values.limit, keep: keepAs(name) });
     print(comparison);

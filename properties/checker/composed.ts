@@ -161,7 +161,8 @@ export class Composed implements System {
     const routes = standings.flatMap(({ view }, index) => (view === undefined ? [] : [{ ...view, index }]));
     const { reach, chosen } = decided('chat', routes, addressed === -1 ? 'bare' : routes.find(({ index }) => index === addressed));
     const isReached = (index: number): boolean => chosen.some((route) => route.index === index);
-    const broken: string[] = brokenByMessage(standings.map(({ observed }, index) => ({ observed, isReached: isReached(index), isAddressed: index === addressed })), this.scope.budget.negative === 0);
+    const isComparable = this.scope.budget.negative === 0 && this.scope.further === undefined;
+    const broken: string[] = brokenByMessage(standings.map(({ observed }, index) => ({ observed, isReached: isReached(index), isAddressed: index === addressed })), isComparable);
     if (standings.some(({ observed }, index) => isReached(index) && isClosed(observed))) broken.push('T2.d');
     const decision: Decision = { times: 0, shown: chosen.length === 0 ? reach : chosen.map(({ index }) => index + 1).join(' '), broken };
     this.#decisions.set(key, decision);

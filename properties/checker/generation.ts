@@ -5,19 +5,23 @@ import { stepDirectedPresence } from '../../machines/directed-presence.ts';
 import { stepPresence } from '../../machines/presence.ts';
 import { dispatch, roomEvents, timers, welcomeOf } from '../../machines/resource/composition.ts';
 import type { Cause, Host, OuterEffect, RoomWire } from '../../machines/resource/composition.ts';
+import { expansions } from '../../machines/resource/expansions.ts';
+import type { RoomOrder } from '../../machines/resource/expansions.ts';
 import { stepRoute } from '../../machines/route.ts';
 import { resumptionTimeout, stepSession } from '../../machines/session.ts';
 import { stepStream } from '../../machines/stream.ts';
 import type { TimerEvent } from '../../machines/step.ts';
-import { isOwing, phaseOf, stepVisit } from '../../machines/visit.ts';
+import { isOwing, stepVisit } from '../../machines/visit.ts';
 import type { VisitEvent } from '../../machines/visit.ts';
 import { wires } from '../../machines/wires.ts';
 import type { Wire, Wiring } from '../../machines/wires.ts';
+import { pathOf } from '../../machines/engine/states.ts';
 import { stepperOf } from './check.ts';
 import type { Substitutes } from './check.ts';
 import { MachineTable } from './machine-table.ts';
 import { answerEvents } from './stanzas.ts';
 import type { Answer } from './stanzas.ts';
+import { isShown } from './states.ts';
 
 /** A deliberately wrong composition. */
 export interface Variant {
@@ -100,6 +104,19 @@ export interface Surroundings {
 
 /** The end of a drain, as the route's machine is told of it. */
 export const expiry: TimerEvent = timers.drainTimeout.event;
+
+/** Each event that a table of wires or expansions has, after the name of its machine. */
+function targetsIn(table: object): readonly string[] {
+  if ('perform' in table) return [];
+  if (!('to' in table)) return Object.values(table).flatMap(targetsIn);
+  const { to, event, after = {} } = table as Extract<RoomOrder, { to: 'visit' }>;
+  return [event, ...Object.values(after)].map((each) => `${to} ${each?.type}`);
+}
+const wired: ReadonlySet<string> = new Set(targetsIn([wires, expansions]));
+
+/** Whether a machine gets an event from another machine of the resource. */
+export const isWired = (machine: string, type: string): boolean => wired.has(`${machine} ${type}`);
+
 const negotiation = [{ type: 'header.received', secure: true }, { type: 'auth.requested', mechanism: 'PLAIN', permitted: true }, { type: 'sasl.succeeded' }, { type: 'header.received', secure: true }, { type: 'bind.requested' }, { type: 'bind.succeeded' }] as const;
 
 type EventsOf<T> = T extends MachineTable<infer M> ? Parameters<MachineTable<M>['step']>[1] : never;
@@ -228,8 +245,9 @@ export class Generations implements Host<number> {
     return welcomeOf(session, this.isIn('directed', this.at.directed[room] ?? 0, 'told'));
   }
 
-  isIn(machine: 'session' | 'directed', number: number, state: string): boolean {
-    return this.tables[machine].state(number).value === state;
+  /** Whether the state of a machine has one of some tags. */
+  isIn(machine: keyof Tables, number: number, ...tags: readonly string[]): boolean {
+    return tags.some((tag) => this.tables[machine].state(number).tags.has(tag));
   }
 
   /** Whether a room owes a goodbye to any session of the full JID. */
@@ -241,7 +259,7 @@ export class Generations implements Host<number> {
   visit(room: number, event: EventsOf<Tables['visit']>): void {
     const table = this.tables.visit;
     const { next, effects, ignored } = table.step(this.at.visit[room] ?? 0, event);
-    const isOver = this.#surroundings.keepsLeft !== true && phaseOf(table.state(next)) === 'left';
+    const isOver = this.#surroundings.keepsLeft !== true && table.state(next).hasTag('left');
     this.at.visit[room] = isOver ? table.step(next, events.expired).next : next;
     if (!ignored) this.note({ machine: 'visit', room, event: event.type }, table, next);
     dispatch(this, { to: 'visit', event, room }, effects);
@@ -265,8 +283,7 @@ export class Generations implements Host<number> {
   }
 
   isAvailable(): boolean {
-    const { value } = this.tables.presence.state(this.at.presence);
-    return value === 'available' || value === 'availableNegative';
+    return isShown(pathOf(this.tables.presence.state(this.at.presence).value));
   }
 
   put(what: Output['what'], room?: number): void {
@@ -307,7 +324,7 @@ export class Generations implements Host<number> {
     else this.visit(wire.room, wire.event);
   }
 
-  perform(effect: OuterEffect<number>, { to, event }: Cause<number>): void {
+  perform(effect: OuterEffect<number>, { event }: Cause<number>): void {
     const { type } = effect;
     const { self, timer } = this.#variant;
     if (type === 'echoAvailable') this.put('self available');
@@ -322,8 +339,8 @@ export class Generations implements Host<number> {
     else if (type === 'speakForRoom' && !this.#isSilent(event, effect.room)) this.put('goodbye', effect.room);
     else if (type === 'deliverAnswer' && !this.#isSilent(event, effect.room))
       this.put(readAs[event.type] ?? 'error', effect.room);
-    else if (type === 'startTimer' && to === 'route' && timer !== 'never') this.at.timer = true;
-    else if (type === 'cancelTimer' && to === 'route') this.at.timer &&= timer === 'kept';
+    else if (type === 'startTimer' && effect.timer === 'drainTimeout' && timer !== 'never') this.at.timer = true;
+    else if (type === 'cancelTimer' && effect.timer === 'drainTimeout') this.at.timer &&= timer === 'kept';
     else if (type === 'closeRoute') this.at.isRouted = false;
   }
 

@@ -2,8 +2,9 @@
  *  T6, T8 and T17 of THEOREMS, in the words of the RFCs. Judged from what is put out and from the sessions,
  *  never from how a machine came to it. @module */
 import type { Output } from './generation.ts';
+import { UNBOUND, isNegative, isShown, isTagged } from './states.ts';
 
-/** A resource as an observer sees it, by the names of its machines' states. */
+/** A resource as an observer sees it, by the paths of its machines' states. */
 export interface Observed {
   /** The server has not learnt that the transport is dead. */
   readonly isLive: boolean;
@@ -27,7 +28,7 @@ export interface Observed {
  *  of a visit, and otherwise `idle error`. What is `late` is meant for a former session; a welcome counts as that only
  *  while this session has no visit that it could be taken for. */
 export type Cause =
-  | 'stanza' | 'end' | 'eof' | 'replaced' | 'deadline' | 'resumption' | 'check'
+  | 'stanza' | 'end' | 'eof' | 'replaced' | 'deadline' | 'resumption' | 'check' | 'timer'
   | 'room' | 'error' | 'idle error'
   | 'late goodbye' | 'late welcome';
 
@@ -51,12 +52,13 @@ export const statements = {
 } as const;
 export type Statement = keyof typeof statements;
 
-const isAvailable = ({ presence }: Observed): boolean => presence === 'available' || presence === 'availableNegative';
-const hasEnded = ({ session }: Observed): boolean => session === 'ended';
-const lasts = ({ session }: Observed): boolean => session !== 'none' && session !== 'ended';
+const isAvailable = ({ presence }: Observed): boolean => isShown(presence);
+const hasEnded = ({ session }: Observed): boolean => isTagged('session', session, 'ended');
+const isDraining = ({ route }: Observed): boolean => isTagged('route', route, 'draining');
+const lasts = (observed: Observed): boolean => observed.session !== UNBOUND && !hasEnded(observed);
 /** Whether its stream has been closed. What is put out for a session that may be resumed waits for the next stream. */
 export const isClosed = ({ stream, session }: Observed): boolean =>
-  (stream === 'closing' || stream === 'closed') && session !== 'detached' && session !== 'returning';
+  (stream === 'closing' || stream === 'closed') && !isTagged('session', session, 'detached', 'returning');
 const owes = (rooms: readonly number[]): boolean => rooms.some((visits) => visits > 0);
 
 /** The statements that one step of one resource breaks.
@@ -76,7 +78,7 @@ export function brokenByStep(before: Observed, after: Observed, outputs: readonl
   if (saysAfterClosing(before, outputs)) broken.push('T2.d');
   if (cause === 'late goodbye' && (closed || after.route !== before.route)) broken.push('T2.f');
   if (outputs.some(({ what, room, isByServer }) => what === 'told unavailable' && isByServer === true && room !== undefined && before.isThere[room] === false)) broken.push('T6 doubled');
-  if (cause === 'eof' && after.isRouted && before.session !== 'resumable') broken.push('T8 eof');
+  if (cause === 'eof' && after.isRouted && !isTagged('session', before.session, 'resumable')) broken.push('T8 eof');
   if (closed && !owes(after.told) && after.hasTimer) broken.push('T8');
   return broken;
 }
@@ -106,7 +108,7 @@ export function brokenByMessage(recipients: readonly Recipient[], isComparable: 
   const addressed = connected.find(({ isAddressed }) => isAddressed);
   const broken: Statement[] = [];
   const isRight = addressed !== undefined ? reached.length === 1 && reached[0] === addressed
-    : reached.length > 0 || connected.every(({ observed }) => observed.presence === 'availableNegative');
+    : reached.length > 0 || connected.every(({ observed }) => isNegative(observed.presence));
   if (!isRight || reached.some((recipient) => !connected.includes(recipient))) broken.push('T1.a');
   const without = recipients.filter(({ observed }) => observed.isEligibleWithoutPresence);
   if (isComparable && (reached.length > 0) !== (without.length > 0)) broken.push('T1.b');
@@ -117,8 +119,8 @@ export function brokenByMessage(recipients: readonly Recipient[], isComparable: 
  *  @param isOccupant by room, whether it keeps the resource; none for a room that has died */
 export function brokenAtRest(observed: Observed, isOccupant: readonly boolean[]): Statement[] {
   return [
-    ...(observed.route === 'draining' && observed.isRouted ? ['T2.e' as const] : []),
-    ...(hasEnded(observed) && (observed.isRouted || observed.hasTimer) && observed.route !== 'draining' ? ['T8' as const] : []),
+    ...(isDraining(observed) && observed.isRouted ? ['T2.e' as const] : []),
+    ...(hasEnded(observed) && (observed.isRouted || observed.hasTimer) && !isDraining(observed) ? ['T8' as const] : []),
     ...(hasEnded(observed) && isOccupant.includes(true) ? ['T6 ghost' as const] : []),
   ];
 }

@@ -2,9 +2,13 @@
  *  observer remembers of it. What it can do in a state depends on nothing else, so each state is
  *  numbered and its moves are worked out once. Not here: how the moves of several come together
  *  (composed.ts). @module */
+import { fixedTimers } from '../../machines/resource/timers.ts';
+import type { Wire } from '../../machines/wires.ts';
+import { pathOf } from '../../machines/engine/states.ts';
 import type { Substitutes } from './check.ts';
-import { Generations, events, tablesOf } from './generation.ts';
+import { Generations, events, isWired, tablesOf } from './generation.ts';
 import type { Generation, Output, Variant } from './generation.ts';
+import { entryOf } from './machines/alone.ts';
 import { brokenByStep } from './monitors.ts';
 import type { Cause, Observed, Statement } from './monitors.ts';
 import { Numbering } from './numbering.ts';
@@ -14,6 +18,7 @@ import { nameOf } from './scope.ts';
 import type { Budget, Scope } from './scope.ts';
 import { answers } from './stanzas.ts';
 import type { Answer, RoomStanza } from './stanzas.ts';
+import { UNBOUND, takesMessages } from './states.ts';
 
 /** What a client is to its server. */
 export type Phase = 'absent' | 'open' | 'ended' | 'cut' | 'gone';
@@ -27,6 +32,7 @@ export interface ResourceState extends Memory {
   readonly rebinds: number;
   readonly claims: number;
   readonly checks: number;
+  readonly further: number;
   /** What the client has sent and the server has not taken. */
   readonly queue: readonly string[];
   readonly generation: Generation | null;
@@ -63,6 +69,14 @@ const requestOf: Readonly<Partial<Record<Output['what'], RoomStanza['what']>>> =
 };
 const NOTHING: readonly never[] = [];
 
+/** What a scope with `further` takes from the machines' files. */
+const further = [
+  ...entryOf('presence').alphabet
+    .filter(({ type }: Wire['event']) => !isWired('presence', type) && !fixedTimers.has(type))
+    .map((event: unknown) => ({ to: 'presence', event })),
+  ...fixedTimers.values(),
+] as readonly Wire[];
+
 /** All states that one resource reaches, by number; 0 is the first. Every resource of a system shares it. */
 export class Resources extends Numbering<ResourceState> {
   readonly generations: Generations;
@@ -81,7 +95,7 @@ export class Resources extends Numbering<ResourceState> {
       keepsLeft: scope.mishaps !== undefined,
     });
     const none = Array.from({ length: scope.rooms.remote + scope.rooms.local }, () => 0);
-    this.numberOf({ phase: 'absent', used: { available: 0, negative: 0, unavailable: 0, expel: 0 }, joins: none, leaves: none, rebinds: 0, claims: 0, checks: 0, queue: [], generation: null, silent: null, ...blankMemory(none.length) });
+    this.numberOf({ phase: 'absent', used: { available: 0, negative: 0, unavailable: 0, expel: 0 }, joins: none, leaves: none, rebinds: 0, claims: 0, checks: 0, further: 0, queue: [], generation: null, silent: null, ...blankMemory(none.length) });
   }
 
   /** Everything that it can do by itself. */
@@ -127,8 +141,24 @@ export class Resources extends Numbering<ResourceState> {
     if (phase === 'cut' && queue.length === 0) moves.push(this.#step({ ...state, phase: 'gone' }, state, 'server learns that they are cut off', 'eof', (it) => it.stream(events.streamLost)));
     if (generation.timer) moves.push({ ...this.#step(state, state, 'their drain times out', 'deadline', () => this.generations.expire()), kind: 'deadline' });
     if (state.checks < (this.#scope.mishaps?.checks ?? 0)) moves.push(...this.#checks(state));
+    if (state.further < (this.#scope.further ?? 0)) moves.push(...this.#further(state, generation));
     if (this.#scope.claims !== undefined) moves.push(...this.#resumptions(state, generation, this.#scope.claims));
     return moves.filter((move) => move.next !== -1);
+  }
+
+  /** An open client sends any presence, or a timer goes off for which its machine has a transition now. */
+  #further(state: ResourceState, generation: Generation): ResourceMove[] {
+    const sent = { ...state, further: state.further + 1 };
+    return further.flatMap((wire) => {
+      const { to, event: { type, ...fields } } = wire;
+      if (fixedTimers.has(type)) {
+        const { ignored } = this.generations.tables[to].step(generation[to], wire.event as never);
+        return ignored ? [] : this.#step(sent, state, `their timer ${type} goes off`, 'timer', (it) => it.carry(wire));
+      }
+      if (state.phase !== 'open') return [];
+      const label = [`they: ${type}`, ...Object.entries(fields).map((field) => field.join(' '))].join(', ');
+      return this.#step(sent, state, label, 'stanza', (it) => it.processes(true) && it.carry(wire));
+    });
   }
 
   /** The server asks a remote room whether the resource is still in it (T17). */
@@ -149,20 +179,21 @@ export class Resources extends Numbering<ResourceState> {
 
   /** What a client does to be able to come back, and how it comes back or doesn't (XEP-0198 §3, §5). */
   #resumptions(state: ResourceState, { session }: Generation, most: number): ResourceMove[] {
-    const { value, context } = this.generations.tables.session.state(session);
+    const { context } = this.generations.tables.session.state(session);
+    const isIn = (...states: readonly string[]): boolean => this.generations.isIn('session', session, ...states);
     const moves: ResourceMove[] = [];
     const tell = (sent: ResourceState, label: string, ...told: Parameters<Generations['session']>[0][]): void => {
       moves.push(this.#step(sent, state, label, 'resumption', (it) => told.forEach((event) => it.session(event))));
     };
-    if (state.phase === 'open' && value === 'connected' && context.isAcknowledged !== true) {
+    if (state.phase === 'open' && isIn('connected') && context.isAcknowledged !== true) {
       tell(state, 'they: enable acknowledgements', events.acknowledging);
       tell(state, 'they: enable resumption', events.acknowledging, events.resumable);
     }
-    if ((value === 'resumable' || value === 'detached') && state.claims < most) {
+    if (isIn('resumable', 'detached') && state.claims < most) {
       tell({ ...state, phase: 'gone', claims: state.claims + 1 }, 'a stream claims their session', events.claimed);
     }
-    if (value === 'detached') tell(state, 'their time to resume is over', events.timeout);
-    if (value === 'returning') {
+    if (isIn('detached')) tell(state, 'their time to resume is over', events.timeout);
+    if (isIn('returning')) {
       tell(state, 'the stream that claims their session is lost', events.streamLost);
       const back: ResourceState = { ...state, phase: 'open' };
       moves.push(this.#step(back, state, 'their session is resumed', 'resumption', (it) => it.resume()));
@@ -268,19 +299,23 @@ export class Resources extends Numbering<ResourceState> {
   #observe({ phase, generation, silent, told, isThere, believes }: ResourceState): Observed {
     const { tables } = this.generations;
     const isLive = phase !== 'gone';
-    if (generation === null || silent === null) return { isLive, stream: 'none', session: 'none', presence: 'none', route: 'none', isRouted: false, hasTimer: false, told, isThere, believes, isEligibleWithoutPresence: false };
+    if (generation === null || silent === null) {
+      const states = { stream: UNBOUND, session: UNBOUND, presence: UNBOUND, route: UNBOUND };
+      const route = { isRouted: false, hasTimer: false, isEligibleWithoutPresence: false };
+      return { isLive, ...states, ...route, told, isThere, believes };
+    }
     return {
       isLive,
-      stream: String(tables.stream.state(generation.stream).value),
-      session: String(tables.session.state(generation.session).value),
-      presence: String(tables.presence.state(generation.presence).value),
-      route: String(tables.route.state(generation.route).value),
+      stream: pathOf(tables.stream.state(generation.stream).value),
+      session: pathOf(tables.session.state(generation.session).value),
+      presence: pathOf(tables.presence.state(generation.presence).value),
+      route: pathOf(tables.route.state(generation.route).value),
       isRouted: generation.isRouted,
       hasTimer: generation.timer,
       told,
       isThere,
       believes,
-      isEligibleWithoutPresence: silent.isRouted && ['open', 'detached'].includes(tables.route.state(silent.route).value),
+      isEligibleWithoutPresence: silent.isRouted && takesMessages(pathOf(tables.route.state(silent.route).value)),
     };
   }
 }

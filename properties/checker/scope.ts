@@ -15,6 +15,9 @@ export interface Scope {
   /** Times that another stream may ask for a resource's session. Where it is given, clients may enable
    *  acknowledgements, with resumption or without. For one resource a user, and no client queues. */
   readonly claims?: number;
+  /** Events per resource that the catalogue gives: any of presence, and the timers of session, presence and route beside
+   *  those of a drain and of resumption. For scopes without client queues, and without presence in their budget. */
+  readonly further?: number;
   /** Stanzas that wait between a client and its server; 0: the server takes each as it is sent. What a
    *  client sends does not depend on what it hears, so a queue adds no order of what the server takes. */
   readonly queue: number;
@@ -88,6 +91,7 @@ export function boundsOf(scope: Scope): string {
     `${users} user${users > 1 ? 's' : ''}, ${resourcesPerUser} resource${resourcesPerUser > 1 ? 's' : ''} each`,
     `each may ${acts}${hasRooms ? ' (joins and leaves per room)' : ''}, end its stream`,
     ...(messages > 0 ? [`messages in all: ${messages}`] : []),
+    ...(scope.further === undefined ? [] : [`any event of presence, or a further timer ×${scope.further}`]),
     ...(rebinds > 0 ? [`be bound again ×${rebinds}`] : []),
     ...(claims === undefined ? [] : [`enable acknowledgements or resumption, and ask to resume ×${claims}`]),
     ...(hasRooms ? [`rooms: ${rooms.remote} remote, ${rooms.local} local`, `${link} stanzas between the servers each way`] : []),

@@ -1,6 +1,5 @@
 /** What a delivery decision knows of one route of the composed system. Not here: the decision (machines/whether.ts,
  *  machines/which.ts). @module */
-import { stepPresence } from '../../machines/presence.ts';
 import { viewOf as viewOfStates } from '../../machines/view.ts';
 import type { Variant } from './generation.ts';
 import type { Observed } from './monitors.ts';
@@ -14,11 +13,6 @@ export interface View {
   /** Absent in the composed system, where a user who may come back has one resource. */
   readonly isDetached?: boolean;
 }
-
-/** The states of presence in which the client has said that it is available, to whomever. */
-export const availableStates: readonly string[] = Object.keys(stepPresence.machine.states).filter(
-  (presence) => viewOfStates('open', presence).isAvailable,
-);
 
 /** The view of a resource; undefined when the decision doesn't see it.
  *  @param eligible what a wrong server takes for eligible

@@ -2,6 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { readCommandLine } from '../command-line.ts';
 import { GUARANTEE_HISTORIES, runGuarantees } from './vitest.ts';
+import { requireSupportedMachines } from '../supported.ts';
 
 const { values } = readCommandLine({
   name: 'guarantees',
@@ -12,6 +13,7 @@ const { values } = readCommandLine({
     runs: { type: 'integer', min: 1, default: GUARANTEE_HISTORIES, about: 'how many histories for each' },
   },
 });
+requireSupportedMachines();
 
 const { seed = randomInt(2 ** 31), runs, openfire } = values;
 console.log(`seed ${seed}, ${runs} histories for each property; a dot is one history`);

@@ -14,13 +14,14 @@ const simulation = '`npm run properties`, over random histories of the whole ser
 
 export const assumed = {
   tables: {
-    words: 'The guards and updates of the machines do what the expressions in their tables say.',
-    check: '`test/machine-formats/portable.test.ts` and `test/properties/prove.test.ts`, in sample states',
+    words: 'The expressions that are derived from the source of guards and updates do what that source does.',
+    check: '`test/machine-formats/expressions.test.ts` and `test/properties/prove.test.ts`, in sample states',
   },
   core: {
     words:
       'The core, which runs the same `dispatch`, gives the machines the events that stanzas and timers stand for, '
-      + 'one at a time, and carries out the effects that leave them.',
+      + 'one at a time, and carries out the effects that leave them. '
+      + 'An effect reaches a machine only by a wire or an expansion.',
     check: '`test/properties/ways.test.ts` and `ways.long.test.ts`, over recorded runs of the core',
   },
   users: {
@@ -42,8 +43,9 @@ export const assumed = {
     check: 'none for rooms elsewhere; a route waits for them until its deadline at most (T2.e)',
   },
   joins: {
-    words: "A client joins a room as XEP-0045 §7.2 says, and doesn't ask again before the room has answered.",
-    check: 'none, since clients may do otherwise; T2.c is then not proved for that room',
+    words:
+      "A repeated request to enter belongs to the client's newest visit, since no answer says which request it is for.",
+    check: "none, since clients may do otherwise; a visit then ends too soon, and the room's welcome begins it anew",
   },
   timers: { words: 'A timer that runs goes off.', check: `${simulation}, with a simulated clock` },
   messages: {

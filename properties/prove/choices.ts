@@ -1,15 +1,30 @@
 /** Runs a piece of code in every way that it can go: whenever it asks what is true, it is told each answer in turn, and
  *  what it was told is kept as the condition of that way. So the code itself, which knows nothing of formulas, gives
  *  one. @module */
-import { Formula, isOneOf } from './formula.ts';
+import { Formula, isOneOf, not } from './formula.ts';
 import type { Value } from './formula.ts';
 import type { Known } from './partly.ts';
 
 /** A way has turned out to be none. */
 const NO_WAY = Symbol('no way');
 
+/** A branch of a machine's table that a way takes, or an event that the machine ignores. */
+export interface Taken {
+  readonly machine: string;
+  /** The states from which it may have begun; the list shrinks while the way goes on. */
+  readonly from: { readonly possible: readonly string[] };
+  readonly event: string;
+  /** The guards that were asked, with `not` before each that doesn't hold. */
+  readonly guards: readonly string[];
+  /** The next state; undefined when it stays. */
+  readonly to: string | undefined;
+  readonly isIgnored: boolean;
+}
+
 /** Who answers, and remembers. */
 export class Choices {
+  /** What the machines have done on this way so far. */
+  taken: Taken[] = [];
   readonly #canBe: (known: Known, last: string) => boolean;
   #answers: number[] = [];
   #alternatives: number[] = [];
@@ -40,6 +55,10 @@ export class Choices {
     return answer;
   }
 
+  /** Whether a condition holds. Without one, both answers are possible in every state. */
+  readonly decide = (condition?: Value): boolean =>
+    (condition === undefined ? this.#answer(2) : this.which([condition, not(condition)])) === 0;
+
   /** In which of some sets the value of a variable is, as it was before the step.
    *  @returns what is left of that set, without the values that it can't have, and the number of the set */
   among(
@@ -67,10 +86,11 @@ export class Choices {
    *      choices.which([new Formula('(> owed 0)'), new Formula('(<= owed 0)')]) === 0 ? 'wait' : 'close',
    *    ),
    *  ]; // both, each with its condition */
-  *everyWay<T>(run: () => T): Generator<{ readonly conditions: readonly string[]; readonly result: T }> {
+  *everyWay<T>(run: () => T): Generator<{ conditions: readonly string[]; taken: readonly Taken[]; result: T }> {
     this.#answers = [];
     do {
       this.#asked = 0;
+      this.taken = [];
       this.#conditions = [];
       this.#known = new Map();
       let found: { readonly result: T } | undefined;
@@ -79,7 +99,7 @@ export class Choices {
       } catch (error) {
         if (error !== NO_WAY) throw error;
       }
-      if (found !== undefined) yield { conditions: this.#conditions, ...found };
+      if (found !== undefined) yield { conditions: this.#conditions, taken: this.taken, ...found };
     } while (this.#next());
   }
 

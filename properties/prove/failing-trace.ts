@@ -14,7 +14,8 @@ export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?
   const [of, begins] = isAboutMessage ? ['a message', 'is accepted'] : ['a resource', 'is bound'];
   const { part, label, before, after, broken } = failing;
   const first = label === undefined ? after : before;
-  const why = broken.length === 0 ? `The invariant doesn't imply ${name}.` : `Not so afterwards: ${broken.join(' ')}`;
+  const otherwise = part === 'implied' ? `The invariant doesn't imply ${name}.` : "The proof can't follow this step.";
+  const why = broken.length === 0 ? otherwise : `Not so afterwards: ${broken.join(' ')}`;
   const begin: TraceStep = {
     step: 1,
     label: `${of} ${part === 'initially' ? begins : 'is in a state that the invariant allows'}`,
@@ -71,10 +72,9 @@ function machinesIn(values: Values): readonly (readonly [string, unknown])[] {
     ]);
 }
 
-/** Everything else that is known. */
+/** Everything that is known. */
 function noteOf(values: Values): string {
   return `Known: ${Object.entries(values)
-    .filter((entry) => !isMachine(entry))
-    .map(([name, value]) => `${name} is ${value.replace(/^\(- (\d+)\)$/, '-$1')}`)
+    .map(([name, value]) => `${name} is ${value.replace(`${name}.`, '').replace(/^\(- (\d+)\)$/, '-$1')}`)
     .join(', ')}.`;
 }

@@ -4,14 +4,17 @@
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { Stepper, TimerEvent } from '../../machines/step.ts';
-import type { Expression } from '../../src/machine-formats/expression.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
 import type { Branch, Deed, Table } from '../../src/machine-formats/table.ts';
 import { MachineTable } from '../checker/machine-table.ts';
 import type { Cell } from '../checker/machine-table.ts';
+import { leavesOf } from '../checker/states.ts';
 import type { Choices } from './choices.ts';
-import { Formula, formulaOf, isOneOf, mapValues, not, textOf } from './formula.ts';
-import type { Value } from './formula.ts';
+import { eventsOf } from './events.ts';
+import type { AnyEvent } from './events.ts';
+import { Formula, formulaOf, mapValues, sortOf, textOf, truthOf } from './formula.ts';
+import type { Given, Value } from './formula.ts';
+import { UnprovableError } from './unprovable.ts';
 
 /** A state of which not everything is known. */
 interface Place {
@@ -23,10 +26,17 @@ interface Place {
 /** By step function: each proof has the same machines, but for one mutant. */
 const tables = new WeakMap<object, Table>();
 
+/** Gives the proofs the table of a machine whose source is not that of its file. */
+export const registerTable = (step: object, table: Table): void => void tables.set(step, table);
+
 /** A machine whose states are formulas. Its name is that of the variable for its state; `name.key` are those of its
  *  context. */
 export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
   readonly name: string;
+  /** The paths of its innermost states, also of those to which nothing leads. */
+  readonly stateNames: readonly string[];
+  /** Events that together stand for all that it can be sent. */
+  readonly events: readonly AnyEvent[];
   readonly #table: Table;
   readonly #choices: Choices;
   readonly #places: Place[];
@@ -38,14 +48,14 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     this.#table = tables.get(entry.step) ?? tableOf(entry);
     tables.set(entry.step, this.#table);
     this.name = entry.name;
+    this.stateNames = leavesOf(entry.step.machine);
+    const alphabet = entry.alphabet as readonly AnyEvent[];
+    const types = new Set([...alphabet.map(({ type }) => type), ...this.#table.events]);
+    this.events = [...types].flatMap((type) => eventsOf(this.#table, alphabet, type));
     this.#choices = choices;
     this.#places = [
       { possible: [this.#table.initial], context: this.#table.context as Readonly<Record<string, Value>> },
     ];
-  }
-
-  get stateNames(): readonly string[] {
-    return Object.keys(this.#table.states);
   }
 
   /** Its variables with their sorts; its states are a sort of their own. */
@@ -54,11 +64,12 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     return this.#byVariable(`${this.name}.states`, sorts);
   }
 
-  /** Any state at all.
-   *  @param constants the variables whose values are known */
-  any(constants?: ReadonlyMap<string, Value>): number {
-    const valueOf = (variable: string): Value => constants?.get(variable) ?? new Formula(variable);
-    const context = mapValues(this.#place(0).context, (_, key) => valueOf(`${this.name}.${key}`));
+  /** Any state at all. */
+  any(): number {
+    const context = mapValues(
+      this.#place(0).context,
+      (first, key) => new Formula(`${this.name}.${key}`, sortOf(first)),
+    );
     return this.#add({ possible: this.stateNames, context });
   }
 
@@ -98,28 +109,57 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     const place = this.#place(number);
     this.#narrowed(number, [...Map.groupBy(place.possible, (state) => this.#behaviourOf(state, event.type)).values()]);
     const [state = ''] = place.possible;
-    for (const { guard, do: deeds, next } of this.#table.cells[state]?.[event.type] ?? []) {
-      const given = { event: event as Readonly<Record<string, unknown>>, context: place.context, state };
-      const holds = guard === undefined ? true : formulaOf(this.#table.guards[guard] ?? null, given);
-      const isOpen = holds instanceof Formula;
-      if (isOpen ? this.#choices.which([holds, not(holds)]) !== 0 : !holds) continue;
-      let { context } = place;
-      const effects: object[] = [];
-      for (const deed of deeds) {
-        const valueOf = (expression: Expression): Value => whole(formulaOf(expression, { ...given, context }));
-        if ('update' in deed) context = { ...context, ...mapValues(this.#table.updates[deed.update] ?? {}, valueOf) };
-        else effects.push(effectOf(deed));
-      }
-      return {
-        next:
-          context === place.context && next === state
-            ? number
-            : this.#add({ possible: next === state ? place.possible : [next], context }),
-        effects: effects as Cell<M>['effects'],
-        ignored: false,
-      };
+    const { decide, taken } = this.#choices;
+    const stateOf = (): string => (this.state(number) as { readonly value: string }).value;
+    let given: Given = { event: event as AnyEvent, context: place.context, state: stateOf, decide };
+    const guards: string[] = [];
+    const branch = this.#table.cells[state]?.[event.type]?.find(({ guard }) => {
+      if (guard === undefined) return true;
+      const holds = decide(this.#use(guard, this.#table.guards, (each) => truthOf(formulaOf(each, given), given)));
+      guards.push(holds ? guard : `not ${guard}`);
+      return holds;
+    });
+    const to = branch?.next === state ? undefined : branch?.next;
+    taken.push({ machine: this.name, from: place, event: event.type, guards, to, isIgnored: branch === undefined });
+    const effects: object[] = [];
+    for (const deed of branch?.do ?? []) {
+      if ('effect' in deed) effects.push(effectOf(deed));
+      else given = { ...given, context: this.#updated(deed.update, given) };
     }
-    return { next: number, effects: [], ignored: true };
+    const { context } = given;
+    const isSame = to === undefined && context === place.context;
+    return {
+      next: isSame ? number : this.#add({ possible: to === undefined ? place.possible : [to], context }),
+      effects: effects as Cell<M>['effects'],
+      ignored: branch === undefined,
+    };
+  }
+
+  #updated(name: string, given: Given): Place['context'] {
+    const { context: first } = this.#place(0);
+    const changes = this.#use(name, this.#table.updates, (update) =>
+      mapValues(update, (expression, key): Value => {
+        if (!(key in first))
+          throw new UnprovableError(`it sets ${key}, which has no first value in the context; add one`);
+        const value = formulaOf(expression, given);
+        const sort = sortOf(first[key]);
+        if (sortOf(value) === sort) return value;
+        if (sort === 'Object') return new Formula('true', sort);
+        throw new UnprovableError(`it may set ${key} to what is no ${typeof first[key]}; give it a default with ??`);
+      }),
+    );
+    return { ...given.context, ...changes };
+  }
+
+  /** Works with a guard or an update, and names it in an error. */
+  #use<T, R>(name: string, all: Readonly<Record<string, T>>, work: (definition: T) => R): R {
+    try {
+      if (all[name] === undefined) throw new UnprovableError('it has no expression; declare it in setup');
+      return work(all[name]);
+    } catch (error) {
+      if (!(error instanceof UnprovableError)) throw error;
+      throw new UnprovableError(`machines/${this.name}.ts: the proofs can't follow ${name}, since ${error.message}.`);
+    }
   }
 
   /** States in which an event does the same are one way, and have the same text here; those that it leaves as they are
@@ -134,27 +174,10 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     return behaviour;
   }
 
-  /** The state after the same event has come any number of times, and at least once; undefined where it does more than
-   *  count down.
-   *  @param times how many times */
-  repeated(number: number, event: EventFrom<M> | TimerEvent, times: Formula): number | undefined {
-    const { next, effects } = this.step(number, event);
-    const [{ possible, context }, after] = [this.#place(number), this.#place(next)];
-    if (next === number) return number;
-    if (effects.length > 0 || after.possible !== possible) return undefined;
-    const downBy = (key: string, by: Formula | number): Value =>
-      formulaOf(
-        { max: [0, { '-': [{ var: `context.${key}` }, { var: 'event.by' }] }] },
-        { event: { by }, context, state: '' },
-      );
-    const changed = Object.keys(context).filter(
-      (key) => textOf(context[key] ?? null) !== textOf(after.context[key] ?? null),
-    );
-    if (changed.some((key) => textOf(downBy(key, 1)) !== textOf(after.context[key] ?? null))) return undefined;
-    return this.#add({
-      possible,
-      context: { ...context, ...Object.fromEntries(changed.map((key) => [key, downBy(key, times)])) },
-    });
+  /** The same state with another value of one field. */
+  with(number: number, key: string, value: Value): number {
+    const { possible, context } = this.#place(number);
+    return this.#add({ possible, context: { ...context, [key]: value } });
   }
 
   /** Forgets the states of the last way. */
@@ -186,18 +209,6 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     return this.#places.push(place) - 1;
   }
 }
-
-/** That a machine is in one of some states.
- *  @example
- *  isIn('route', ['open', 'detached']); // '(or (= route route.open) (= route route.detached))' */
-export function isIn(machine: string, states: readonly string[]): string {
-  const values = states.map((state) => `${machine}.${state}`);
-  return isOneOf(machine, values);
-}
-
-/** An object is kept as whether it is there. */
-const whole = (value: unknown): Value =>
-  typeof value === 'object' && value !== null && !(value instanceof Formula) ? true : (value as Value);
 
 /** Parameters that depend on the state are left out: nobody who wires machines together looks at them. */
 function effectOf({ effect, params }: Extract<Deed, { effect: string }>): object {

@@ -1,14 +1,17 @@
 /** A proof by induction: an invariant holds at first, every step preserves it, and the theorem follows from it. The
  *  solver looks for a state and a step for which that is not so; when there is none, the theorem holds for any number
- *  of steps. Not here: what can happen (resource.ts, message.ts), what must hold (theorems.ts). @module */
+ *  of steps. Not here: what can happen (resource.ts, visit.ts, message.ts), what must hold (theorems.ts).
+ *  @module */
 import type { Substitutes } from '../checker/check.ts';
-import type { Output, Variant } from '../checker/generation.ts';
+import type { Variant } from '../checker/generation.ts';
+import type { Taken } from './choices.ts';
 import { AnyMessage } from './message.ts';
-import { AnyResource } from './resource.ts';
+import { AnyResource, causes, sayings } from './resource.ts';
 import type { Room, Way } from './resource.ts';
 import type { Solver } from './solver.ts';
 import { conjunctsOf, termOf, textOfTerm } from './terms.ts';
 import type { ProvedTheorem } from './theorems.ts';
+import { AnyVisit } from './visit.ts';
 
 /** The parts of a proof, in their order. */
 export type Part = 'initially' | 'preserved' | 'implied';
@@ -21,6 +24,8 @@ export interface Failing {
   readonly part: Part;
   /** What happens; absent in the first state. */
   readonly label?: string;
+  /** The transitions of that step, in their order and in words. */
+  readonly transitions?: readonly string[];
   readonly before: Values;
   readonly after: Values;
   /** The invariants that don't hold afterwards, in words; none when it is the theorem that doesn't. */
@@ -45,11 +50,12 @@ export interface Proved {
 }
 
 /** What a proof is about: its variables, their first values, and its steps. */
-type System = Pick<AnyResource, 'variables' | 'states' | 'first' | 'ways'>;
+type System = Pick<AnyResource, 'variables' | 'inputs' | 'states' | 'first' | 'ways'>;
 
 /** The systems of which a theorem must hold. */
 function systemsOf(theorem: ProvedTheorem, { variant, substitutes }: Proved): readonly [System, ...System[]] {
   if (theorem.isAboutMessage) return [new AnyMessage(substitutes)];
+  if (theorem.isAboutVisit) return [new AnyVisit(substitutes)];
   const resource = (room: Room): System => new AnyResource(conjunction(theorem), room, variant, substitutes);
   return theorem.isAboutRooms ? [resource('remote'), resource('local')] : [resource('none')];
 }
@@ -65,13 +71,15 @@ export async function prove(
   server: Proved = {},
   done?: (part: Part) => void,
 ): Promise<Proof> {
+  const basis = theorem.restsOn && (await prove(ask, theorem.restsOn, server));
+  if (basis?.failing !== undefined) return { ...basis, theorem };
   const inductions = systemsOf(theorem, server).map((each) => new Induction(ask, theorem, each, server.variant ?? {}));
-  for (const part of ['initially', 'preserved', 'implied'] as const) {
-    for (const induction of inductions) {
+  for (const induction of inductions) {
+    for (const part of ['initially', 'preserved', 'implied'] as const) {
       const failing = await induction[part]();
       if (failing !== undefined) return { theorem, ways: waysOf(inductions), failing };
+      if (induction === inductions.at(-1)) done?.(part);
     }
-    done?.(part);
   }
   return { theorem, ways: waysOf(inductions) };
 }
@@ -86,21 +94,6 @@ export async function impossible(ask: Solver, theorem: ProvedTheorem): Promise<r
 
 const waysOf = (inductions: readonly Induction[]): number => inductions.reduce((sum, { ways }) => sum + ways, 0);
 
-/** What a theorem can ask of the output, by the name that it has in a formula. */
-const said: Readonly<Record<string, Output['what']>> = {
-  'said.goodbye': 'goodbye',
-  'said.refusal': 'refusal',
-  'said.unavailable': 'self unavailable',
-  'said.processed': 'processed',
-};
-const causes = ['stanza', 'lost', 'replaced', 'deadline', 'goodbye'] as const;
-/** What an event brings along, whatever it is. */
-const brought = {
-  'event.priority': 'Int',
-  'event.probe': 'Bool',
-  'event.acknowledges': 'Bool',
-  'event.goodbyes': 'Int',
-} as const;
 /** So many ways go into one question. With more, the solver takes longer for each. */
 const AT_ONCE = 100;
 
@@ -137,7 +130,7 @@ class Induction {
         ([machine, states]) =>
           `(declare-datatype ${machine}.states (${states.map((state) => `(${machine}.${state})`).join(' ')}))`,
       ),
-      ...Object.entries({ ...system.variables, ...brought, way: 'Int' }).map(
+      ...Object.entries({ ...system.variables, ...system.inputs, way: 'Int' }).map(
         ([name, sort]) => `(declare-const ${name} ${sort})`,
       ),
     ];
@@ -203,12 +196,14 @@ class Induction {
         (way, index) => `(and (= way ${index}) ${way.conditions.join(' ')} (not ${formulaOf(way)}))`,
       );
       const values = await this.#stateWhere(`(or ${wrong.join('\n')})`);
-      const way = some[Number(values?.['way'])];
-      if (values === undefined || way === undefined) continue;
+      if (values === undefined) continue;
+      const way = some[Number(values['way'])];
+      if (way === undefined) throw new Error('the solver has found a failing step, and does not say which');
       const before = this.#relevantOf(values);
       return {
         part,
         label: way.label,
+        transitions: way.taken.filter(isTelling).map((taken) => wordsOf(taken, before)),
         before,
         after: { ...before, ...(await this.#worked(values, way.next)) },
         broken: part === 'preserved' ? await this.#brokenBy(values, way.next) : [],
@@ -269,27 +264,29 @@ class Induction {
    *  without it holds with it. */
   *#distinctWays(): Generator<Way> {
     const names = new Set(this.#relevant);
-    // What is only true or false doesn't become part of a value.
-    const numbers = new Set(Object.entries(brought).flatMap(([name, sort]) => (sort === 'Int' ? [name] : [])));
+    const inputs = this.#system.inputs;
     const isRelevant = (condition: string): boolean =>
-      [...namesIn(condition)].some((name) => names.has(name) || numbers.has(name));
+      [...namesIn(condition)].some((name) => names.has(name) || name in inputs);
     const seen = new Set<string>();
     for (const way of this.#system.ways()) {
       const conditions = way.conditions.filter(isRelevant);
       const next = Object.fromEntries(Object.entries(way.next).filter(([name]) => names.has(name)));
-      const key = JSON.stringify([way.cause, conditions, next, way.isFollowed, this.#saidIn(way)]);
+      const key = JSON.stringify([
+        this.#theorem.step?.includes(`by.${way.cause}`) && way.cause,
+        conditions,
+        next,
+        way.isFollowed,
+        this.#saidIn(way),
+      ]);
       if (!seen.has(key)) yield { ...way, conditions, next };
       seen.add(key);
     }
   }
 
   /** What the theorem asks of the output. */
-  #saidIn({ outputs }: Way): Values {
-    return Object.fromEntries(
-      Object.entries(said)
-        .filter(([name]) => this.#theorem.step?.includes(name) === true)
-        .map(([name, wanted]) => [name, String(outputs.some(({ what }) => what === wanted))]),
-    );
+  #saidIn({ said }: Way): Values {
+    const asked = sayings.filter((what) => this.#theorem.step?.includes(`said.${what}`) === true);
+    return Object.fromEntries(asked.map((what) => [`said.${what}`, String(said.includes(what))]));
   }
 
   /** What a theorem can say of a step. */
@@ -300,6 +297,17 @@ class Induction {
       ...this.#saidIn(way),
     };
   }
+}
+
+/** The machines of a room ignore most news of the resource, and that explains no failure. */
+const isTelling = ({ machine, isIgnored, guards }: Taken, index: number): boolean =>
+  !isIgnored || index === 0 || guards.length > 0 || (machine !== 'visit' && machine !== 'directed-presence');
+
+/** Such as `route: open on drain.begun [not isOwed] → closed`. */
+function wordsOf({ machine, from: { possible }, event, guards, to, isIgnored }: Taken, before: Values): string {
+  const from = possible.find((state) => before[machine] === `${machine}.${state}`) ?? possible[0];
+  const asked = guards.length === 0 ? '' : ` [${guards.join(', ')}]`;
+  return `${machine}: ${from} on ${event}${asked}${isIgnored ? ' is ignored' : ` → ${to ?? from}`}`;
 }
 
 const namesIn = (formula: string): ReadonlySet<string> => new Set(formula.match(/[^\s()]+/g));

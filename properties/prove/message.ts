@@ -5,8 +5,10 @@ import type { AnyInboxEvent, inboxMachine } from '../../machines/inbox.ts';
 import type { Substitutes } from '../checker/check.ts';
 import { entryOf } from '../checker/machines/alone.ts';
 import { Choices } from './choices.ts';
+import { variablesIn } from './events.ts';
 import { FormulaTable } from './formula-table.ts';
 import type { Way } from './resource.ts';
+import { UnprovableError } from './unprovable.ts';
 
 /** What anybody would know who reads the events and effects, and never the machine's state; with its value at first. */
 const remembered = {
@@ -59,10 +61,15 @@ const happenings: readonly Happening[] = [
 
 /** What the core does about an effect. For `offer` it sends copies or none, which may happen anyway. */
 const carriedOut: Readonly<Record<string, Changes>> = {
+  offer: {},
   requeue: { due: 'true' },
   decideAgain: { deciding: 'true' },
   setAside: { aside: 'true' },
 };
+
+function unknown(what: string): never {
+  throw new UnprovableError(`The ${what} of the inbox needs an entry in properties/prove/message.ts.`);
+}
 
 /** A message and its surroundings. The variable `left` says that its machine is in a final state. */
 export class AnyMessage {
@@ -82,6 +89,11 @@ export class AnyMessage {
     return { ...this.#table.variables, left: 'Bool', ...Object.fromEntries(sorts) };
   }
 
+  /** What events bring along, with its sort. */
+  get inputs(): Readonly<Record<string, string>> {
+    return variablesIn(this.#table.events);
+  }
+
   /** By machine, the names of its states. */
   get states(): Readonly<Record<string, readonly string[]>> {
     return { inbox: this.#table.stateNames };
@@ -94,16 +106,25 @@ export class AnyMessage {
 
   /** Everything that can happen, in every way. */
   *ways(): Generator<Way> {
-    for (const [label, type, when, changes] of happenings) {
-      const ways = this.#choices.everyWay(() => {
-        const { next, effects, ignored } = this.#table.step(this.#table.any(), { type });
-        const values = { ...changes, ...this.#valuesOf(next), ...(ignored && { ignored: 'true' }) };
-        return effects.reduce((all, effect) => ({ ...all, ...carriedOut[effect.type] }), values);
-      });
-      for (const { conditions, result: next } of ways) {
-        const all = ['(not left)', when, ...conditions];
-        yield { label, cause: 'other', conditions: all, next, outputs: [], isFollowed: true };
-      }
+    for (const event of this.#table.events) {
+      const known = happenings.filter(([, type]) => type === event.type);
+      if (known.length === 0) unknown(`event ${event.type}`);
+      for (const happening of known) yield* this.#waysOf(happening, event as AnyInboxEvent);
+    }
+  }
+
+  *#waysOf([label, , when, changes]: Happening, event: AnyInboxEvent): Generator<Way> {
+    const ways = this.#choices.everyWay(() => {
+      const { next, effects, ignored } = this.#table.step(this.#table.any(), event);
+      const values = { ...changes, ...this.#valuesOf(next), ...(ignored && { ignored: 'true' }) };
+      return effects.reduce(
+        (all, { type }) => ({ ...all, ...(carriedOut[type] ?? unknown(`effect ${type}`)) }),
+        values,
+      );
+    });
+    for (const { conditions, taken, result: next } of ways) {
+      const all = ['(not left)', when, ...conditions];
+      yield { label, cause: 'other', conditions: all, taken, next, said: [], isFollowed: true };
     }
   }
 

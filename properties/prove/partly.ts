@@ -32,19 +32,6 @@ export function partly(formula: string): (known: Known, last: string) => boolean
   };
 }
 
-/** The variables that a formula fixes at false or 0.
- *  @example
- *  constantsOf('(and (not timer) (= route.owed 0) (>= others 0))'); // Map { 'timer' => false, 'route.owed' => 0 } */
-export function constantsOf(formula: string): ReadonlyMap<string, false | 0> {
-  return new Map(
-    conjunctsOf(termOf(formula)).flatMap((term): [string, false | 0][] => {
-      const [operator, variable, value] = typeof term === 'string' ? [] : term;
-      if (typeof variable !== 'string') return [];
-      return operator === 'not' ? [[variable, false]] : operator === '=' && value === '0' ? [[variable, 0]] : [];
-    }),
-  );
-}
-
 const mentions = (term: Term, variable: string): boolean =>
   typeof term === 'string' ? term === variable : term.some((part) => mentions(part, variable));
 

@@ -2,21 +2,28 @@
  *  other rooms in any number, failures, and whoever takes its name. The machines are joined by the code that joins them
  *  for the explorer (checker/generation.ts). What it comes to is given as formulas. Not here: what must hold of it
  *  (theorems.ts). @module */
+import type { Cause as Trigger, OuterEffect } from '../../machines/resource/composition.ts';
 import { wires } from '../../machines/wires.ts';
 import type { Substitutes } from '../checker/check.ts';
-import { Generations, events } from '../checker/generation.ts';
-import type { Generation, Output, Tables, Variant } from '../checker/generation.ts';
+import { Generations, events, expiry, isWired } from '../checker/generation.ts';
+import type { Generation, Tables, Variant } from '../checker/generation.ts';
 import { entryOf } from '../checker/machines/alone.ts';
-import type { Answer } from '../checker/stanzas.ts';
-import { availableStates } from '../checker/view.ts';
+import { isAvailable, isTagged } from '../checker/states.ts';
 import { Choices } from './choices.ts';
-import { Formula, all, choice, mapValues, not, plus, textOf } from './formula.ts';
+import type { Taken } from './choices.ts';
+import { variablesIn } from './events.ts';
+import type { AnyEvent } from './events.ts';
+import { Formula, mapValues, plus, textOf } from './formula.ts';
 import type { Value } from './formula.ts';
 import { FormulaTable } from './formula-table.ts';
-import { constantsOf, partly } from './partly.ts';
+import { partly } from './partly.ts';
 
 /** Why something happens, as far as a theorem asks. */
-export type Cause = 'stanza' | 'lost' | 'replaced' | 'deadline' | 'goodbye' | 'other';
+export const causes = ['stanza', 'lost', 'replaced', 'suspension', 'deadline', 'welcome', 'goodbye', 'other'] as const;
+export type Cause = (typeof causes)[number];
+
+/** What a theorem can ask of a step's output. */
+export const sayings = ['welcome', 'goodbye', 'refusal', 'unavailable', 'processed', 'redistributed'] as const;
 
 /** Which room is looked at. */
 export type Room = 'none' | 'remote' | 'local';
@@ -32,40 +39,76 @@ export interface Way {
   readonly conditions: readonly string[];
   /** By variable, its value afterwards; what isn't there is as before. */
   readonly next: Readonly<Record<string, string>>;
-  readonly outputs: readonly Output[];
+  readonly taken: readonly Taken[];
+  readonly said: readonly string[];
   /** False when the formulas don't say all that happens: such a way must be impossible. */
   readonly isFollowed: boolean;
 }
 
-/** What is remembered beside the machines' states: whether the route is in the routing table and its timer runs; what
- *  other rooms owe; and, of one room, as anybody would count who reads along: the visits that this session and former
- *  ones have begun and not heard the end of, whether the room has been told last that the resource is there, and
- *  whether the room has it among its occupants. */
+/** What is remembered beside the machines' states, with its value when a resource is bound. */
+const ofSession = {
+  /** How many other rooms owe a goodbye. */
+  others: 0,
+  /** The last that the client has read of its place in the room is a welcome. */
+  believes: false,
+  /** That of the client's last available presence. */
+  priority: 0,
+  /** The client has asked to acknowledge stanzas. */
+  acknowledges: false,
+};
 const remembered = {
-  routed: 'Bool',
-  timer: 'Bool',
-  others: 'Int',
-  visits: 'Int',
-  formerly: 'Int',
-  there: 'Bool',
-  inside: 'Bool',
-} as const;
+  ...ofSession,
+  /** The route is in the routing table. */
+  routed: true,
+  /** The timer of the drain runs. */
+  timer: false,
+  /** A room of this server has the resource among its occupants. */
+  inside: false,
+  /** The visit has got an event for each presence that went to the room, and for each new binding. */
+  informed: true,
+};
 type Remembered = keyof typeof remembered;
 
-const anything = (): Record<Remembered, Value> =>
-  Object.fromEntries(Object.keys(remembered).map((name) => [name, new Formula(name)])) as Record<Remembered, Value>;
+const sorts = mapValues<unknown, 'Int' | 'Bool'>(remembered, (first) => (typeof first === 'number' ? 'Int' : 'Bool'));
+const anything = mapValues(sorts, (sort, name) => new Formula(name, sort)) as Readonly<Record<Remembered, Value>>;
+
+/** In words, by type; other events are called by their type. */
+const words: Readonly<Partial<Record<string, string>>> = {
+  'presence.available': 'available presence with any priority',
+  'presence.unavailable': 'unavailable presence',
+  'presence.invisible': 'a request to be invisible',
+  'presence.visible': 'a request to be visible',
+};
+const streamless = ['detached', 'returning'];
+
+/** When an event of the session can come from outside, and what it means. */
+const ofSessionEvents: readonly (readonly [type: string, label: string, cause: Cause, states: readonly string[]])[] = [
+  ['session.suspended', 'the server stops, and the client will come back', 'suspension', ['resumable']],
+  ['session.claimed', 'another stream asks for the session', 'other', ['resumable', ...streamless]],
+  ['stream.lost', 'the stream that asked for the session is lost', 'other', ['returning']],
+  [events.timeout.type, 'the time to come back is over', 'lost', ['detached']],
+  ['session.abandoned', 'nobody will come for the session', 'lost', streamless],
+];
+
+/** The events that an act of its own stands for below. Any other that no wire carries may come at any time. */
+const placed: ReadonlySet<string> = new Set([
+  ...ofSessionEvents.map(([type]) => `session ${type}`),
+  ...[events.acknowledging, events.resumable, events.resumed].map(({ type }) => `session ${type}`),
+  ...[events.replaced.type, expiry.type, 'route.displaced'].map((type) => `route ${type}`),
+  ...[events.entered.type, events.rebound.type, 'room.left', 'room.refused'].map((type) => `visit ${type}`),
+]);
 
 /** A resource and its surroundings. */
 export class AnyResource extends Generations {
   readonly #choices: Choices;
   readonly #tables: readonly FormulaTable<never>[];
   readonly #known: readonly number[];
-  /** What the invariant fixes; guards about that have only one way. */
-  readonly #constants: ReadonlyMap<string, Value>;
   readonly #room: Room;
   readonly #isPresenceRead: boolean;
   #memory: Record<Remembered, Value>;
-  #counted = 0;
+  #isRedistributed = false;
+  /** The last event of presence has ended the directed presence. */
+  #isGone = false;
   /** Whether the formulas say all that has happened. */
   #isFollowed = true;
 
@@ -91,16 +134,21 @@ export class AnyResource extends Generations {
     );
     this.#choices = choices;
     this.#isPresenceRead = variant.processes !== undefined || variant.directed !== undefined;
-    this.#constants = constantsOf(invariant);
     this.#room = room;
     this.#tables = Object.values(tables);
     this.#known = this.#tables.map(({ known }) => known);
-    this.#memory = anything();
+    this.#memory = { ...anything };
   }
 
   /** Every variable with its sort. */
   get variables(): Readonly<Record<string, string>> {
-    return Object.assign({}, ...this.#tables.map(({ variables }) => variables), remembered) as Record<string, string>;
+    return Object.assign({}, ...this.#tables.map(({ variables }) => variables), sorts) as Record<string, string>;
+  }
+
+  /** What events bring along, with its sort. */
+  get inputs(): Readonly<Record<string, string>> {
+    const ofOthers = { 'others.goodbyes': 'Int', 'others.earlier': 'Int', 'others.any': 'Int' };
+    return { ...variablesIn(this.#tables.flatMap((table) => table.events)), ...ofOthers };
   }
 
   /** By machine, the names of its states. */
@@ -113,8 +161,8 @@ export class AnyResource extends Generations {
     const [way] = [
       ...this.#choices.everyWay(() => {
         this.#start();
+        this.#memory = { ...remembered };
         this.#become(this.bind());
-        Object.assign(this.#memory, { others: 0, visits: 0, formerly: 0, there: false, inside: false });
         return this.#now();
       }),
     ];
@@ -123,51 +171,52 @@ export class AnyResource extends Generations {
 
   /** Everything that can happen, in every way. */
   *ways(): Generator<Way> {
-    for (const [label, cause, happen] of [...this.#ofAny(), ...(this.#room === 'none' ? [] : this.#ofRoom())]) {
+    for (const [label, cause, happen] of [...(this.#room === 'none' ? [] : this.#ofRoom()), ...this.#ofAny()]) {
       const ways = this.#choices.everyWay(() => {
         this.#start();
         happen();
-        this.#count();
+        this.#readAlong();
+        const said: string[] = this.outputs.map(({ what }) => what.replace('self ', ''));
+        if (this.#isRedistributed) said.push('redistributed');
         const next = Object.fromEntries(Object.entries(this.#now()).filter(([name, value]) => name !== value));
-        return { next, outputs: this.outputs, isFollowed: this.#isFollowed };
+        return { next, said, isFollowed: this.#isFollowed };
       });
-      for (const { conditions, result } of ways) yield { label, cause, conditions, ...result };
+      for (const { result, ...way } of ways) yield { label, cause, ...way, ...result };
     }
   }
 
   /** What happens whether or not a room is looked at. */
   #ofAny(): readonly Happening[] {
-    const session = (event: Parameters<AnyResource['session']>[0], ...states: readonly string[]): (() => void) =>
-      this.#onlyIn('session', states, () => this.session(event));
-    const streamless = ['detached', 'returning'];
     // By a join, or because the room shows the resource in: also while the stream is lost.
-    const owe = this.#onlyIn('session', ['connected', 'resumable', ...streamless], () => this.#other(1));
+    const owe = (): void => {
+      this.#choices.assume(!this.isIn('session', this.at.session, 'ended'));
+      this.#other(1);
+    };
     const stall = this.#onlyIn('stream', ['bound'], () => this.stream({ type: 'reader.stuck' }));
-    const priority = new Formula('event.priority') as unknown as number;
-    const probe = new Formula('event.probe') as unknown as boolean;
+    const acknowledge = (): void => {
+      if (this.isIn('session', this.at.session, 'connected')) this.#memory.acknowledges = true;
+      this.session(events.acknowledging);
+    };
     return [
-      this.#stanza(
-        'available presence with any priority',
-        () => this.presence({ type: 'presence.available', priority }),
-        true,
+      ...this.#further('presence'),
+      ...this.#further('session'),
+      ...this.#further('route'),
+      ...ofSessionEvents.flatMap(([type, label, cause, states]) =>
+        this.#eventsOf('session', type).map((event): Happening => [
+          label,
+          cause,
+          this.#onlyIn('session', states, () => this.session(event)),
+        ]),
       ),
-      this.#stanza('unavailable presence', () => this.presence(events.unavailable), true),
-      this.#stanza('a request to be invisible', () => this.presence({ type: 'presence.invisible', probe })),
-      this.#stanza('a request to be visible', () => this.presence({ type: 'presence.visible' })),
-      this.#stanza('a request to acknowledge stanzas', () => this.session(events.acknowledging)),
+      this.#stanza('a request to acknowledge stanzas', acknowledge),
       this.#stanza('a request to be able to resume', () => this.session(events.resumable)),
       this.#stanza('anything else', () => {}),
       ['the client closes its stream', 'other', () => this.stream(events.streamEnded)],
       ['the connection is lost', 'lost', () => this.stream(events.streamLost)],
       ['the client does not read', 'lost', stall],
       ['the server ends the stream', 'other', () => this.stream(events.streamFailed)],
-      ['the server stops, and the client will come back', 'other', session({ type: 'session.suspended' }, 'resumable')],
-      ['another client takes the place of this one', 'replaced', () => this.route(events.replaced)],
+      ['another client takes the place of this one', 'replaced', () => this.#replace()],
       ['the time to close is over', 'other', () => this.stream({ type: 'xstate.after.closeTimeout.stream.closing' })],
-      ['another stream asks for the session', 'other', session(events.claimed, 'resumable', ...streamless)],
-      ['the stream that asked for the session is lost', 'other', session(events.streamLost, 'returning')],
-      ['the time to come back is over', 'lost', session(events.timeout, 'detached')],
-      ['nobody will come for the session', 'lost', session({ type: 'session.abandoned' }, ...streamless)],
       ['another stream gets the session', 'other', this.#onlyIn('session', ['returning'], () => this.resume())],
       ['the drain times out', 'deadline', () => this.expire()],
       ['more routes drain than may', 'deadline', () => this.route({ type: 'route.displaced' })],
@@ -177,38 +226,50 @@ export class AnyResource extends Generations {
     ];
   }
 
-  /** What happens between the resource and the room that is looked at. */
+  /** What happens between the resource and the room that is looked at. The room may say anything at any time. */
   #ofRoom(): readonly Happening[] {
-    const ask = (): void => {
-      // A second request before the answer to the first is what `assumed.joins` leaves out.
-      const { there, inside } = this.#memory;
-      this.#choices.assume(not(all([there, not(inside)])));
-      this.directed(0, events.told);
-    };
-    const forget = (): void => {
-      this.#choices.assume(this.isIn('visit', this.at.visit[0] ?? 0, 'outside.left'));
-      this.visit(0, events.expired);
-    };
+    const refusals = this.#eventsOf('visit', 'room.refused');
     return [
-      this.#stanza('available presence to the room', ask),
+      this.#stanza('available presence to the room', () => this.directed(0, events.told)),
       this.#stanza('unavailable presence to the room', () => this.directed(0, events.untold)),
-      ['the room shows the resource in', 'other', () => this.#answer(false, true, 'welcome')],
-      ['the room does not let the resource in', 'goodbye', () => this.#answer(false, false, 'refusal')],
-      ['the room says goodbye', 'goodbye', () => this.#answer(true, false, 'goodbye')],
-      ['a visit that has ended is forgotten', 'other', forget],
+      ['the room shows the resource in', 'welcome', () => this.hear(0, 'welcome')],
+      ['the room says goodbye', 'goodbye', () => this.hear(0, 'goodbye')],
+      ...refusals.map((event): Happening => ['presence comes back as an error', 'goodbye', () => this.visit(0, event)]),
+      ...this.#further('visit'),
     ];
+  }
+
+  /** The events of a machine that neither a wire nor another act brings. A timer may go off whenever it runs. */
+  #further(machine: 'session' | 'presence' | 'route' | 'visit'): readonly Happening[] {
+    return this.#tableOf(machine)
+      .events.filter(({ type }) => !placed.has(`${machine} ${type}`) && !isWired(machine, type))
+      .map((event) => {
+        const send = (): void => (machine === 'visit' ? this.visit(0, event as never) : this[machine](event as never));
+        const stanza = words[event.type];
+        if (stanza === undefined) return [`the ${machine} gets ${event.type}`, 'other', send];
+        return this.#stanza(stanza, send, event.type.endsWith('available'));
+      });
+  }
+
+  #eventsOf(machine: keyof Tables, type: string): readonly never[] {
+    return this.#tableOf(machine).events.filter((event) => event.type === type) as never[];
   }
 
   #stanza(label: string, act: () => void, isPresence = false): Happening {
     return [`the client sends ${label}`, 'stanza', () => void (this.processes(isPresence) && act())];
   }
 
-  #rebind(): void {
+  /** A new binding follows, and the formulas have one only after a session has ended. */
+  #replace(): void {
     this.route(events.replaced);
-    this.#count();
-    const formerly = new Formula(`(+ ${textOf(this.#memory.formerly)} ${textOf(this.#memory.visits)})`);
+    this.#isFollowed &&= this.isIn('session', this.at.session, 'ended');
+  }
+
+  #rebind(): void {
+    this.#choices.assume(this.isIn('session', this.at.session, 'ended'));
     this.#become(this.bind(this.at));
-    Object.assign(this.#memory, { others: 0, visits: 0, formerly, there: false });
+    Object.assign(this.#memory, ofSession);
+    if (!this.#choices.taken.some(({ event }) => event === events.rebound.type)) this.#memory.informed = false;
   }
 
   override expire(): void {
@@ -218,64 +279,50 @@ export class AnyResource extends Generations {
 
   /** Only some wrong servers act upon it. */
   override isAvailable(): boolean {
-    return this.#isPresenceRead && this.#tableOf('presence').isAmong(this.at.presence, availableStates);
+    const table = this.#tableOf('presence');
+    return this.#isPresenceRead && table.isAmong(this.at.presence, table.stateNames.filter(isAvailable));
   }
 
-  override isIn(machine: keyof Tables, number: number, state: string): boolean {
-    return this.#tableOf(machine).isAmong(number, [state]);
+  override isIn(machine: keyof Tables, number: number, ...tags: readonly string[]): boolean {
+    const table = this.#tableOf(machine);
+    return table.isAmong(
+      number,
+      table.stateNames.filter((path) => isTagged(table.name, path, ...tags)),
+    );
   }
 
   override isOwing(room: number): boolean {
     const { 'visit.visits': visits, 'visit.former': former } = this.#tableOf('visit').read(this.at.visit[room] ?? 0);
-    const owes = new Formula(`(> (+ ${visits} ${former}) 0)`);
-    return this.#choices.which([owes, not(owes)]) === 0;
+    return this.#choices.decide(new Formula(`(> (+ ${visits} ${former}) 0)`));
   }
 
   /** Nobody follows: to name a state would mean to look at each. */
   override note(): void {}
 
   override presence(event: Parameters<Generations['presence']>[0]): void {
+    if (event.type === 'presence.available') this.#memory.priority = (event as AnyEvent)['priority'] ?? 0;
+    this.#isGone = false;
     super.presence(event);
-    if (event.type !== 'presence.available') this.#othersAtOnce();
+    if (this.#isGone as boolean) this.#othersAtOnce();
   }
 
-  override hear(room: number, answer: Answer): void {
-    this.#count();
-    if (answer !== 'welcome') this.#end();
-    super.hear(room, answer);
+  override perform(effect: OuterEffect<number>, trigger: Trigger<number>): void {
+    this.#isRedistributed ||= effect.type === 'redistributeQueue';
+    this.#isGone ||= effect.type === 'endDirected';
+    super.perform(effect, trigger);
   }
 
-  /** A visit has ended: the oldest that has not, since a room answers in order. */
-  #end(): void {
-    const { visits, formerly, there } = this.#memory;
-    const isFormer = new Formula(`(> ${textOf(formerly)} 0)`);
-    const left = choice(isFormer, visits, plus(visits, -1));
-    Object.assign(this.#memory, {
-      formerly: choice(isFormer, plus(formerly, -1), formerly),
-      visits: left,
-      there: all([there, new Formula(`(> ${textOf(left)} 0)`)]),
-    });
-  }
-
-  /** Takes down what the room has been told since the last time. */
-  #count(): void {
-    for (const { what } of this.outputs.slice(this.#counted)) {
-      const { visits, there } = this.#memory;
-      if (what === 'told available')
-        Object.assign(this.#memory, { visits: choice(there, visits, plus(visits, 1)), there: true });
-      else if (what === 'told unavailable') this.#memory.there = false;
-    }
-    this.#counted = this.outputs.length;
-  }
-
-  /** The room answers: a request to enter with a welcome or a refusal, and an occupant with a goodbye. */
-  #answer(isInside: boolean, willBe: boolean, answer: Answer): void {
-    const { inside, visits, formerly } = this.#memory;
-    this.#choices.assume(
-      isInside ? inside : all([not(inside), new Formula(`(> (+ ${textOf(visits)} ${textOf(formerly)}) 0)`)]),
+  /** Takes down what the client has read in this step, and whether the visit knows what the room was told. */
+  #readAlong(): void {
+    for (const { what } of this.outputs)
+      if (what === 'welcome' || what === 'goodbye') this.#memory.believes = what === 'welcome';
+    const told = this.outputs.flatMap(({ what }) =>
+      what.startsWith('told ') ? what.replace('told ', 'directed.') : [],
     );
-    this.#memory.inside = willBe;
-    this.hear(0, answer);
+    const known = this.#choices.taken.flatMap(({ machine, event }) =>
+      machine === 'visit' && event.startsWith('directed.') ? event : [],
+    );
+    if (told.join() !== known.join()) this.#memory.informed = false;
   }
 
   /** Another room comes to owe a goodbye, or says it. That it orders exactly this is what the proof shows of the room
@@ -287,32 +334,32 @@ export class AnyResource extends Generations {
     this.carry(wires.visit[more === 1 ? 'oweAnswer' : 'settleAnswer']);
   }
 
-  /** The resource is gone, and any number of other rooms of this server say goodbye at once. */
+  /** The resource is gone, and any number of other rooms of this server say goodbye at once. The route takes any one of
+   *  these goodbyes. If that counts down by one, all do; otherwise the count may be anything afterwards. */
   #othersAtOnce(): void {
-    const { others } = this.#memory;
-    const goodbyes = new Formula('event.goodbyes');
-    if (
-      this.#choices.which([
-        new Formula(`(= ${goodbyes.text} 0)`),
-        new Formula(`(and (> ${goodbyes.text} 0) (<= ${goodbyes.text} ${textOf(others)}))`),
-      ]) === 0
-    )
-      return;
-    this.#memory.others = new Formula(`(- ${textOf(others)} ${goodbyes.text})`);
+    const others = textOf(this.#memory.others);
+    if (this.#choices.decide(new Formula('(= others.goodbyes 0)'))) return;
+    this.#choices.assume(new Formula(`(and (< (- 1) others.earlier others.goodbyes) (<= others.goodbyes ${others}))`));
+    this.#memory.others = new Formula(`(- ${others} others.goodbyes)`, 'Int');
     if (!(this.at.isRouted as boolean)) return;
-    const route = this.#tableOf('route').repeated(this.at.route, wires.visit.settleAnswer.event as never, goodbyes);
-    if (route === undefined) this.#isFollowed = false;
-    else this.at.route = route;
+    const table = this.#tableOf('route');
+    const owed = table.read(this.at.route)['route.owed'];
+    const from = table.with(this.at.route, 'owed', new Formula(`(- ${owed} others.earlier)`, 'Int'));
+    const { next, effects } = table.step(from, wires.visit.settleAnswer.event as never);
+    const [before, { 'route.owed': after, ...rest }] = [table.read(from), table.read(next)];
+    this.#isFollowed &&= effects.length === 0 && Object.entries(rest).every(([name, value]) => before[name] === value);
+    const count = `(ite (= ${after} (- ${owed} others.earlier 1)) (- ${owed} others.goodbyes) others.any)`;
+    this.at.route = table.with(next, 'owed', new Formula(count, 'Int'));
   }
 
   /** Begins a way: nothing is known. */
   #start(): void {
     this.#tables.forEach((table, index) => table.forget(this.#known[index] ?? 1));
-    this.#memory = anything();
-    this.#counted = 0;
+    this.#memory = { ...anything };
+    this.#isRedistributed = false;
     this.#isFollowed = true;
     const [stream = 0, session = 0, presence = 0, directed = 0, visit = 0, route = 0] = this.#tables.map((table) =>
-      table.any(this.#constants),
+      table.any(),
     );
     this.outputs = [];
     this.at = Object.defineProperties(
@@ -338,7 +385,7 @@ export class AnyResource extends Generations {
         return (this.#memory[name] =
           value.text === name
             ? this.#choices.among(name, [['true'], ['false']]).set === 0
-            : this.#choices.which([value, not(value)]) === 0);
+            : this.#choices.decide(value));
       },
       set: (value: boolean) => {
         this.#memory[name] = value;
@@ -370,7 +417,7 @@ export class AnyResource extends Generations {
 
   /** An act that is possible only while a machine is in one of some states. */
   #onlyIn(machine: 'stream' | 'session', states: readonly string[], act: () => void): () => void {
-    return () => (this.#tableOf(machine).isAmong(this.at[machine], states) ? act() : this.#choices.assume(false));
+    return () => (this.isIn(machine, this.at[machine], ...states) ? act() : this.#choices.assume(false));
   }
 
   #tableOf(machine: keyof Tables): FormulaTable<never> {

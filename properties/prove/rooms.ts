@@ -7,9 +7,13 @@ import type { Host } from '../../machines/resource/composition.ts';
 import { visitsOf } from '../../machines/resource/draft.ts';
 import { farewellOf } from '../../machines/resource/farewell-view.ts';
 import { initialResource, stepResource } from '../../machines/resource/step.ts';
+import { fixedTimers } from '../../machines/resource/timers.ts';
 import { isOwing } from '../../machines/visit.ts';
+import { pathOf } from '../../machines/engine/states.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
+import { isWired } from '../checker/generation.ts';
 import { entryOf } from '../checker/machines/alone.ts';
+import { isTagged } from '../checker/states.ts';
 
 /** The most rooms with which the code is compared. */
 export const MOST_ROOMS = 24;
@@ -86,19 +90,20 @@ function dependenceInDispatch(code: Composition): string | undefined {
 }
 
 const ONLY = 'the only room';
+const isClosed = ({ route }: ResourceState): boolean => isTagged('route', pathOf(route.value), 'closed');
 
 const ofResource: readonly ResourceEvent[] = [
-  { type: 'presence.available' },
-  { type: 'presence.available', priority: -1 },
-  { type: 'presence.unavailable' },
-  { type: 'presence.invisible', probe: true },
-  { type: 'presence.visible' },
+  ...(entryOf('presence').alphabet as readonly ResourceEvent[])
+    .filter(({ type }) => !isWired('presence', type) && !fixedTimers.has(type))
+    // A third priority would only add states.
+    .map((event) => ('priority' in event ? { ...event, priority: Math.min(0, event.priority) } : event)),
   { type: 'stream.ended' },
   { type: 'stream.lost' },
   { type: 'resource.replaced' },
   { type: 'acks.enabled' },
   { type: 'resumption.enabled' },
   { type: 'session.resumed' },
+  ...[...fixedTimers.values()].map(({ timer }) => ({ type: 'timer.expired', timer }) as const),
   { type: 'timer.expired', timer: 'drainTimeout' },
   { type: 'timer.expired', timer: 'resumptionTimeout' },
 ];
@@ -121,11 +126,15 @@ function statesWithOneRoom(code: Composition): ResourceState[] {
   const states = new Map<string, ResourceState>();
   const reach = (state: ResourceState): void => {
     const { visits = 0, former = 0, requests = 0 } = visitsOf(state)[0]?.visit.context ?? {};
-    if (visits + former + requests <= 1) states.set(JSON.stringify(withRooms(state, visitsOf(state))), state);
+    // Numbers count by their sign, so that a machine with a counter has an end here too.
+    const key = JSON.stringify(withRooms(state, visitsOf(state)), (_, value: unknown) =>
+      typeof value === 'number' ? Math.sign(value) : value,
+    );
+    if (visits + former + requests <= 1) states.set(key, state);
   };
   reach(code.initialResource());
   for (const state of states.values()) {
-    if (state.route.value === 'closed') reach(code.initialResource(state));
+    if (isClosed(state)) reach(code.initialResource(state));
     for (const event of [...ofResource, ...ofRoom.map((type) => ({ type, room: ONLY }))])
       reach(code.stepResource(state, event).state);
   }
@@ -150,7 +159,7 @@ function dependentEvent(code: Composition, state: ResourceState, steps: Resource
   };
   const othersIn = (items: readonly object[]) => items.filter((item) => 'room' in item && item.room !== room);
   const isBoundAlike = (): boolean => isSame(only(room, code.initialResource(state)), code.initialResource(alone));
-  if (state.route.value === 'closed' && !isBoundAlike()) return 'a new binding';
+  if (isClosed(state) && !isBoundAlike()) return 'a new binding';
   return (
     ofResource.find((event, index) => !isAlike(steps[index] as ResourceStep, event))?.type
     ?? ofRoom.find((type) => {
@@ -176,7 +185,9 @@ function dependenceInSteps(code: Composition): string | undefined {
       for (const room of [...rooms.map((each) => each.room), 'a new room']) {
         const event = dependentEvent(code, state, steps, room);
         if (event === undefined) continue;
-        const machines = `session ${state.session.value}, presence ${state.presence.value}, route ${state.route.value}`;
+        const machines = (['session', 'presence', 'route'] as const)
+          .map((name) => `${name} ${pathOf(state[name].value)}`)
+          .join(', ');
         return `${room} of ${rooms.length}, on ${event} (${machines})`;
       }
     }

@@ -34,6 +34,10 @@ export async function startSolver(load = (): Promise<unknown> => import('z3-solv
     Z3.solver_inc_ref(context, solver);
     try {
       Z3.solver_from_string(context, solver, question);
+      // Z3 would go on without the assertions that it can't read.
+      const code = Z3.get_error_code(context);
+      if (code !== z3.Z3_error_code.Z3_OK)
+        throw new Error(`the solver can't read a formula: ${Z3.get_error_msg(context, code)}`);
       const answer = await Z3.solver_check(context, solver);
       if (answer === z3.Z3_lbool.Z3_L_UNDEF)
         throw new Error(`the solver doesn't know: ${Z3.solver_get_reason_unknown(context, solver)}`);
@@ -44,6 +48,17 @@ export async function startSolver(load = (): Promise<unknown> => import('z3-solv
       Z3.solver_dec_ref(context, solver);
       Z3.del_context(context);
     }
+  };
+}
+
+/** A solver that is asked each question once. Up to its fault, the proof for a mutant has the questions of the proofs
+ *  before it. */
+export function remembering(solver: Solver): Solver {
+  const answers = new Map<string, ReturnType<Solver>>();
+  return (question) => {
+    const answer = answers.get(question) ?? solver(question);
+    answers.set(question, answer);
+    return answer;
   };
 }
 

@@ -1,18 +1,20 @@
 /** The theorems that are proved, and the invariants that they follow from: each in words and as a formula in SMT-LIB
- *  over the variables of one resource (resource.ts) or message (message.ts). A machine's state has its name, `next.…`
- *  is a value after a step, `by.…` what has caused the step, and `said.…` what comes out of it. Not here: the proof
- *  (induction.ts). @module */
+ *  over the variables of one resource (resource.ts), visit (visit.ts) or message (message.ts). A machine's state has
+ *  its name, `next.…` is a value after a step, `by.…` what has caused the step, and `said.…` what comes out of it. The
+ *  invariants ask session, presence and route for tags. Of stream, visit and inbox they specify what each state means,
+ *  so they name those. Not here: the proof (induction.ts). @module */
 import { stepPresence } from '../../machines/presence.ts';
 import { stepRoute } from '../../machines/route.ts';
 import type { MessageType } from '../../machines/vocabulary.ts';
 import { decided } from '../checker/composed.ts';
 import type { Variant } from '../checker/generation.ts';
+import { isAvailable, isNegative, isShown, leavesOf } from '../checker/states.ts';
 import { viewOf } from '../checker/view.ts';
 import { assumed } from './assumptions.ts';
 import type { Assumption } from './assumptions.ts';
 import type { Lemma } from './deliveries.ts';
 import { deliveredTypes, someEligible, someChosen } from './deliveries.ts';
-import { isIn } from './formula-table.ts';
+import { isIn, isWhere, isWithin } from './states.ts';
 
 /** Something that is so in every state that a resource or a message comes to. */
 export interface Invariant {
@@ -35,6 +37,10 @@ export interface ProvedTheorem {
   readonly isAboutRooms?: true;
   /** Whether it is about one message of an inbox (message.ts), and not about a resource. */
   readonly isAboutMessage?: true;
+  /** Whether it is about one visit (visit.ts), and not about a resource. */
+  readonly isAboutVisit?: true;
+  /** A theorem without which this one is not proved. */
+  readonly restsOn?: ProvedTheorem;
   /** What is shown beside it, of lists of any length. */
   readonly lemmas?: readonly Lemma[];
   /** What is taken for granted, beside what all proofs of its kind assume. */
@@ -53,7 +59,8 @@ const both = (...parts: readonly string[]): string => `(and ${parts.join(' ')})`
 const either = (...parts: readonly string[]): string => `(or ${parts.join(' ')})`;
 const not = (part: string): string => `(not ${part})`;
 const hasEnded = isIn('session', ['ended']);
-const negativeStates = ['availableNegative', 'invisibleNegative'];
+const willHaveEnded = isIn('session', ['ended'], 'next.session');
+const hasOptedOut = isWhere('presence', isNegative);
 const isDraining = both('routed', isIn('route', ['draining']));
 const closes = both('routed', not('next.routed'));
 
@@ -71,9 +78,9 @@ const sessions: readonly Invariant[] = [
       'A resource is connected exactly while its stream carries stanzas. '
       + 'A stream drains only after its session has ended.',
     formula: both(
-      isIn('stream', ['bound', 'draining', 'suspended', 'closing', 'closed']),
-      `(= ${isIn('stream', ['bound'])} ${isIn('session', ['connected', 'resumable'])})`,
-      implies(isIn('stream', ['draining', 'suspended']), hasEnded),
+      isWithin('stream', ['bound', 'draining', 'suspended', 'closing', 'closed']),
+      `(= ${isWithin('stream', ['bound'])} ${isIn('session', ['connected', 'resumable'])})`,
+      implies(isWithin('stream', ['draining', 'suspended']), hasEnded),
     ),
   },
 ];
@@ -83,39 +90,85 @@ const ending: Invariant = {
 };
 const draining: Invariant = {
   words: 'While a route drains, so does its stream.',
-  formula: implies(isDraining, isIn('stream', ['draining', 'suspended'])),
+  formula: implies(isDraining, isWithin('stream', ['draining', 'suspended'])),
 };
 const timers: Invariant = {
   words: 'The timer of a drain runs exactly while the route drains.',
   formula: `(= timer ${isDraining})`,
 };
 const priorities: Invariant = {
-  words: 'Only a client that has sent a negative priority has opted out of messages.',
-  formula: implies(isIn('presence', negativeStates), '(< presence.priority 0)'),
+  words: 'A client has opted out of messages exactly while it is available, and its last priority is negative.',
+  formula: both(
+    `(= ${hasOptedOut} ${both(isWhere('presence', isAvailable), '(< priority 0)')})`,
+    implies(isWhere('presence', isAvailable), '(= presence.priority priority)'),
+  ),
 };
-const outside = ['outside.none', 'outside.left'];
-const staying = ['visiting.asked', 'visiting.present'];
-const visits: readonly Invariant[] = [
+const acknowledgements: Invariant = {
+  words: 'While a session lasts, it knows whether its client acknowledges stanzas, and it is not suspended.',
+  formula: implies(not(hasEnded), '(and (= session.isAcknowledged acknowledges) (not session.isSuspended))'),
+};
+
+const inVisit = (...states: readonly string[]): string => isWithin('visit', states);
+const isAnswered = either('visit.isSpokenFor', inVisit('outside.inDoubt', 'outside.spokenFor'));
+const phases: Invariant = {
+  words:
+    'The state of a visit says to whom the room owes a goodbye: to nobody, to this session, or only to former ones.',
+  formula: both(
+    '(>= visit.visits 0) (>= visit.former 0) (>= visit.requests 0)',
+    `(= ${inVisit('outside')} (= (+ visit.visits visit.former) 0))`,
+    `(= ${inVisit('visiting')} (> visit.visits 0))`,
+    implies(inVisit('outside'), '(and (not visit.isInside) (not visit.isSpokenFor) (= visit.requests 0))'),
+    implies('(and visit.isSpokenFor visit.isInside)', '(> visit.former 0)'),
+  ),
+};
+const observed: readonly Invariant[] = [
   {
     words:
       'The server counts the visits to a room as they are: '
-      + 'those of this session, those of former sessions, and whether the room has the resource in.',
+      + 'those of this session, those of former sessions, repeated requests, and whether the room has the resource in.',
     formula: both(
-      '(= visit.visits visits)',
-      '(= visit.former formerly)',
-      '(>= visits 0)',
-      '(>= formerly 0)',
-      '(= visit.requests 0)',
-      '(= visit.isInside inside)',
-      '(not visit.isSpokenFor)',
-      '(not visit.isChecking)',
-      isIn('visit', [...outside, ...staying, 'visiting.leaving', 'owedToFormer']),
-      `(= ${isIn('visit', outside)} (= (+ visits formerly) 0))`,
-      `(= ${isIn('visit', [...outside, 'owedToFormer'])} (= visits 0))`,
-      `(= ${isIn('visit', staying)} there)`,
-      implies(isIn('visit', outside), not('inside')),
-      implies(isIn('visit', ['visiting.present']), '(and inside (= (+ visits formerly) 1))'),
-      implies(both(isIn('visit', ['visiting.asked']), 'inside'), '(> (+ visits formerly) 1)'),
+      '(= visit.visits visits) (= visit.former formerly) (= visit.requests repeats) (= visit.isInside inside)',
+      `(= ${inVisit('visiting.asked', 'visiting.present')} there)`,
+      `(= ${inVisit('visiting.present')} (and there inside (= (+ visits formerly) 1)))`,
+    ),
+  },
+  {
+    words: 'The server knows whose last word the client has had, and whether a check still counts.',
+    formula: both(
+      `(= ${isAnswered} answered)`,
+      `(= ${inVisit('outside.left', 'outside.inDoubt')} crossing)`,
+      `(= ${inVisit('outside.unrequested')} unasked)`,
+      implies(both(inVisit('owedToFormer'), 'answered'), 'inside'),
+      '(= visit.isChecking checking) (=> checking (> visits 0))',
+    ),
+  },
+  {
+    words: 'The route is told to wait exactly while its session has a visit.',
+    formula: '(= awaited (ite (> visits 0) 1 0))',
+  },
+  { words: 'The client reads each answer or goodbye that is due, and no other.', formula: '(not misread)' },
+];
+const owed: ProvedTheorem = {
+  name: 'T2.owed',
+  statement:
+    'A route is told to wait for a room exactly while its session has a visit that the room has not ended and the '
+    + "server has not given up. The client reads the room's answers, except those that it has had from the server or "
+    + 'that a former session was to get. This holds with lost presence, repeated joins, checks and unasked welcomes.',
+  isAboutVisit: true,
+  invariants: [phases, ...observed],
+  always: () => '(and (= (> awaited 0) (> visits 0)) (not misread))',
+  assumes: [assumed.answers, assumed.joins],
+};
+
+const visits: readonly Invariant[] = [
+  phases,
+  { words: 'The visit learns of each presence to its room, and of each new binding.', formula: 'informed' },
+  {
+    words:
+      'A client believes that it is in the room only while the room owes it a goodbye, or has shown it in unasked.',
+    formula: implies(
+      '(and routed believes)',
+      either(both(inVisit('visiting'), 'visit.isInside', '(not visit.isSpokenFor)'), inVisit('outside.unrequested')),
     ),
   },
   {
@@ -129,30 +182,32 @@ const visits: readonly Invariant[] = [
  *  pair of route and presence states, so a fault in either changes the formula.
  *  @param to the address of the message: the bare JID of the user, or the full JID of the resource */
 function isReached(type: MessageType, to: 'bare' | 'full', eligible: Variant['eligible']): string {
-  const states = Object.keys(stepRoute.machine.states).flatMap((route) =>
-    Object.keys(stepPresence.machine.states).map((presence) => ({ route, presence })),
+  const states = leavesOf(stepRoute.machine).flatMap((route) =>
+    leavesOf(stepPresence.machine).map((presence) => ({ route, presence })),
   );
   const reached = states.filter(({ route, presence }) => {
-    const view = viewOf({ isRouted: true, route, presence }, negativeStates.includes(presence) ? -1 : 0, eligible);
+    const view = viewOf({ isRouted: true, route, presence }, isNegative(presence) ? -1 : 0, eligible);
     return view !== undefined && decided(type, [view], to === 'bare' ? to : view).chosen.includes(view);
   });
-  const formulas = reached.map(({ route, presence }) => both(isIn('route', [route]), isIn('presence', [presence])));
+  const formulas = reached.map(({ route, presence }) =>
+    both(isWithin('route', [route]), isWithin('presence', [presence])),
+  );
   return both('routed', either('false', ...formulas));
 }
 
 /** T1.a: until its session ends, a resource is chosen for messages to its full JID, and for those to the bare JID
- *  unless its priority is negative. The right-hand sides name states, not the view, so that they can't share a fault
+ *  unless its priority is negative. The right-hand sides don't ask the view, so that they can't share a fault
  *  with it. */
 function reachability(eligible?: Variant['eligible']): string {
   return both(
     ...deliveredTypes.flatMap((type) => [
       `(= ${isReached(type, 'full', eligible)} ${not(hasEnded)})`,
-      `(= ${isReached(type, 'bare', eligible)} ${both(not(hasEnded), not(isIn('presence', negativeStates)))})`,
+      `(= ${isReached(type, 'bare', eligible)} ${both(not(hasEnded), not(hasOptedOut))})`,
     ]),
   );
 }
 
-const inState = (...states: readonly string[]): string => isIn('inbox', states);
+const inState = (...states: readonly string[]): string => isWithin('inbox', states);
 
 const places: readonly Invariant[] = [
   { words: 'The machine has an answer to each event.', formula: '(not ignored)' },
@@ -234,7 +289,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     name: 'T2.a',
     statement: 'Presence never closes a route.',
     invariants: sessions,
-    step: both(implies(closes, '(= next.session session.ended)'), implies('by.stanza', '(= next.routed routed)')),
+    step: both(implies(closes, willHaveEnded), implies('by.stanza', '(= next.routed routed)')),
     assumes: [],
   },
   {
@@ -243,29 +298,36 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     invariants: sessions,
     step: implies(
       both(
-        isIn('stream', ['bound']),
-        isIn('presence', ['available', 'availableNegative']),
-        '(distinct next.presence presence.available presence.availableNegative)',
+        isWithin('stream', ['bound']),
+        isWhere('presence', isShown),
+        not(isWhere('presence', isShown, 'next.presence')),
         not('by.lost'),
       ),
       'said.unavailable',
     ),
     assumes: [],
   },
+  owed,
   {
     name: 'T2.c',
     statement:
       'A route waits for the goodbye of every room that owes one, which its client is sent, '
       + 'or for its deadline, when the server says goodbye for the rooms. '
-      + 'Only a lost connection or a new session with the same full JID ends the wait earlier.',
+      + 'Only a lost connection or a new session with the same full JID ends the wait earlier. '
+      + 'No client that still reads believes that it is in a room when its route closes.',
     invariants: [...sessions, ending, ...visits],
     isAboutRooms: true,
+    restsOn: owed,
     step: both(
       implies(
-        both(closes, not('by.lost'), not('by.replaced')),
-        either('(= next.visits 0)', both('by.deadline', 'said.goodbye')),
+        both(closes, not('by.lost'), not(isIn('route', ['detached']))),
+        both(
+          either('(= next.visit.visits 0)', both('(or by.deadline by.replaced)', 'said.goodbye')),
+          not('next.believes'),
+        ),
       ),
-      implies(both('by.goodbye', 'routed'), either('said.goodbye', 'said.refusal')),
+      implies(both('by.goodbye', 'routed', not(isAnswered)), either('said.goodbye', 'said.refusal')),
+      implies(both('by.welcome', 'routed', inVisit('visiting'), not(isAnswered)), 'said.welcome'),
     ),
     assumes: [assumed.answers, assumed.joins],
   },
@@ -276,6 +338,15 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     always: () => implies(isDraining, 'timer'),
     step: implies(both('by.deadline', 'timer'), not('next.routed')),
     assumes: [assumed.timers],
+  },
+  {
+    name: 'T3.unacked',
+    statement:
+      'When the session of a client that acknowledges stanzas ends, the order is given to decide again about those '
+      + 'that it has not acknowledged. Only a server that stops holds that order back, to wait for an answer.',
+    invariants: [...sessions, acknowledgements],
+    step: implies(both('acknowledges', not(hasEnded), willHaveEnded), '(distinct said.redistributed by.suspension)'),
+    assumes: [],
   },
   ...inboxTheorems,
   {
@@ -290,8 +361,8 @@ export const provedTheorems: readonly ProvedTheorem[] = [
       implies(
         'by.lost',
         both(
-          '(distinct next.session session.connected session.resumable)',
-          implies('(= next.session session.ended)', not('next.routed')),
+          not(isIn('session', ['connected', 'resumable'], 'next.session')),
+          implies(willHaveEnded, not('next.routed')),
         ),
       ),
     ),

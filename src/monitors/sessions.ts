@@ -10,6 +10,7 @@ import type { Core } from '../core/server.ts';
 import { priorityOf } from '../core/stanzas/stanza.ts';
 import { GoodbyeJudge } from '../judges/goodbye.ts';
 import { bareOf } from '../judges/presence.ts';
+import { isRoute, isSession } from './tags.ts';
 import { attributeIn, isOfOneAccount, unescaped } from './written.ts';
 
 /** One session, from resource binding until its route closes. Times are numbers of steps. */
@@ -133,7 +134,8 @@ export class Sessions {
   /** Learns of sessions whose beginning was not seen. This visits every session of the core. */
   adopt(): void {
     for (const { jid, states } of this.#core.standing()) {
-      if (jid !== undefined && states['route'] !== 'closed' && !this.#byJid.has(jid)) this.#add(jid).isAdopted = true;
+      if (jid !== undefined && !isRoute(states['route'], 'closed') && !this.#byJid.has(jid))
+        this.#add(jid).isAdopted = true;
     }
   }
 
@@ -146,8 +148,8 @@ export class Sessions {
       else if (event.type === 'session.taken') this.#byStream.delete(of);
     } else if (machine === 'acknowledged') this.#count(transition);
     else if (from === to) return;
-    else if (machine === 'session' && to !== 'resumable') this.#leave(this.#byJid.get(of));
-    else if (machine === 'route' && to === 'closed') this.#remove(this.#byJid.get(of));
+    else if (machine === 'session' && !isSession(to, 'connected', 'resumable')) this.#leave(this.#byJid.get(of));
+    else if (machine === 'route' && isRoute(to, 'closed')) this.#remove(this.#byJid.get(of));
   }
 
   stepped(input: Input | AnyOrder, effects: readonly Effect[]): void {

@@ -12,6 +12,7 @@ import { MOST_MESSAGES, storedFor } from './message-memory.ts';
 import type { Fault, Watch } from './monitor.ts';
 import { sessionsOf } from './sessions.ts';
 import type { Session, Sessions } from './sessions.ts';
+import { isDelivery, isReceiver, isRoute } from './tags.ts';
 
 export class StoredArrive implements Watch {
   premises = 0;
@@ -38,10 +39,10 @@ export class StoredArrive implements Watch {
   moved(transition: Transition): void {
     this.#sessions.moved(transition);
     const { machine, of, from, to } = transition;
-    if (machine === 'receiver' && to === 'fetching') this.#fetching.add(of);
-    else if (machine === 'delivery' && to === 'closed') this.#fetching.delete(of);
+    if (machine === 'receiver' && isReceiver(to, 'fetching')) this.#fetching.add(of);
+    else if (machine === 'delivery' && isDelivery(to, 'closed')) this.#fetching.delete(of);
     if (from === to || (machine !== 'delivery' && machine !== 'presence')) return;
-    if (to === 'waiting' || to === 'postponed') this.#waiting.add(of);
+    if (machine === 'delivery' && isDelivery(to, 'waiting')) this.#waiting.add(of);
     else if (machine === 'delivery') this.#waiting.delete(of);
     this.#review(bareOf(of));
   }
@@ -76,8 +77,8 @@ export class StoredArrive implements Watch {
   #findsFetching(account: string): boolean {
     const found = this.#core
       .standing()
-      .find(({ jid = '', states }) => states['receiver'] === 'fetching' && bareOf(jid) === account);
-    if (found?.jid !== undefined && found.states['route'] !== 'closed') this.#fetching.add(found.jid);
+      .find(({ jid = '', states }) => isReceiver(states['receiver'], 'fetching') && bareOf(jid) === account);
+    if (found?.jid !== undefined && !isRoute(found.states['route'], 'closed')) this.#fetching.add(found.jid);
     return found !== undefined;
   }
 

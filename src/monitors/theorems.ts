@@ -14,6 +14,7 @@ import type { Fault, Monitor, Watch } from './monitor.ts';
 import { sessionsOf } from './sessions.ts';
 import type { Sessions } from './sessions.ts';
 import { StoredArrive } from './stored.ts';
+import { isRoute, isSession } from './tags.ts';
 
 /** Milliseconds between two looks at what is held, and one more for each session, since a census visits them all. */
 const CENSUS_INTERVAL_MS = 100;
@@ -27,12 +28,12 @@ class RouteStays implements Watch {
 
   moved({ machine, of, from, to }: Transition): void {
     if (machine === 'session') {
-      if (to === 'connected' || to === 'resumable') this.#connected.add(of);
+      if (isSession(to, 'connected', 'resumable')) this.#connected.add(of);
       else this.#connected.delete(of);
     }
     if (machine === 'presence' && from !== to) this.premises += 1;
     // A route whose stream is lost is kept, too, until its session ends.
-    const isLeft = machine === 'route' && from === 'open' && (to === 'closed' || to === 'draining');
+    const isLeft = machine === 'route' && isRoute(from, 'open') && isRoute(to, 'closed', 'draining');
     // A session that is connected only later in the step is a successor with the same full JID.
     if (isLeft && this.#connected.has(of)) this.#left.push(of);
   }

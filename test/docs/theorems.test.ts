@@ -54,7 +54,7 @@ test('the fingerprint changes with the code of a machine, and not with its comme
   expect(after('resource/route.ts', '/** Owed. */\nconst isOwed = (owed) => owed >= 0;\n')).not.toBe(first);
   const plain = after('lamp.ts', "setup({ types: { a: 1 } }, { on: { url: 'http://a' } });");
   const tagged = `export type LampTag = 'lit'; // Why.
-    setup({ types: { a: 1, tags: {} as LampTag } }, { on: { description: 'On.', tags: ['lit'], url: 'http://a' } });`;
+    setup({ types: { a: 1, tags: '' as LampTag } }, { on: { description: 'On.', tags: ['lit'], url: 'http://a' } });`;
   expect(after('lamp.ts', tagged)).toBe(plain);
   expect(after('lamp.ts', tagged.replace('//a', '//b'))).not.toBe(plain);
 });

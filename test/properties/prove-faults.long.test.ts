@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { EditedCheckout } from '../machines/edited-checkout.ts';
 
 const root = new URL('../../', import.meta.url);
 
@@ -39,8 +40,8 @@ test.each([
   [
     'the shared view takes no presence for opting out',
     'machines/view.ts',
-    'hasOptedOut = isNegative',
-    'hasOptedOut = !isAvailable',
+    'hasOptedOut: (bits & 2) !== 0',
+    'hasOptedOut: (bits & 1) === 0',
     theorem,
   ],
   [
@@ -69,4 +70,23 @@ test.each([
 ])('the proof fails when %s', (_fault, file, right, wrong, failure) => {
   const { status, stdout } = proveWith(file, right, wrong);
   expect([status, stdout]).toEqual([1, expect.stringContaining(failure)]);
+});
+
+test('a delay that ends presence silently fails with its transition, and with a run that leads there', async () => {
+  using copy = new EditedCheckout();
+  const after = "after: { 3000: { target: 'connected', meta: { spec: 'DESIGN D4' } } },";
+  copy.save('machines/presence.ts', ['    available: {\n', `    available: { ${after}\n`]);
+  const { code, said } = await copy.run('node properties/prove.ts --theorem T2.b --json proofs.json');
+  const transition = 'presence: available on xstate.after.3000.presence.available → connected';
+  expect([code, said]).toEqual([1, expect.stringContaining(transition)]);
+  expect(said).toMatch(/A run from the start breaks T2\.b:\n.*connects\n.*presence\.available.*\n.*3000.* goes off/);
+  expect(JSON.parse(copy.read('proofs.json'))).toMatchObject([
+    { proved: false, failure: expect.stringContaining(transition), trace: 'traces/proof-T2.b.jsonl' },
+  ]);
+});
+
+test("a machine that can't be loaded ends the proofs without a stack trace", () => {
+  const { status, stderr } = proveWith('machines/route.ts', "target: 'draining'", "target: 'drainin'");
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/^Nothing is proved[^]*drainin\b/)]);
+  expect(stderr).not.toMatch(/^\s+at /m);
 });

@@ -13,7 +13,7 @@ import { mutantNamed, mutantNamesOf } from '../../properties/mutants/operators.t
 import { textOf } from '../../properties/prove/formula.ts';
 import type { Value } from '../../properties/prove/formula.ts';
 import { impossible, prove } from '../../properties/prove/induction.ts';
-import { startSolver } from '../../properties/prove/solver.ts';
+import { remembering, startSolver } from '../../properties/prove/solver.ts';
 import type { Solver } from '../../properties/prove/solver.ts';
 import { provedTheorems } from '../../properties/prove/theorems.ts';
 import type { ProvedTheorem } from '../../properties/prove/theorems.ts';
@@ -22,14 +22,7 @@ import { sampleOf } from '../effort.ts';
 
 let ask: Solver;
 beforeAll(async () => {
-  const solver = await startSolver();
-  // Up to its fault, the proof for a mutant has the questions of the proofs before it.
-  const answers = new Map<string, ReturnType<Solver>>();
-  ask = (question) => {
-    const answer = answers.get(question) ?? solver(question);
-    answers.set(question, answer);
-    return answer;
-  };
+  ask = remembering(await startSolver());
 });
 
 /** The theorem that a statement of the explorer is a part of, such as T8 of `T8 eof`. */
@@ -85,7 +78,7 @@ describe("what is wrong can't be proved", () => {
     },
   );
 
-  // The list has the mutants of the visit with rooms that do more than the proof assumes, so these are found here.
+  // The list names only the first statement that refutes a mutant of the visit, so these are found here.
   test('no mutant of the visit that leaves out or swaps something, and breaks T2.c within bounds', async () => {
     const theorem = theoremOf('T2.c') ?? expect.fail('no theorem');
     const entry = entryOf('visit');
@@ -131,14 +124,14 @@ describe('the proofs are about what happens', () => {
 
   test('every state that the explorer reaches in the scopes of the tests has the invariants', async () => {
     const states = composedScopes
-      .filter(({ run, scope }) => run === 'test' && scope.mishaps === undefined)
+      .filter(({ run }) => run === 'test')
       .flatMap(({ scope }) => statesOf(new Composed(scope)));
     const distinct = [...new Map(states.map((state) => [JSON.stringify(state), state])).values()];
     expect(distinct.length).toBeGreaterThan(30);
     const invariant = `(and ${[
       ...new Set(
         provedTheorems
-          .filter(({ isAboutMessage }) => !isAboutMessage)
+          .filter(({ isAboutMessage, isAboutVisit }) => !isAboutMessage && !isAboutVisit)
           .flatMap(({ invariants }) => invariants.map(({ formula }) => formula)),
       ),
     ].join(' ')})`;
@@ -186,10 +179,9 @@ function statesOf(system: Composed): readonly Readonly<Record<string, string>>[]
     ),
   });
   return Array.from({ length: system.resources.size }, (_, number) => system.resources.state(number)).flatMap(
-    ({ generation, told, isThere }) => {
+    ({ generation, believes }) => {
       const rooms = generation?.visit.map((visit) => tables.visit.state(visit)) ?? [];
-      // A second request before the answer to the first is what `assumed.joins` leaves out.
-      return generation === null || rooms.some(({ context }) => context.requests > 0)
+      return generation === null
         ? []
         : rooms.map((visit, room) => ({
             ...valuesOf('stream', tables.stream.state(generation.stream)),
@@ -200,12 +192,11 @@ function statesOf(system: Composed): readonly Readonly<Record<string, string>>[]
             routed: String(generation.isRouted),
             timer: String(generation.timer),
             others: String(rooms.filter((other, index) => index !== room && other.context.visits > 0).length),
-            there: String(isThere[room]),
-            // An observer hears no goodbye once the route is gone.
-            visits: String(generation.isRouted ? told[room] : visit.context.visits),
-            // The explorer keeps these in the room, or not at all.
-            formerly: String(visit.context.former),
-            inside: String(visit.context.isInside),
+            believes: String(believes[room]),
+            // The explorer keeps these in the machines, or not at all.
+            priority: textOf(tables.presence.state(generation.presence).context.priority),
+            acknowledges: String(tables.session.state(generation.session).context.isAcknowledged),
+            informed: 'true',
           }));
     },
   );

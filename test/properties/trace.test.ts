@@ -1,7 +1,7 @@
 /** The traces of the explorer: every counterexample can be written down, read and taken again, on the same
  *  system; docs/reference/trace.md. @module */
 import { describe, expect, test } from 'vitest';
-import { phaseOf } from '../../machines/visit.ts';
+import { pathOf } from '../../machines/engine/states.ts';
 import { TraceError, decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
 import { checks } from '../../properties/checks.ts';
@@ -29,7 +29,7 @@ const replayed = (trace: Trace): TraceStep[] => [...replayExplorer(trace)];
 const withReplay = (replay: Trace['header']['replay']): Trace => ({ ...noDrain, header: { ...noDrain.header, replay } });
 
 /** The innermost name of a state. */
-const nameOf = (value: unknown): string => phaseOf({ value } as never);
+const nameOf = (value: unknown): string => pathOf(value).split('.').at(-1) ?? '';
 
 describe('the shortest way of a negative control', () => {
   test.each(negativeControls)('$name: is read as it was written, and breaks $refutes again', (control) => {

@@ -1,13 +1,11 @@
-/** The checks of `stepAccount`, one for each kind of store. `npm run counts` writes counts.json. @module */
+/** The checks of `stepAccount`, one for each kind of store. @module */
 import type { Check, CheckScope } from '../check.ts';
-import recorded from './counts.json' with { type: 'json' };
+import { pinnedOf } from '../counts.ts';
 import { commonStatements, exactStatements } from './judge.ts';
 import { boundsOf } from './scope.ts';
 import { accountScopes } from './scopes.ts';
 import { AccountSystem } from './system.ts';
 import type { HostKind } from './system.ts';
-
-const counts: Readonly<Record<string, readonly number[]>> = recorded;
 
 export const exactHost: HostKind = {
   settings: { storeRanges: true },
@@ -16,16 +14,13 @@ export const exactHost: HostKind = {
 const plainHost: HostKind = { settings: {}, statements: commonStatements };
 
 function checkOf(name: string, about: string, kind: HostKind): Check {
-  const scopes = accountScopes.map((scope): CheckScope => {
-    const [states = 0, transitions = 0, depth = 0] = counts[`${name}: ${scope.name}`] ?? [];
-    return {
-      name: scope.name,
-      run: scope.run,
-      bounds: boundsOf(scope),
-      pinned: [states, transitions, depth],
-      system: () => new AccountSystem(scope, kind),
-    };
-  });
+  const scopes = accountScopes.map((scope): CheckScope => ({
+    name: scope.name,
+    run: scope.run,
+    bounds: boundsOf(scope),
+    pinned: pinnedOf(name, scope.name),
+    system: () => new AccountSystem(scope, kind),
+  }));
   // The step imports its machines, so no mutant can stand in for one. Faults are placed in its source instead.
   return { name, about, statements: kind.statements, machines: [], scopes };
 }

@@ -97,7 +97,6 @@ export const acknowledgedCheck = checkAlone<Field, keyof typeof statements>({
     + 'rightly or not, the stream lost and resumed, in any order.',
   statements,
   bounds: `one stream at a time; counts that begin anew after ${MODULUS} stanzas; the other end may say any of them`,
-  pinned: [3477, 53_091, 18],
   memory: {
     hasBegun: 0,
     isLost: 0,

@@ -8,6 +8,7 @@ import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import type { Stepper } from '../../../machines/step.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { Check, Substitutes } from '../check.ts';
+import { pinnedOf } from '../counts.ts';
 import type { Move, System } from '../explore.ts';
 import { MachineTable } from '../machine-table.ts';
 
@@ -62,7 +63,6 @@ export interface Setting<F extends string, S extends string> {
   readonly statements: Readonly<Record<S, string>>;
   /** In words: what the surroundings may do. */
   readonly bounds: string;
-  readonly pinned: readonly [states: number, transitions: number, depth: number];
   /** What is remembered at the beginning. */
   readonly memory: Memory<F>;
   readonly occurrences: readonly Occurrence<F>[];
@@ -110,7 +110,8 @@ interface Effect {
  *  @example
  *  explore(checkAlone(setting).scopes[0].system()).broken.size // 0 */
 export function checkAlone<F extends string, S extends string>(setting: Setting<F, S>): Check {
-  const { machine, about, statements, bounds, pinned } = setting;
+  const { machine, about, statements, bounds } = setting;
+  const pinned = pinnedOf(`${machine} alone`, `${machine}, any order of events`);
   return {
     name: `${machine} alone`, about, statements, machines: [machine],
     scopes: [{ name: `${machine}, any order of events`, bounds, pinned, run: 'test', system: (substitutes) => new Alone(setting, entryOf(machine, substitutes).step) }],

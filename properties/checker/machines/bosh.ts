@@ -128,7 +128,6 @@ export const boshCheck = checkAlone<Field, Statement>({
   about: 'One BOSH session, from its first request until it is forgotten.',
   statements,
   bounds: 'one session; requests in the order of their rid, at any time',
-  pinned: [28, 103, 6],
   memory: initially,
   occurrences,
   remember(memory, { event: { type } }, orders) {

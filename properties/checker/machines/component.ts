@@ -70,7 +70,6 @@ export const componentCheck = checkAlone<Field, Statement>({
   about: 'The stream of one component, from its connection to its end.',
   statements,
   bounds: 'one stream; whatever a component may say, at any time',
-  pinned: [22, 54, 5],
   memory: { isOpen: 0, isAdmitted: 0, hasPeerEnded: 0, hasSaid: 0, over: 0, unauthenticatedTimeout: 0, closeTimeout: 0 },
   occurrences,
   remember(memory, { event }, orders) {

@@ -49,7 +49,6 @@ export const deliveryCheck = checkAlone<Field, keyof typeof statements>({
   about: 'The delivery to one resource, while its store is read and its socket fills and drains in any order.',
   statements,
   bounds: 'one resource; the store answers only when asked, and only a page that was sent is confirmed',
-  pinned: [11, 110, 4],
   memory: { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 0, isLacking: 0, isLimited: 0, offlineWait: 0 },
   occurrences: [
     occurs('stored messages are due', { type: 'messages.stored' }),

@@ -19,7 +19,6 @@ export const directedPresenceCheck = checkAlone<Field, keyof typeof statements>(
   about: 'One resource and one entity, subscribed or not, to which it sends directed presence as it likes.',
   statements,
   bounds: 'one resource, one entity; every event at any time',
-  pinned: [4, 16, 2],
   memory: { said: 0 },
   occurrences: [
     { label: 'directed available', event: { type: 'directed.available' } },

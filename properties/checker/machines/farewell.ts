@@ -36,7 +36,6 @@ export const farewellCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One full JID and one room: joins, leaves and late answers, over several sessions.',
   statements,
   bounds: 'one room; 3 stanzas on their way to it',
-  pinned: [27, 106, 7],
   memory: { queue: 0, occupant: 0, hasJoined: 0 },
   occurrences: [
     { label: 'the client joins', event: { type: 'directed.available' }, may: ({ queue, hasJoined }) => hasJoined === 1 || queue < FULL },

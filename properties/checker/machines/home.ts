@@ -4,7 +4,7 @@ import { checkAlone, nothing } from './alone.ts';
 import type { Memory } from './alone.ts';
 
 /** `awaited`: the work that was ordered last and is not done yet, one of {@link work}. */
-type Field = 'awaited' | 'isLeaving' | 'isMoving' | 'isClosing';
+type Field = 'awaited' | 'isLeaving' | 'isMoving' | 'isClosing' | 'isLast';
 
 const work = { none: 0, recovery: 1, drain: 2, rest: 3, handoff: 4, end: 5 } as const;
 
@@ -31,20 +31,21 @@ export const homeCheck = checkAlone<Field, keyof typeof statements>({
   about: "The home of one shard, its node's requests to stop, move and close, and the end of each piece of work.",
   statements,
   bounds: 'one home; every event at any time, repeated and contradictory requests among them',
-  pinned: [12, 45, 6],
-  memory: { awaited: work.recovery, isLeaving: 0, isMoving: 0, isClosing: 0 },
+  memory: { awaited: work.recovery, isLeaving: 0, isMoving: 0, isClosing: 0, isLast: 0 },
   occurrences: [
     { label: 'the work is done', event: { type: 'work.done' } },
     { label: 'the server stops', event: { type: 'drain.requested' } },
     { label: 'the shard is to move', event: { type: 'move.requested' } },
+    { label: 'the last shard is to move', event: { type: 'move.requested', isLast: true } as { type: string } },
     { label: 'the home is to close', event: { type: 'close.requested' } },
   ],
-  remember(memory, { event: { type } }) {
+  remember(memory, { event: { type, ...fields } }) {
     if (type === 'work.done') memory.awaited = memory.awaited === work.rest ? work.handoff : work.none;
     else if (memory.isClosing === 0 && (type === 'close.requested' || memory.awaited === work.recovery)) {
       Object.assign(memory, { awaited: memory.isMoving === 1 ? work.rest : work.end, isLeaving: 1, isClosing: 1 });
     } else if (isServing(memory)) {
       Object.assign(memory, { awaited: work.drain, isLeaving: 1, isMoving: Number(type === 'move.requested') });
+      memory.isLast = Number('isLast' in fields);
     }
   },
   due({ event: { type } }, before) {
@@ -62,6 +63,8 @@ export const homeCheck = checkAlone<Field, keyof typeof statements>({
     const order = type === 'move.requested' ? 'detachClients' : 'shutDownStreams';
     return { statement: 'clients leave once', oneOf: isServing(before) ? [[order]] : nothing };
   },
-  always: { 'what the node reads': ({ after, reads }) => reads === stateOf(after) },
-  reads: ({ value }) => String(value),
+  always: {
+    'what the node reads': ({ after, reads }) => reads === `${stateOf(after)}${after.isLast === 1 ? ', last' : ''}`,
+  },
+  reads: ({ value, context }) => `${String(value)}${(context as { isLast?: boolean }).isLast ? ', last' : ''}`,
 });

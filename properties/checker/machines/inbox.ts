@@ -47,7 +47,6 @@ export const inboxCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One message, while sessions get, receive and lose copies of it and the store answers, in any order.',
   statements,
   bounds: `one message, with at most ${MOST_COPIES} copies at a time`,
-  pinned: [29, 135, 6],
   memory: { isNew: 1, isHeld: 0, isDue: 0, isAsked: 0, copies: 0, isSeen: 0, isWritten: 0, end: 0 },
   occurrences: [
     occurs('it has to wait', 'message.held', ({ isNew }) => isNew === 1),

@@ -15,7 +15,6 @@ export const iqCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One request that the server has made of a client, its answer, its time, and the end of the session.',
   statements,
   bounds: 'one request; every event at any time, answers that come twice or too late among them',
-  pinned: [4, 8, 2],
   memory: { isOver: 0, requestTimeout: 0 },
   occurrences: [
     { label: 'the answer comes', event: { type: 'answer.received' } },

@@ -89,7 +89,6 @@ export const linkCheck = checkAlone<LinkField, LinkStatement>({
   about: 'The link from one domain to one of another server, attempt after attempt: connection, TLS, proof, what waits, and the close.',
   statements,
   bounds: 'one link, one connection after the other; every other server, at any time; a handshake passes no XML',
-  pinned: [101, 1615, 12],
   memory: { ...gone, linkTimeout: 0, closeTimeout: 0 },
   occurrences,
   remember(memory, occurrence, orders) {

@@ -34,7 +34,6 @@ export const missedCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One conversation, its messages and their receipts, and what its user reads, opens, leaves and mutes.',
   statements,
   bounds: 'one account and one conversation, with any number of messages',
-  pinned: [5, 34, 3],
   memory: { isUnread: 0, isUnreceived: 0, stands: 0 },
   occurrences: [
     occurrence('no client is there for a message', { type: 'message.missed' }, always),

@@ -36,7 +36,6 @@ export const notificationCheck = checkAlone<Field, keyof typeof statements>({
   about: 'The notifications of one session, while messages come and its client acknowledges, freezes or goes.',
   statements,
   bounds: 'one session, and up to two unacknowledged messages; a session whose queue has overflowed is not resumed',
-  pinned: [10, 41, 4],
   memory: { due: 0, isDetached: 0, isUnreviewed: 0, isOverflowed: 0, isEnded: 0, pushDelay: 0, resumptionTimeout: 0 },
   occurrences: [
     occurs('a message is sent', { type: 'message.sent', isUrgent: false }, ({ due }) => due < 2),

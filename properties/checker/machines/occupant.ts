@@ -95,7 +95,6 @@ export const occupantCheck = checkAlone<Field, Statement>({
   about: 'One occupant with its sessions, those who administer the room, and the room itself.',
   statements,
   bounds: 'one occupant; every event at any time',
-  pinned: [5, 109, 2],
   memory: { role: 0 },
   occurrences: entryOf('occupant').alphabet.map((event) => ({ label: JSON.stringify(event), event: event as { readonly type: string } })),
   remember(memory, { event }) {

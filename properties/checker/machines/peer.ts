@@ -68,7 +68,6 @@ export const peerCheck = checkAlone<PeerField, PeerStatement>({
   about: 'The stream that another server has opened, from its connection to its end: headers, TLS, certificates, keys, errors, and the close.',
   statements,
   bounds: `one stream; every peer, TLS and verdict, at any time; at most ${MOST_KEYS} keys that wait for a verdict; a handshake passes no XML`,
-  pinned: [838, 3701, 16],
   memory: {
     isSecure: 0, isSecuring: 0, isOpen: 0, isCertified: 0, isAdmitted: 0, keys: 0, failures: 0, hasPeerEnded: 0, hasSaid: 0, over: 0,
     unauthenticatedTimeout: 0, closeTimeout: 0,

@@ -1,5 +1,7 @@
 /** The presence of one connected resource, alone. Spec: RFC 6121 §4, §3.1.3, XEP-0160, XEP-0186. Not here: what
  *  single entities are told (directed-presence.ts); the route, which presence doesn't touch. @module */
+import { pathOf } from '../../../machines/engine/states.ts';
+import * as states from '../states.ts';
 import { checkAlone, nothing } from './alone.ts';
 import type { Memory } from './alone.ts';
 
@@ -29,7 +31,6 @@ export const presenceCheck = checkAlone<Field, keyof typeof statements>({
   about: 'The presence of one resource that says whatever it likes, and whose session may end at any time.',
   statements,
   bounds: 'one resource; four priorities, two of them negative; every event at any time',
-  pinned: [29, 253, 4],
   memory: { priority: 0, isInvisible: 0, hasEnded: 0 },
   occurrences: [
     ...priorities.slice(1).map((priority) => ({ label: `available, ${priority}`, event: { type: 'presence.available', priority } as { type: string } })),
@@ -71,8 +72,10 @@ export const presenceCheck = checkAlone<Field, keyof typeof statements>({
     'last word': ({ after, reads }) => reads === `${after.priority === 0 ? 'not available' : `available ${priorities[after.priority]}${isNegative(after.priority) ? ', opted out' : ''}`}${after.isInvisible === 1 && after.hasEnded === 0 ? ', invisible' : ''}`,
   },
   reads({ value, context }) {
-    const mode = value === 'hidden' || value === 'invisible' || value === 'invisibleNegative' ? ', invisible' : '';
-    if (value === 'connected' || value === 'hidden' || value === 'ended') return `not available${mode}`;
-    return `available ${(context as { priority: number }).priority}${String(value).endsWith('Negative') ? ', opted out' : ''}${mode}`;
+    const path = pathOf(value);
+    const mode = states.isInvisible(path) ? ', invisible' : '';
+    if (!states.isAvailable(path)) return `not available${mode}`;
+    const { priority } = context as { priority: number };
+    return `available ${priority}${states.isNegative(path) ? ', opted out' : ''}${mode}`;
   },
 });

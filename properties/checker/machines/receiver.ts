@@ -29,7 +29,6 @@ export const receiverCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One session, which gets messages, becomes available and fetches in any order.',
   statements,
   bounds: 'one session; every event at any time',
-  pinned: [11, 41, 4],
   memory: { wasAddressed: 0, hasJoined: 0, wasAvailable: 0, hasFetched: 0 },
   occurrences: [
     { label: 'a message names the session', event: { type: 'session.addressed' } },

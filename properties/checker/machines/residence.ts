@@ -33,7 +33,6 @@ export const residenceCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One address, the answers of the store, the uses of its room, and the times at which that expires.',
   statements,
   bounds: 'one address, whose room may be loaded, created and destroyed any number of times',
-  pinned: [6, 23, 3],
   memory: { isAsking: 0, isLoaded: 0, isOccupied: 0, isRetained: 0 },
   occurrences: [
     occurrence('the store is asked', { type: 'store.needed' }, (memory) => memory.isAsking + memory.isLoaded === 0),

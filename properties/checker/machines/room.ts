@@ -35,7 +35,6 @@ export const roomCheck = checkAlone<Field, Statement>({
   about: 'One room, its owner, and whoever enters and leaves.',
   statements,
   bounds: 'one room; every event at any time, but that only a persistent room is configured while nobody is in it',
-  pinned: [6, 33, 3],
   memory: { isConfigured: 0, isKept: 0, isOver: 0 },
   occurrences: [
     submitted(true, true), submitted(true, false), submitted(false, true), submitted(false, false),

@@ -17,7 +17,6 @@ export const rosterCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One resource that may ask for the roster, the changes of the roster, and the answers to pushes.',
   statements,
   bounds: 'one resource; at most 3 pushes unacknowledged; only what was pushed is acknowledged',
-  pinned: [6, 13, 5],
   memory: { isInterested: 0, awaited: 0 },
   occurrences: [
     { label: 'the roster is requested', event: { type: 'roster.requested' } },

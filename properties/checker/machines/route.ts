@@ -1,5 +1,7 @@
 /** A route alone, from resource binding to its close: T2.e, T3 for its queue, T8. Spec: RFC 6120 §4.4,
  *  XEP-0198 §5, DESIGN D1, D5, D6. Not here: the session that orders it about (session.ts). @module */
+import { pathOf } from '../../../machines/engine/states.ts';
+import { takesMessages } from '../states.ts';
 import { checkAlone, nothing, timesOut } from './alone.ts';
 import type { Memory } from './alone.ts';
 
@@ -27,7 +29,6 @@ export const routeCheck = checkAlone<Field, keyof typeof statements>({
   about: 'The route to one resource, detached, attached, retired, drained, replaced, displaced and abandoned in any order.',
   statements,
   bounds: 'one route; at most 3 answers owed at a time; the session drains and detaches only a route that is open',
-  pinned: [39, 211, 6],
   memory: { owed: 0, isDraining: 0, isDetached: 0, isRetired: 0, isReplaced: 0, isClosed: 0, drainTimeout: 0 },
   occurrences: [
     { label: 'an answer is owed', event: { type: 'answer.owed' }, may: (memory) => lasts(memory) && memory.owed < 3 },
@@ -84,5 +85,5 @@ export const routeCheck = checkAlone<Field, keyof typeof statements>({
     'T2.e timer': ({ after }) => after.drainTimeout === after.isDraining,
     'T1 takes messages': ({ after, reads }) => reads === (lasts(after) ? 'takes messages' : 'takes none'),
   },
-  reads: ({ value }) => (value === 'open' || value === 'detached' ? 'takes messages' : 'takes none'),
+  reads: ({ value }) => (takesMessages(pathOf(value)) ? 'takes messages' : 'takes none'),
 });

@@ -29,7 +29,6 @@ export const sessionCheck = checkAlone<Field, keyof typeof statements>({
   about: 'The session of one connected resource, its stream lost, claimed, resumed, replaced and ended in any order.',
   statements,
   bounds: 'one session; every event at any time',
-  pinned: [29, 257, 6],
   memory: { hasStream: 1, isResumable: 0, isClaimed: 0, isAcknowledged: 0, isSuspended: 0, hasEnded: 0, resumptionTimeout: 0 },
   occurrences: [
     { label: 'the stream ends', event: { type: 'stream.ended' } },

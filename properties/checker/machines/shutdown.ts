@@ -29,7 +29,6 @@ export const shutdownCheck = checkAlone<Field, keyof typeof statements>({
   about: 'One core, the requests to stop, restart, move and close, and the moment at which no client is left.',
   statements,
   bounds: 'one core, which ends in one way; requests to stop, restart and close may be repeated',
-  pinned: [7, 17, 3],
   memory: { isStopping: 0, isMoving: 0, isClosing: 0, isClosed: 0 },
   occurrences: [
     { label: 'the core is to stop', event: { type: 'stop.requested' }, may: ({ isMoving }) => isMoving === 0 },

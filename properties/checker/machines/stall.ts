@@ -16,7 +16,6 @@ export const stallCheck = checkAlone<'isBlocked' | 'isOverdue', keyof typeof sta
   about: 'A client without acknowledgements, while its socket blocks and other clients arrive in any order.',
   statements,
   bounds: 'one session; every event at any time',
-  pinned: [5, 21, 3],
   memory: { isBlocked: 0, isOverdue: 0 },
   occurrences: [
     { label: 'the client does not take a message', event: { type: 'socket.blocked' } },

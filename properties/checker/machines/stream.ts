@@ -96,7 +96,6 @@ export const streamCheck = checkAlone<StreamField, keyof typeof statements>({
   about: 'The stream of one client, from its transport to its end: headers, TLS, SASL, binding, errors, and the close.',
   statements,
   bounds: 'one stream; every client, TLS, SASL, binder and route, at any time; a handshake passes no XML',
-  pinned: [3652, 27_094, 23],
   memory: {
     isSecure: 0, isSecuring: 0, isOpen: 0, sasl: 0, failures: 0, isCompleting: 0, isBinding: 0, refusals: 0, session: 0, hasRoute: 0,
     owed: 0, hasPeerEnded: 0, hasSaid: 0, over: 0, unauthenticatedTimeout: 0, closeTimeout: 0,

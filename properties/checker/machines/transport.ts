@@ -120,7 +120,6 @@ export const transportCheck = checkAlone<Field, Statement>({
   about: 'The transport of one connection, from its first byte until the core has been told that it is gone.',
   statements,
   bounds: 'one connection; whatever the peer, the core and the socket may do, at any time',
-  pinned: [55, 491, 6],
   memory: initially,
   occurrences,
   remember(memory, { event: { type } }, orders) {

@@ -111,7 +111,6 @@ export const visitCheck = checkAlone<Field, Statement>({
   about: 'One full JID and one room: joins, leaves, lost presence, checks and late answers, over several sessions.',
   statements,
   bounds: `one room; ${places.length} stanzas on their way to it`,
-  pinned: [187, 2638, 10],
   memory: { first: 0, second: 0, third: 0, fourth: 0, ...unvisited },
   occurrences: Object.entries(happenings).map(([label, [event, , may]]) => ({
     label,

@@ -8,6 +8,7 @@ import { nodesOf } from '../../../machines/interpreter.ts';
 import type { Stepper } from '../../../machines/step.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { Check, CheckScope } from '../check.ts';
+import { pinnedOf } from '../counts.ts';
 import type { Move, System } from '../explore.ts';
 import { classesOf, farthestOf, isFollowed, stepTableOf } from './step-table.ts';
 import type { StepTable } from './step-table.ts';
@@ -114,7 +115,9 @@ function faultsOf({ name, alphabet }: CatalogueEntry, machine: AnyStateMachine, 
     if (!isFollowed(state) && !(name in boundedByTheWorld)) found(row, 'T12 bounded', `what is kept grows on and on: ${JSON.stringify(state.context)}`);
   });
   const reached = new Set(table.rows.flatMap(({ state }) => state._nodes.map((node: AnyStateNode) => node.id)));
-  const missed = nodesOf(machine.root).filter(({ id }) => !reached.has(id));
+  // No step ends in a state that `always` leaves at once.
+  const isPassed = ({ always = [] }: AnyStateNode): boolean => always.some(({ guard }) => guard === undefined);
+  const missed = nodesOf(machine.root).filter((node) => !reached.has(node.id) && !isPassed(node));
   if (missed.length > 0) found(0, 'T12 reached', `nothing leads to ${missed.map(({ path }) => path.join('.')).join(', ')}`);
   const taken = new Set(table.rows.filter(({ state }) => isFollowed(state)).flatMap(({ state }) => alphabet.flatMap((event) => machine.getTransitionData(state as never, event as never))));
   const idle = nodesOf(machine.root).flatMap((node) => [...node.transitions.values()].flatMap((all) => all.flatMap((transition, index) => (taken.has(transition as never) ? [] : [`${node.path.join('.')} on ${transition.eventType}${all.length > 1 ? ` #${index + 1}` : ''}`]))));
@@ -145,27 +148,17 @@ function twinRows(name: string, table: StepTable): ReadonlyMap<number, string> {
   }));
 }
 
-function scopeOf(entry: CatalogueEntry, pinned: CheckScope['pinned']): CheckScope {
+function scopeOf(entry: CatalogueEntry): CheckScope {
   const { name, step, alphabet } = entry;
   return {
     name: `the table of ${name}`, bounds: `every state, ${alphabet.length} events, counters up to ${farthestOf(step.machine)}`,
-    run: 'test', ...(pinned === undefined ? {} : { pinned }),
+    run: 'test', pinned: pinnedOf(`${name} is well-formed`, `the table of ${name}`),
     system: (substitutes) => new Table(entry, substitutes?.[name] ?? step),
   };
 }
 
-/** States, transitions and depth of each table. */
-const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
-  stream: [185, 5735, 14], session: [18, 180, 4], presence: [13, 91, 3], 'directed-presence': [3, 15, 1], subscription: [15, 120, 4], roster: [9, 24, 8], iq: [3, 9, 1], farewell: [1533, 8827, 32], route: [72, 680, 9], acknowledged: [613, 9195, 12],
-  notification: [10, 110, 4], visit: [292, 4780, 12],
-  link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3], bosh: [8, 152, 2],
-  delivery: [10, 160, 3], inbox: [34, 434, 8], room: [4, 28, 1], occupant: [4, 108, 1],
-  residence: [5, 55, 2], missed: [4, 44, 2], home: [11, 44, 5], shutdown: [6, 30, 2], stall: [4, 20, 2],
-  receiver: [5, 20, 1],
-};
-
 /** The tables of the machines. A machine's own check is made for it alone, so that another one is not
  *  looked at for its sake. */
 export const wellFormedChecks: readonly Check[] = catalogue.map((entry) => ({
-  name: `${entry.name} is well-formed`, about: `The table of the machine ${entry.name}, cell by cell.`, statements, machines: [entry.name], scopes: [scopeOf(entry, pinned[entry.name])],
+  name: `${entry.name} is well-formed`, about: `The table of the machine ${entry.name}, cell by cell.`, statements, machines: [entry.name], scopes: [scopeOf(entry)],
 }));

@@ -35,12 +35,12 @@ export function decide({ scope, variant }: Model, sender: number, addressed: num
   const theirs = count(resourcesPerUser).map((index) => first + index);
   const to = first + addressed;
   const isKnown = (j: number): string => `here[${j}] && routed[${j}]${variant.eligible === 'available only' ? ` && isAvailable(presence[${j}])` : ''}${variant.eligible === 'draining too' ? '' : ` && !route_is_draining(route[${j}])`}`;
-  const isEligible = (j: number): string => `(${isKnown(j)} && !presence_is_availableNegative(presence[${j}]))`;
+  const isEligible = (j: number): string => `(${isKnown(j)} && !isNegative(presence[${j}]))`;
   const rank = (j: number): string => `(isAvailable(presence[${j}]) -> 130 + priorityOf(presence[${j}]) : 1)`;
   const isReached = (j: number): string => `(${j === to && addressed >= 0 ? 'm_direct || ' : ''}(!m_direct && ${isEligible(j)} && ${rank(j)} == m_best))`;
   const isConnected = (j: number): string => `(here[${j}] && !session_is_ended(session[${j}]))`;
   const isAnyReached = some(theirs.map(isReached));
-  const isRight = `(${isAnyReached} || (${theirs.map((j) => `(!${isConnected(j)} || presence_is_availableNegative(presence[${j}]))`).join(' && ')}))`;
+  const isRight = `(${isAnyReached} || (${theirs.map((j) => `(!${isConnected(j)} || isNegative(presence[${j}]))`).join(' && ')}))`;
   const isOnlyTo = theirs.map((j) => (j === to ? isReached(j) : `!${isReached(j)}`)).join(' && ');
   return all(
     addressed < 0 ? '' : `m_direct = (${isKnown(to)})`,

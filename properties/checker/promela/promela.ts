@@ -3,13 +3,14 @@
  *  reached is `assert(false)`. One process, one loop, one `d_step` a move; its state says what a state of
  *  resource.ts and remote.ts says, so states and transitions are equal in number. Not here: all that is
  *  written by hand (world.ts, moves.ts, judge.ts), how SPIN is run (properties/spin.ts). @module */
-import { phaseOf } from '../../../machines/visit.ts';
 import { newRoute, wires } from '../../../machines/wires.ts';
 import type { Wire, Wiring } from '../../../machines/wires.ts';
+import { pathOf } from '../../../machines/engine/states.ts';
 import type { Composed } from '../composed.ts';
 import type { Variant } from '../generation.ts';
 import { events, expiry } from '../generation.ts';
 import { answerEvents } from '../stanzas.ts';
+import { isNegative, isShown } from '../states.ts';
 import { movesOf } from './moves.ts';
 import { call, carry, count, identifierOf, some, toEveryRoom, when } from './text.ts';
 import type { Model } from './text.ts';
@@ -41,28 +42,31 @@ const alphabets: Readonly<Record<MachineName, readonly object[]>> = {
     .flatMap<object>(({ to, event }) => (to === 'route' ? event : [])).concat(events.replaced, expiry),
 };
 
-/** The states that the model asks for by name. */
+/** The tags that the model asks for; of the stream, the states. */
 const values: Readonly<Record<MachineName, readonly string[]>> = {
-  stream: ['bound', 'closing', 'closed'], session: ['connected', 'resumable', 'detached', 'returning', 'ended'], presence: ['available', 'availableNegative'], directed: ['told'], visit: ['none', 'left'], route: ['open', 'detached', 'draining', 'closed'],
+  stream: ['bound', 'closing', 'closed'], session: ['connected', 'resumable', 'detached', 'returning', 'ended'], presence: [], directed: ['told'], visit: ['none', 'left'], route: ['open', 'detached', 'draining', 'closed'],
 };
 
 /** Writes the model of a system that has been explored to its end.
  *  @param variant the one that the system was made with
+ *  @throws RangeError for a scope with `further`
  *  @example
  *  const system = new Composed(scope);
  *  explore(system);
  *  const text = promelaOf(system); */
 export function promelaOf(system: Composed, variant: Variant = {}): string {
   const { scope } = system;
+  if (scope.further !== undefined) throw new RangeError('Promela has no moves for a scope with `further`.');
   const { generations } = system.resources;
   const { stream: bound, route, isRouted } = generations.bind();
   const model: Model = { scope, variant, bound, route, isRouted };
   const steps = stepsOf(system);
-  const isLeft = (number: number): boolean => phaseOf(generations.tables.visit.state(number)) === 'left';
+  const isLeft = (number: number): boolean => generations.isIn('visit', number, 'left');
   const inlines = Object.entries(alphabets).flatMap(([machine, alphabet]) => alphabet.map((event) => inlineOf(model, machine as MachineName, event, steps.get(call(machine, event)) ?? [], isLeft)));
   const registers = inlines.flatMap(({ register }) => register ?? []);
   return `${[
     '/* Written by properties/checker/promela; the steps of the machines are those of machines/*.ts. */',
+    '/* Within these bounds no timer goes off but those of a drain and of resumption. */',
     declarations(model, registers), ...predicates(system), ...inlines.map(({ text }) => text), surroundings(model, registers),
     'active proctype system() {\n  do', movesOf(model), '  od\n}',
   ].join('\n')}\n`;
@@ -75,11 +79,16 @@ function stepsOf(system: Composed): ReadonlyMap<string, readonly Step[]> {
     for (const { number, event, cell } of table.taken()) {
       const name = call(machine, event);
       const steps = found.get(name) ?? new Map<number, Step>();
-      found.set(name, steps.set(number, { from: number, next: cell.next, effects: cell.effects.map((effect) => nameOf(effect)) }));
+      const effects = cell.effects.flatMap((effect) => (isOfOtherTimer(effect) ? [] : nameOf(effect)));
+      found.set(name, steps.set(number, { from: number, next: cell.next, effects }));
     }
   }
   return new Map([...found].map(([name, steps]) => [name, [...steps.values()].sort((a, b) => a.from - b.from)]));
 }
+
+/** The model keeps only whether the timer of a drain runs. */
+const isOfOtherTimer = ({ type, params }: { readonly type: string; readonly params?: unknown }): boolean =>
+  (type === 'startTimer' || type === 'cancelTimer') && (params as { readonly timer: string }).timer !== expiry.type;
 
 /** An effect by name; what ends a session also by its event. */
 const nameOf = (effect: { readonly type: string; readonly params?: unknown }): string =>
@@ -90,13 +99,17 @@ function predicates(system: Composed): string[] {
   const { tables } = system.resources.generations;
   const named = Object.entries(values).flatMap(([machine, asked]) => asked.map((value) => {
     const table = tables[machine as MachineName];
-    const those = count(table.size).filter((number) => phaseOf(table.state(number) as never) === value).map((number) => `(s) == ${number}`);
+    const isIn = (state: ReturnType<typeof table.state>): boolean =>
+      (machine === 'stream' ? state.value === value : state.tags.has(value));
+    const those = count(table.size).filter((number) => isIn(table.state(number))).map((number) => `(s) == ${number}`);
     return `#define ${machine}_is_${value}(s) (${those.length === 0 ? 'false' : those.join(' || ')})`;
   }));
   const priority = count(tables.presence.size).reduceRight((rest, number) => `((p) == ${number} -> ${tables.presence.state(number).context.priority} : ${rest})`, '0');
   const among = (size: number, holds: (number: number) => boolean): string =>
     some(count(size).filter(holds).map((number) => `(s) == ${number}`));
   const isAcknowledged = among(tables.session.size, (number) => tables.session.state(number).context.isAcknowledged === true);
+  const ofPresence = (holds: (path: string) => boolean): string =>
+    among(tables.presence.size, (number) => holds(pathOf(tables.presence.state(number).value)));
   const hasVisit = among(tables.visit.size, (number) => tables.visit.state(number).context.visits > 0);
   const orders = (event: object, effect: string): string =>
     some([...tables.visit.taken()].flatMap(({ number, event: taken, cell }) =>
@@ -106,6 +119,7 @@ function predicates(system: Composed): string[] {
     `#define leavesInDoubt(s) ${orders(answerEvents.timeout, 'leaveRoom')}`,
     `#define pingsAgain(s) ${orders(answerEvents.denial, 'sendPing')}`,
     ...named, `#define priorityOf(p) ${priority}`,
+    `#define isAvailable(s) ${ofPresence(isShown)}`, `#define isNegative(s) ${ofPresence(isNegative)}`,
     `#define isAcknowledged(s) ${isAcknowledged}`, `#define hasVisit(s) ${hasVisit}`,
   ];
 }
@@ -118,7 +132,9 @@ function inlineOf(
   const at = machine === 'directed' || machine === 'visit' ? `g_${machine}[room]` : `g_${machine}`;
   const isDoubled = machine === 'directed' && event === events.gone && model.variant.directed === 'doubled';
   const expires = machine === 'visit' && model.scope.mishaps === undefined && steps.some(({ next }) => isLeft(next));
-  const effects = inOrder(steps.map((step) => step.effects)).map((effect) => ({ effect, meaning: meaningOf(model, machine, event, effect) })).filter(({ meaning }) => meaning !== undefined);
+  const isMeant = (effect: string): boolean => meaningOf(model, machine, event, effect) !== undefined;
+  const effects = inOrder(steps.map((step) => step.effects.filter(isMeant)))
+    .map((effect) => ({ effect, meaning: meaningOf(model, machine, event, effect) }));
   const cells = steps.map(({ from, next, effects: ordered }) => {
     const orders = effects.reduce((bits, { effect }, index) => (ordered.includes(effect) ? bits | (1 << index) : bits), 0);
     return `  :: ${at} == ${from} -> ${at} = ${isDoubled ? from : next}${orders === 0 ? '' : `; do_${name} = ${orders}`}`;

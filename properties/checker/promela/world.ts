@@ -39,7 +39,6 @@ export function declarations({ scope }: Model, registers: readonly string[]): st
     '#define claim(statement, holds) assert((ONLY != 0 && ONLY != statement) || (holds))',
     ...phases.map((phase, index) => `#define ${phase} ${index}`), ...causes.map((cause, index) => `#define by_${cause} ${index + 1}`),
     ...[...requests, ...answers].map((what, index) => `#define a_${what} ${index}`),
-    '#define isAvailable(p) (presence_is_available(p) || presence_is_availableNegative(p))',
     '#define isAway(s) (session_is_detached(s) || session_is_returning(s))',
     '#define isClosed(t, s) ((stream_is_closing(t) || stream_is_closed(t)) && !isAway(s))',
     ...['phase', 'here', 'rebinds', 'claims', 'checks', 'expelled', ...acts.map((act) => `sent_${act}`), ...machines, ...ofTwin.map((name) => `twin_${name}`)].map((name) => array(name)),

@@ -1,6 +1,7 @@
 /** What begins a cascade of one resource's machines in a real run, and what the composed system does then. An event
  *  that only a wire carries from one machine to another is not here, so it begins nothing. Not here: how a run is
  *  followed (follower.ts). @module */
+import { fixedTimers } from '../../../machines/resource/timers.ts';
 import type { Wire } from '../../../machines/wires.ts';
 import { events, expiry } from '../generation.ts';
 import type { Generations } from '../generation.ts';
@@ -35,6 +36,7 @@ const returning = (what: string): Act => ({ ...added(what), needsCounts: true })
 
 /** By the machine that hears of it first, and its event. */
 export const acts: Readonly<Record<string, Act>> = {
+  ...Object.fromEntries([...fixedTimers].map(([type, { to }]) => [`${to} ${type}`, explored('a timer goes off')])),
   'stream stream.ended': explored('the client ends its stream'),
   'stream stream.failed': explored('the server ends the stream'),
   'stream stream.lost': explored('the server learns that the client is cut off'),
@@ -64,8 +66,8 @@ export const acts: Readonly<Record<string, Act>> = {
   [`session ${events.timeout.type}`]: explored('the time to come back is over'),
   'session session.abandoned': returning('the server gives the session up'),
   'session session.suspended': returning('the server stops, and the client will come back'),
-  'presence presence.invisible': added('the client wants to be invisible'),
-  'presence presence.visible': added('the client wants to be seen again'),
+  'presence presence.invisible': explored('the client wants to be invisible'),
+  'presence presence.visible': explored('the client wants to be seen again'),
   'directed-presence resource.unavailable': added(
     'the server tells somebody that the client is gone, who is told no more',
   ),
@@ -83,18 +85,13 @@ export const acts: Readonly<Record<string, Act>> = {
   'visit room.refused': explored('a room refuses the client, or presence to it comes back as an error'),
 };
 
-/** What the machines read of an event, beside its type. Of other machines' events only the type is kept. */
-const fields: Readonly<Partial<Record<string, string[]>>> = {
-  presence: ['type', 'priority', 'probe'],
-  visit: ['type', 'isUntold', 'isLate', 'isByRoom', 'isInDoubt'],
-};
-
 /** One object for each event, since a table remembers steps by it. */
 const known = new Map<string, object>(Object.values(events).map((event) => [event.type, event]));
 function eventOf({ machine, event }: Seen): object {
-  const kept = fields[machine];
-  const key = kept === undefined ? event.type : JSON.stringify(event, kept);
-  const found = known.get(key) ?? (kept === undefined ? { type: key } : (JSON.parse(key) as object));
+  // Of other machines' events only the type is read.
+  const isWhole = machine === 'presence' || machine === 'visit';
+  const key = isWhole ? JSON.stringify(event) : event.type;
+  const found = known.get(key) ?? (isWhole ? event : { type: key });
   known.set(key, found);
   return found;
 }

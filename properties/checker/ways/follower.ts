@@ -2,7 +2,8 @@
  *  must be the one that the composed system does, machine by machine and in the same order, and what the client is sent
  *  must be what it puts out. Where the composed system leaves a choice, such as whether a room answers at once, the run
  *  decides. Not here: what belongs to whom in a trace (ways.ts). @module */
-import { isOwing, phaseOf } from '../../../machines/visit.ts';
+import { pathOf } from '../../../machines/engine/states.ts';
+import { isOwing } from '../../../machines/visit.ts';
 import { viewOf } from '../view.ts';
 import type { View } from '../view.ts';
 import { Generations } from '../generation.ts';
@@ -159,7 +160,7 @@ export class Follower {
 
   /** A room has something to say to a client that is not in it. */
   #isStranger({ room }: Said): boolean {
-    return room !== undefined && phaseOf(this.#generations.tables.visit.state(this.#at?.visit[room] ?? 0)) === 'none';
+    return room !== undefined && this.#generations.tables.visit.state(this.#at?.visit[room] ?? 0).hasTag('none');
   }
 
   #acknowledges({ session }: Generation): boolean {
@@ -270,9 +271,9 @@ export class Follower {
       value,
       context: { priority },
     } = tables.presence.state(at.presence);
-    const route = String(tables.route.state(at.route).value);
-    const view = viewOf({ isRouted: true, route, presence: String(value) }, priority);
-    return view && { ...view, isDetached: route === 'detached' };
+    const route = pathOf(tables.route.state(at.route).value);
+    const view = viewOf({ isRouted: true, route, presence: pathOf(value) }, priority);
+    return view && { ...view, isDetached: this.#generations.isIn('route', at.route, 'detached') };
   }
 
   /** What could begin here, in words. */

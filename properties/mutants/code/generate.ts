@@ -95,7 +95,8 @@ function isEarlyReturn(node: ts.Node): boolean {
   return ts.isReturnStatement(node) && ts.isIfStatement(ts.isBlock(node.parent) ? node.parent.parent : node.parent);
 }
 
-function* mutationsOf(node: ts.Node): Generator<Mutation> {
+/** The mutations of one node, without those of its children. */
+export function* mutationsOf(node: ts.Node): Generator<Mutation> {
   if (ts.isExpressionStatement(node) || isEarlyReturn(node)) yield { change: 'removed', text: '', form: 'statement' };
   if (!ts.isExpression(node)) return;
   const form = hasEffects(node) ? 'expression' : isTest(node) ? 'test' : 'value';
