@@ -7,12 +7,17 @@ import type { Cite } from './step.ts';
 
 /** What the client says of itself, and the end of its session. */
 export type PresenceEvent =
-  /** Presence without `to` and without `type`; the priority is 0 where none is given. */
+  /** The client says that it is available. That is presence without `to` and without `type`; the priority is 0 where
+   *  none is given. */
   | { readonly type: 'presence.available'; readonly priority?: number }
+  /** The client says that it is unavailable. */
   | { readonly type: 'presence.unavailable' }
-  /** From now on presence without `to` is broadcast to nobody. `probe`: the client wants to hear of its contacts. */
+  /** The client turns invisible. From now on presence without `to` is broadcast to nobody. `probe`: the client wants
+   *  to hear of its contacts. */
   | { readonly type: 'presence.invisible'; readonly probe: boolean }
+  /** The client stops being invisible. */
   | { readonly type: 'presence.visible' }
+  /** The session has ended. */
   | { readonly type: 'session.ended' };
 
 /** The events with data, as the checks send them: one for each answer that a guard can give. */
@@ -79,7 +84,7 @@ export const presenceMachine = setup({
   states: {
     connected: {
       tags: 'unavailable',
-      description: 'A connected resource that is not available: nobody is told of it, and it can be reached all the same.',
+      description: 'The client is not available: contacts see it as offline, and it can be reached all the same.',
       meta: { spec: ['RFC 6120 §7.1', 'RFC 6121 §4.6.3'] },
       on: {
         'presence.available': [
@@ -98,7 +103,7 @@ export const presenceMachine = setup({
     },
     available: {
       tags: ['available', 'getsPresence', 'getsRequests'],
-      description: 'An available resource; messages to the bare JID may be delivered to it.',
+      description: 'Contacts see the client as online. Messages to the bare JID may be delivered to it.',
       meta: { spec: 'RFC 6121 §4.2' },
       on: {
         'presence.available': [
@@ -115,7 +120,8 @@ export const presenceMachine = setup({
     },
     availableNegative: {
       tags: ['available', 'optedOut', 'getsPresence', 'getsRequests'],
-      description: 'An available resource that has opted out of messages to the bare JID by a negative priority.',
+      description: 'The client is online, and wants only messages that name it. '
+        + 'It has opted out of messages to the bare JID by a negative priority.',
       meta: { spec: ['RFC 6121 §4.7.2.3', 'DESIGN D3'] },
       on: {
         'presence.available': [
@@ -177,7 +183,7 @@ export const presenceMachine = setup({
     },
     ended: {
       tags: 'unavailable',
-      description: 'The session is over, and everyone who was told of the resource has been told so.',
+      description: 'The session is over, and everyone who saw the client has been told so.',
       meta: { spec: 'RFC 6121 §4.5.2' },
       type: 'final',
     },

@@ -8,12 +8,13 @@ import type { Cite } from './step.ts';
 
 /** What concerns a route; presence is not among it. */
 export type RouteEvent =
-  /** The session has ended in order: no new messages, only what is owed. */
+  /** The session has ended in order. The route takes no new messages, only what is owed. */
   | { readonly type: 'drain.begun' }
-  /** An answer is owed to this route, such as a room's last word. */
+  /** An answer is owed, such as a room's goodbye. */
   | { readonly type: 'answer.owed' }
+  /** An owed answer has come, such as a room's goodbye. */
   | { readonly type: 'answer.settled' }
-  /** Nothing can be delivered any more: a dead transport, or the full JID has a new route. */
+  /** Nothing can be delivered any more. The transport is dead, or the full JID has a new route. */
   | { readonly type: 'route.abandoned' }
   /** Another stream binds the full JID. The route can't wait for its rooms, and its client may still read. */
   | { readonly type: 'route.replaced' }
@@ -21,7 +22,9 @@ export type RouteEvent =
   | { readonly type: 'route.displaced' }
   /** Nobody will come back for what was queued: it goes elsewhere, while others still believe in the resource. */
   | { readonly type: 'route.retired' }
+  /** The client has lost its connection, and may come back. */
   | { readonly type: 'session.detached' }
+  /** The client has come back. */
   | { readonly type: 'session.attached' };
 
 /** What is kept of the answers, and of a successor. */
@@ -80,7 +83,8 @@ export const routeMachine = setup({
   states: {
     open: {
       tags: ['open', 'takesMessages'],
-      description: 'Stanzas to the full JID are delivered; the resource is eligible for messages to the bare JID.',
+      description: 'The server delivers to this client, whatever its presence. '
+        + 'Stanzas to the full JID are delivered; the resource is eligible for messages to the bare JID.',
       meta: { spec: ['RFC 6121 §8.5.3.1', 'DESIGN D1'] },
       on: {
         'answer.owed': { meta: { spec: 'XEP-0045 §7.14' }, actions: 'noteOwed' },
@@ -144,7 +148,7 @@ export const routeMachine = setup({
     },
     closed: {
       tags: 'closed',
-      description: 'The route has left the routing table.',
+      description: 'Nothing reaches the client any more. The route has left the routing table.',
       meta: { spec: 'DESIGN D1' },
       type: 'final',
     },

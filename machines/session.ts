@@ -7,19 +7,21 @@ import type { Cite } from './step.ts';
 
 /** What concerns a session, whatever stream it has. */
 export type SessionEvent =
-  /** The stream ends in order: the client's closing tag, a shutdown, a stream error. */
+  /** The stream ends in order. That is by the client's closing tag, a shutdown, or a stream error. */
   | { readonly type: 'stream.ended' }
-  /** The transport is dead. */
+  /** The connection is dead. */
   | { readonly type: 'stream.lost' }
-  /** Another stream has bound the same full JID. */
+  /** Another login has taken the same address. Its stream has bound the same full JID. */
   | { readonly type: 'resource.replaced' }
   /** The client acknowledges what it gets from now on. It comes before `resumption.enabled`. */
   | { readonly type: 'acks.enabled' }
+  /** The client may come back after a lost connection. */
   | { readonly type: 'resumption.enabled' }
   /** The server stops, and the client will ask for its session afterwards. */
   | { readonly type: 'session.suspended' }
   /** Another stream may have the session, and gets it once what has begun on the old one is done. */
   | { readonly type: 'session.claimed' }
+  /** The client has come back on a new stream. */
   | { readonly type: 'session.resumed' }
   /** Nobody will come back: somebody has ended it who is not the client. What the client has not acknowledged goes
    *  elsewhere before others are told. `reason` is for whoever watches. */
@@ -92,7 +94,7 @@ export const sessionMachine = setup({
   states: {
     connected: {
       tags: 'connected',
-      description: 'A connected resource; its session ends with its stream.',
+      description: 'The client is logged in; its session ends with its stream.',
       meta: { spec: 'RFC 6120 §7.1' },
       on: {
         'acks.enabled': { meta: { spec: 'XEP-0198 §3' }, actions: 'noteAcknowledged' },
@@ -114,7 +116,7 @@ export const sessionMachine = setup({
     },
     resumable: {
       tags: 'resumable',
-      description: 'A connected resource that may lose its stream and come back.',
+      description: 'The client is logged in; it may lose its stream and come back.',
       meta: { spec: 'XEP-0198 §5' },
       on: {
         'stream.ended': [
@@ -164,7 +166,7 @@ export const sessionMachine = setup({
     },
     ended: {
       tags: 'ended',
-      description: 'The resource is no longer connected; its route may still be draining.',
+      description: 'The client is no longer logged in; its route may still be draining.',
       meta: { spec: 'RFC 6121 §4.5.2' },
       type: 'final',
     },

@@ -26,7 +26,8 @@ describe.each(catalogue)('docs: the drawing of $name', (entry) => {
 
   test('is made of each state and each transition of the machine', () => {
     expect(model.states.map(({ id }) => id)).toEqual(nodes.map(({ path }) => path.join('.')));
-    const transitions = nodes.flatMap((node) => [...node.transitions.values()].flat().map(({ eventType }) => [node.path.join('.'), eventType]));
+    const transitions = nodes.flatMap((node) => [...node.transitions.values(), node.always ?? []].flat()
+      .map(({ eventType }) => [node.path.join('.'), eventType]));
     expect(model.transitions.map(({ source, type }) => [source, type])).toEqual(transitions);
     expect(new Set(model.transitions.map(({ id }) => id)).size).toBe(transitions.length);
   });

@@ -17,7 +17,8 @@ test.each(catalogue)('docs: the page of $name has each of its states and each of
   const transitions = page.slice(page.indexOf('## Transitions')).match(/^\| `/gm) ?? [];
   const nodes = below(step.machine.root);
   for (const node of nodes) expect(page).toContain(`| \`${node.path.join('.')}\` | ${node.description} |`);
-  expect(transitions).toHaveLength(nodes.flatMap((node) => [...node.transitions.values()].flat()).length);
+  const defined = nodes.flatMap((node) => [...node.transitions.values(), node.always ?? []].flat());
+  expect(transitions).toHaveLength(defined.length);
 });
 
 function below(node: AnyStateNode): AnyStateNode[] {

@@ -6,17 +6,16 @@ import { modelOf } from '../../machine-formats/model.ts';
 import type { MachineModel } from '../../machine-formats/model.ts';
 import drawn from './drawn.json' with { type: 'json' };
 
-/** Changes with anything that a drawing shows. */
-export const digestOf = (model: MachineModel): string =>
-  createHash('sha256').update(JSON.stringify(model)).digest('hex').slice(0, 16);
+/** Of a model, it changes with anything that a drawing shows. */
+export const digestOf = (value: MachineModel | readonly string[]): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16);
 
 /** The machines that this thread runs, by name. */
 export const models: ReadonlyMap<string, MachineModel> = new Map(catalogue.map((each) => [each.name, modelOf(each)]));
 
-/** The digest of each, by name. */
-export const digests = (): Readonly<Record<string, string>> =>
-  Object.fromEntries([...models].map(([name, model]) => [name, digestOf(model)]));
+/** For each machine, the digest of what was drawn, and that of its file together with the code that has drawn it. */
+export const recorded: Readonly<Record<string, { readonly model: string; readonly file: string }>> = drawn;
 
 /** The names of the machines that have changed since they were drawn. */
 export const changedMachines = (): readonly string[] =>
-  Object.entries(digests()).flatMap(([name, now]) => ((drawn as Record<string, string>)[name] === now ? [] : name));
+  [...models].flatMap(([name, model]) => (recorded[name]?.model === digestOf(model) ? [] : name));
