@@ -23,7 +23,7 @@ const views = [
 function processorTimes(pid = String(process.pid)): (readonly [pid: string, ms: number])[] {
   const read = (file: string): string => readFileSync(`/proc/${pid}/${file}`, 'utf8');
   try {
-    if (read('cmdline').includes('vitest')) return [];
+    if (/vitest|prove|tsc/.test(read('cmdline'))) return [];
     const [user, system] = read('stat').replace(/.*\) /, '').split(' ').slice(11);
     const children = readdirSync(`/proc/${pid}/task`).flatMap((id) => read(`task/${id}/children`).match(/\d+/g) ?? []);
     const own = pid === String(process.pid) ? [] : [[pid, 10 * (Number(user) + Number(system))] as const];
@@ -49,7 +49,7 @@ for (const [view, hash, drawing] of views) {
     await sleep(BETWEEN_SAVES_MS);
     const before = new Map(processorTimes());
     const [state, begun] = [`added${(saves += 1)}`, performance.now()];
-    copy.save('machines/route.ts', ['\n  states: {\n', `\n  states: {\n    ${state}: {},\n`]);
+    copy.save('machines/route.ts', ['\n  states: {\n', `\n  states: {\n    ${state}: { tags: 'open' },\n`]);
     const isDrawn = `[...document.querySelectorAll('${drawing}')].some((svg) => svg.textContent.includes('${state}'))`;
     while (!(await page.evaluate(isDrawn))) await sleep(50);
     times.push(performance.now() - begun);

@@ -1,90 +1,95 @@
-/** One run of the two guarantees in the background, as `npm run guarantees` does it: under vitest, in processes that
- *  load the sources anew. @module */
-import { fork } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** The checks of one version of the sources, in the background: the two guarantees as `npm run guarantees` runs them,
+ *  and beside them the types and then the proofs. @module */
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeTrace } from '../../core/traces/trace.ts';
-import type { CheckStatus, Verdict } from '../../inspector/data/checkout.ts';
-import { root } from '../../server/processes/built.ts';
+import type { CheckoutStatus, Unchecked, Verdict } from '../../inspector/data/checkout.ts';
 import type { Reported } from './check-reporter.ts';
+import { checkText, proofsText, typesText } from './check-text.ts';
+import { Job } from './job.ts';
+import { checkProofs, checkTypes } from './static-checks.ts';
 
 /** The seed is fixed, so that only an edit changes a verdict. Thirty histories have obligations of every kind. */
 const { WAYSTATE_SEED = '1', WAYSTATE_RUNS = '30' } = process.env;
 const GUARANTEES = 2;
-/** Ends a run in which a machine loops. */
-const LONGEST_MS = 600_000;
-/** Windows has no groups of processes. */
-const hasGroups = process.platform !== 'win32';
 
 export class Check {
-  /** The counterexamples, by the number of their guarantee. */
+  /** The counterexamples, by the number of their guarantee or the name of their theorem. */
   readonly traces = new Map<string, string>();
-  readonly #folder = mkdtempSync(join(tmpdir(), 'waystate-check-'));
   readonly #verdicts: Verdict[] = [];
-  readonly #process: ChildProcess;
+  readonly #signal: AbortSignal;
+  readonly #print: (text: string) => void;
+  #results: Pick<CheckoutStatus, 'types' | 'proofs'> = {};
   #fault: string | undefined;
   #isRunning = true;
 
-  /** Starts the run.
-   *  @param onEnd is not called after `stop` */
-  constructor(onEnd: () => void) {
-    const reporter = `--reporter=${join(import.meta.dirname, 'check-reporter.ts')}`;
-    const chosen = { WAYSTATE_SEED, WAYSTATE_RUNS, WAYSTATE_TRACES: this.#folder, WAYSTATE_OPENFIRE: '' };
-    this.#process = fork(join(root, 'node_modules/vitest/vitest.mjs'), ['run', '--project=guarantees', reporter], {
-      cwd: root,
-      env: { ...process.env, NO_COLOR: '1', ...chosen },
-      execArgv: [],
-      stdio: 'ignore',
-      detached: hasGroups,
-    });
-    const end = (why: string): void => {
-      clearTimeout(late);
-      if (!this.#isRunning) return;
-      if (this.#verdicts.length < GUARANTEES) this.#fault ??= why;
-      this.stop();
-      onEnd();
-    };
-    const late = setTimeout(end, LONGEST_MS, `They take more than ${LONGEST_MS / 60_000} minutes.`).unref();
-    this.#process.on('message', (reported: Reported) => this.#isRunning && this.#take(reported));
-    this.#process.on('error', ({ message }) => end(message));
-    this.#process.once('close', (code) => end(`vitest has ended with code ${code}. Try npm run guarantees.`));
+  /** Starts the checks.
+   *  @param signal ends them
+   *  @param print takes the result of each */
+  constructor(signal: AbortSignal, print: (text: string) => void) {
+    this.#signal = signal;
+    this.#print = (text) => void (signal.aborted || text === '' || print(text));
+    void this.#checkGuarantees();
+    void this.#checkStatically();
   }
 
-  get status(): CheckStatus {
-    return {
+  get status() {
+    const check = {
       seed: Number(WAYSTATE_SEED),
       histories: Number(WAYSTATE_RUNS),
       isRunning: this.#isRunning,
       verdicts: this.#verdicts,
       ...(this.#fault !== undefined && { fault: this.#fault }),
     };
+    return { check, ...this.#results };
   }
 
-  /** Ends vitest and its worker, which would otherwise finish its histories. */
-  stop(): void {
-    const { pid } = this.#process;
-    if (!this.#isRunning) return;
-    this.#isRunning = false;
+  async #inJob<T>(work: (job: Job) => Promise<T>): Promise<T | Unchecked> {
     try {
-      if (pid !== undefined) process.kill(hasGroups ? -pid : pid, 'SIGKILL');
-    } catch {
-      // They have ended by themselves.
+      const job = new Job(this.#signal);
+      return await work(job).finally(() => job.stop());
+    } catch (error) {
+      return { fault: (error as Error).message };
     }
-    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  #take(reported: Reported): void {
+  async #checkStatically(): Promise<void> {
+    const types = await this.#inJob(checkTypes);
+    this.#results = { types };
+    this.#print(typesText(types));
+    const proofs = await this.#inJob((job) => checkProofs(job, this.traces));
+    this.#results = { types, proofs };
+    this.#print(proofsText(proofs));
+  }
+
+  async #checkGuarantees(): Promise<void> {
+    const args = ['run', '--project=guarantees', `--reporter=${join(import.meta.dirname, 'check-reporter.ts')}`];
+    const { fault } = await this.#inJob(async (job) => {
+      const { code } = await job.run('node_modules/vitest/vitest.mjs', args, {
+        env: { WAYSTATE_SEED, WAYSTATE_RUNS, WAYSTATE_TRACES: job.folder, WAYSTATE_OPENFIRE: '' },
+        onMessage: (reported) => this.#take(reported as Reported, job.folder),
+      });
+      return { fault: `vitest has ended with code ${code}. Try npm run guarantees.` };
+    });
+    if (this.#verdicts.length < GUARANTEES) this.#fault ??= fault;
+    this.#isRunning = false;
+    this.#print(checkText(this.status.check));
+  }
+
+  #take(reported: Reported, folder: string): void {
     if ('fault' in reported) return void (this.#fault = reported.fault);
     const { statement, isHolding, message } = reported;
-    this.#verdicts.push({ statement, isHolding, ...(!isHolding && { reason: message, ...this.#keep(statement) }) });
+    this.#verdicts.push({
+      statement,
+      isHolding,
+      ...(!isHolding && { reason: message, ...this.#keep(statement, folder) }),
+    });
   }
 
   /** Keeps the counterexample of a guarantee, if it has written one. */
-  #keep(statement: string): Pick<Verdict, 'trace' | 'reason'> {
-    for (const name of readdirSync(this.#folder)) {
-      const text = readFileSync(join(this.#folder, name), 'utf8');
+  #keep(statement: string, folder: string): Pick<Verdict, 'trace' | 'reason'> {
+    for (const name of readdirSync(folder)) {
+      const text = readFileSync(join(folder, name), 'utf8');
       const { theorem, story } = headerOf(text) ?? {};
       if (theorem?.statement !== statement) continue;
       const number = String(this.#verdicts.length + 1);

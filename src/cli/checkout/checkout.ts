@@ -1,8 +1,8 @@
 /** The checkout behind `waystate inspect`: after each save it loads the machines anew, bundles the page's code, and
- *  checks the two guarantees. The page gets the last version that has loaded. Nothing starts before a page asks.
+ *  checks them (check.ts). The page gets the last version that has loaded. Nothing starts before a page asks.
  *  Not here: how the page follows (src/inspector/page/shared/checkout.js). @module */
 import { TraceError } from '../../core/traces/trace.ts';
-import type { CheckStatus, CheckoutStatus, LoadFault } from '../../inspector/data/checkout.ts';
+import type { CheckoutStatus, LoadFault } from '../../inspector/data/checkout.ts';
 import type { PageFile } from '../../inspector/http/files.ts';
 import type { Sources, WatchedSources } from '../../inspector/http/site.ts';
 import type { TraceSources } from '../../inspector/views/traces.ts';
@@ -14,7 +14,7 @@ import { faultOf, faultText } from './load-fault.ts';
 import { LoadError, Revision } from './revision.ts';
 import type { Loaded, Question } from './revision-thread.ts';
 
-/** The guarantees wait so long, to leave the processor to the page that draws the change. */
+/** The checks wait so long, to leave the processor to the page that draws the change. */
 const CHECK_AFTER_MS = 1_000;
 
 export class Checkout implements WatchedSources {
@@ -51,12 +51,12 @@ export class Checkout implements WatchedSources {
 
   status(): CheckoutStatus {
     const [fault, check] = [this.#fault, this.#check?.status];
-    return { revision: this.#revisions, ...(fault && { fault }), ...(check && { check }) };
+    return { revision: this.#revisions, ...(fault && { fault }), ...check };
   }
 
   stop(): void {
     for (const each of [this.#stopped, this.#saved]) each.abort();
-    for (const each of [this.#check, this.#bundler, this.#spare, this.#shown?.revision, this.renderer]) each?.stop();
+    for (const each of [this.#bundler, this.#spare, this.#shown?.revision, this.renderer]) each?.stop();
   }
 
   async #begin(): Promise<void> {
@@ -70,7 +70,6 @@ export class Checkout implements WatchedSources {
 
   async #load(): Promise<void> {
     this.#saved.abort();
-    this.#check?.stop();
     this.#check = this.#fault = undefined;
     const { signal } = (this.#saved = new AbortController());
     const revision = this.#spare ?? new Revision();
@@ -103,8 +102,7 @@ export class Checkout implements WatchedSources {
   #afterLoad(): void {
     this.#spare = new Revision();
     if (this.#fault !== undefined) return;
-    const check: Check = new Check(() => this.#print(checkText(check.status)));
-    this.#check = check;
+    this.#check = new Check(this.#saved.signal, this.#print);
     // The thread can read its modules only until the next save, which may break them.
     this.#text({ for: 'example', name: '' }).catch(() => {});
   }
@@ -126,14 +124,4 @@ export class Checkout implements WatchedSources {
       throw new TraceError(`This can't be made with the machines as they are: ${message}`);
     });
   }
-}
-
-function checkText({ verdicts, fault, histories, seed }: CheckStatus): string {
-  const broken = verdicts.filter(({ isHolding }) => !isHolding);
-  if (broken.length === 0 && fault === undefined) return `Both guarantees hold in ${histories} histories each.`;
-  return [
-    ...broken.map(({ statement, reason, trace }) => `${trace ? 'Broken' : 'Not judged'}: ${statement}.\n  ${reason}`),
-    ...(fault === undefined ? [] : [`The guarantees could not be checked: ${fault}`]),
-    `To repeat it: npm run guarantees -- --seed ${seed} --runs ${histories}`,
-  ].join('\n');
 }

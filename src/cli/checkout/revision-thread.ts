@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
 import type { LoadFault } from '../../inspector/data/checkout.ts';
 import type { MachineModel } from '../../machine-formats/model.ts';
+import { parseSource } from '../../machine-formats/source/parse.ts';
 import { filesIn, root } from '../../server/processes/built.ts';
 import { isSource } from './changes.ts';
 import { faultOf } from './load-fault.ts';
@@ -33,6 +34,7 @@ const importOf = (file: string): Promise<unknown> => import(pathToFileURL(join(r
 async function load(): Promise<Loaded> {
   // A file that no diagram needs must load too.
   for (const file of filesIn(['machines'])) if (isSource(file) && file.endsWith('.ts')) await importOf(file);
+  (await import('../../machine-formats/source/derived.ts')).checkMachines();
   const { models } = await import('../../inspector/data/drawn.ts');
   const { pageFiles } = await import('../../inspector/http/files.ts');
   return { files: pageFiles({ live: 'none', isWatched: true }), models };
@@ -67,3 +69,4 @@ parentPort?.on('message', ({ id, ...question }: Question & { readonly id: number
 
 // The thread starts before the save that it is for, so it loads what no save changes.
 await import('xstate');
+parseSource('empty.ts', '');

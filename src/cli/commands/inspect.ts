@@ -84,7 +84,7 @@ async function show(file: string | undefined, context: InspectContext, module?: 
     const inspector = await startInspector({ host, port, traces, ...sources, ...(watched && { watched }) });
     const view = file !== undefined ? '#/traces/given' : module !== undefined ? '#/machines' : '';
     print(`${inspector.address}${view}\nOpen this address in a browser on this machine. Press Ctrl-C to stop.`);
-    if (watched) print('While the page is open, each save in machines/ redraws it and checks the two guarantees.');
+    if (watched) print('While the page is open, each save in machines/ redraws it and runs the checks.');
     if (listen) print(howToReport(new URL(inspector.address).port));
     if (module !== undefined) follow(module, print);
     await ending.promise;

@@ -1,14 +1,14 @@
 /** What a page is told about a checkout that `waystate inspect` watches. Not here: the watching (src/cli/checkout).
  *  @module */
 
-/** Why the sources don't load. */
+/** Why the sources don't load, or a type error in them. */
 export interface LoadFault {
   /** `FILE:LINE` within the checkout, as far as the error tells. */
   readonly place?: string;
   readonly message: string;
 }
 
-/** The result of one guarantee. One that fails without a trace could not be judged. */
+/** The result of one guarantee or proof. A guarantee that fails without a trace could not be judged. */
 export interface Verdict {
   readonly statement: string;
   readonly isHolding: boolean;
@@ -30,6 +30,21 @@ export interface CheckStatus {
   readonly fault?: string;
 }
 
+/** What the compiler says of `machines/`. */
+export interface TypeStatus {
+  readonly errors: readonly LoadFault[];
+}
+
+/** A run of `npm run prove`. The statement of a verdict is the name of its theorem. */
+export interface ProofStatus {
+  readonly verdicts: readonly Verdict[];
+}
+
+/** Why a check has ended without a result. */
+export interface Unchecked {
+  readonly fault: string;
+}
+
 /** The answer at `/checkout.json`. */
 export interface CheckoutStatus {
   /** Counts the versions of the sources that have loaded. The page shows the last. */
@@ -37,4 +52,7 @@ export interface CheckoutStatus {
   /** Of the sources as they are saved now; each is absent while these load. */
   readonly fault?: LoadFault;
   readonly check?: CheckStatus;
+  /** Each is absent until its check has ended. */
+  readonly types?: TypeStatus | Unchecked;
+  readonly proofs?: ProofStatus | Unchecked;
 }

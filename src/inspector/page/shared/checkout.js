@@ -1,5 +1,6 @@
 /** Follows the checkout that `waystate inspect` watches. After a save it has the view shown anew, and above every view
- *  it says whether the sources load and the two guarantees hold. Not here: the watching (src/cli/checkout). @module */
+ *  it says whether the sources load, their types are right, and the guarantees and the proofs hold.
+ *  Not here: the watching (src/cli/checkout). @module */
 import { ask } from './answers.js';
 import { h } from './dom.js';
 import { traceAddress } from './proofs.js';
@@ -7,6 +8,8 @@ import { traceAddress } from './proofs.js';
 /** @import { CheckStatus, CheckoutStatus, Verdict } from '../../data/checkout.ts' */
 
 const times = { everyMs: 150, afterFailureMs: 3000 };
+/** One mistake can cause many errors, which would push the view out of the window. */
+const MOST_ERRORS = 3;
 const { dataset } = document.documentElement;
 const lines = h('div', { role: 'status' });
 const recorded = 'The counts below are recorded. After an edit, npm run counts and npm run mutants renew them.';
@@ -63,8 +66,8 @@ const line = (tone, title, ...rest) => h('p', { 'data-tone': tone }, h('b', {}, 
 function linesOf(status) {
   if (status === undefined)
     return [line('paused', 'The inspector does not answer.', 'This page no longer follows your edits.')];
-  const { fault, check } = status;
-  if (fault === undefined) return checkLines(check);
+  const { fault, check, proofs, types } = status;
+  if (fault === undefined) return [...checkLines(check), ...proofLines(proofs), ...typeLines(types)];
   const title = fault.place === undefined ? 'The sources do not load.' : `${fault.place} does not load.`;
   return [line('bad', title, 'The page shows the last version that did.', h('samp', {}, fault.message))];
 }
@@ -86,6 +89,30 @@ function checkLines(check) {
   if (fault !== undefined) return [...known, line('bad', 'The guarantees could not be checked.', h('samp', {}, fault))];
   const edit = ['Edit a file in ', h('code', {}, 'machines/'), ', and this page follows.'];
   return isBroken ? known : [line('good', 'Both guarantees hold', `in ${histories} histories each. `, ...edit)];
+}
+
+/** One mistake fails many proofs, so only the first reason is written out. @param {CheckoutStatus['proofs']} proofs */
+function proofLines(proofs) {
+  if (proofs === undefined) return [line('', 'Proving…')];
+  if ('fault' in proofs) return [line('bad', 'The proofs could not run.', h('samp', {}, proofs.fault))];
+  const failed = proofs.verdicts.filter(({ isHolding }) => !isHolding);
+  if (failed.length === 0) return [line('good', `All ${proofs.verdicts.length} proofs hold.`)];
+  const nameOf = (/** @type {Verdict} */ { statement, reason, trace }) =>
+    trace === undefined ? statement : h('a', { href: traceAddress(trace), title: reason }, statement);
+  const { reason } = failed.find((each) => each.reason !== undefined) ?? {};
+  const names = failed.flatMap((each) => [', ', nameOf(each)]).slice(1);
+  return [line('bad', 'Not proved:', ...names, reason && h('samp', {}, reason))];
+}
+
+/** @param {CheckoutStatus['types']} types */
+function typeLines(types) {
+  if (types === undefined) return [line('', 'Checking the types…')];
+  if ('fault' in types) return [line('bad', 'The types could not be checked.', h('samp', {}, types.fault))];
+  const { length } = types.errors;
+  if (length === 0) return [line('good', 'No type errors.')];
+  const first = types.errors.slice(0, MOST_ERRORS).map(({ place, message }) => h('samp', {}, `${place}: ${message}`));
+  const title = length === 1 ? '1 type error.' : `${length} type errors.`;
+  return [line('bad', title, length > MOST_ERRORS && 'The terminal lists them all.', ...first)];
 }
 
 /** @param {Verdict} verdict */

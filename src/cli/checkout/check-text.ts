@@ -1,0 +1,25 @@
+/** The results of a checkout's checks, for the terminal. @module */
+import type { CheckStatus, ProofStatus, TypeStatus, Unchecked } from '../../inspector/data/checkout.ts';
+import { faultText } from './load-fault.ts';
+
+export function checkText({ verdicts, fault, histories, seed }: CheckStatus): string {
+  const broken = verdicts.filter(({ isHolding }) => !isHolding);
+  if (broken.length === 0 && fault === undefined) return `Both guarantees hold in ${histories} histories each.`;
+  return [
+    ...broken.map(({ statement, reason, trace }) => `${trace ? 'Broken' : 'Not judged'}: ${statement}.\n  ${reason}`),
+    ...(fault === undefined ? [] : [`The guarantees could not be checked: ${fault}`]),
+    `To repeat it: npm run guarantees -- --seed ${seed} --runs ${histories}`,
+  ].join('\n');
+}
+
+/** Empty if there is no error. */
+export const typesText = (types: TypeStatus | Unchecked): string =>
+  'fault' in types ? `The types could not be checked: ${types.fault}` : types.errors.map(faultText).join('\n');
+
+export function proofsText(proofs: ProofStatus | Unchecked): string {
+  if ('fault' in proofs) return `The proofs could not run: ${proofs.fault}`;
+  const failed = proofs.verdicts.filter(({ isHolding }) => !isHolding);
+  if (failed.length === 0) return `All ${proofs.verdicts.length} proofs hold.`;
+  const lines = failed.map(({ statement, reason = '' }) => `Not proved: ${statement}. ${reason}`);
+  return [...lines, 'To repeat it: npm run prove'].join('\n');
+}

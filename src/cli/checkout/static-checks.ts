@@ -1,0 +1,49 @@
+/** The checks of a checkout that run no server: the types of `machines/`, and the proofs. @module */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LoadFault, ProofStatus, TypeStatus } from '../../inspector/data/checkout.ts';
+import { root } from '../../server/processes/built.ts';
+import type { Job } from './job.ts';
+
+/** A row of `npm run prove -- --json`. */
+interface Proof {
+  readonly name: string;
+  readonly proved: boolean;
+  readonly failure?: string;
+  /** The path of a file. */
+  readonly trace?: string;
+}
+
+/** @throws (rejects) Error if the compiler doesn't run */
+export async function checkTypes(job: Job): Promise<TypeStatus> {
+  const project = {
+    extends: join(root, 'tsconfig.json'),
+    compilerOptions: { rootDir: root, typeRoots: [join(root, 'node_modules/@types')] },
+    include: [join(root, 'machines')],
+  };
+  writeFileSync(join(job.folder, 'tsconfig.json'), JSON.stringify(project));
+  const { code, stdout } = await job.run('node_modules/typescript-native/bin/tsc', ['-p', job.folder]);
+  const errors = [...stdout.matchAll(/^(\S.*?)\((\d+),\d+\): error TS\d+: (.*(?:\r?\n .*)*)/gm)].map(
+    // The compiler explains from the outermost type inwards, so its last line names the mistake.
+    ([, file, line, text = '']): LoadFault => ({ place: `${file}:${line}`, message: text.replace(/^[^]*\n */, '') }),
+  );
+  if (code !== 0 && errors.length === 0) throw new Error(`tsc has ended with code ${code}. Try npm run types.`);
+  return { errors };
+}
+
+/** @param traces gets the trace of each failed proof, by the name of its theorem
+ *  @throws (rejects) Error if the proofs don't run */
+export async function checkProofs(job: Job, traces: Map<string, string>): Promise<ProofStatus> {
+  const file = join(job.folder, 'proofs.json');
+  const { code, stderr } = await job.run('properties/prove.ts', ['--json', file, '--traces', job.folder]);
+  if (!existsSync(file)) throw new Error(stderr.trim() || `They have ended with code ${code}. Try npm run prove.`);
+  const proofs = JSON.parse(readFileSync(file, 'utf8')) as readonly Proof[];
+  for (const { name, trace } of proofs) if (trace !== undefined) traces.set(name, readFileSync(trace, 'utf8'));
+  const verdicts = proofs.map(({ name, proved, failure, trace }) => ({
+    statement: name,
+    isHolding: proved,
+    ...(failure !== undefined && { reason: failure }),
+    ...(trace !== undefined && { trace: `guarantee:${name}` }),
+  }));
+  return { verdicts };
+}
