@@ -7,6 +7,7 @@ const [kind, states, group] = process.argv.slice(2);
 
 if (kind === undefined) {
   for (const size of [
+    ['10', '10'],
     ['50', '50'],
     ['50', '10'],
     ['200', '10'],
@@ -25,7 +26,9 @@ if (kind === undefined) {
   if (kind === 'details') await (await import('../../src/machine-formats/diagram/layout.ts')).layoutOf(model);
   else {
     const { layOut } = await import('../../src/inspector/page/diagram/overview/layout.js');
-    layOut(sheet, { width: 1400, height: 650 }, (text) => 7.5 * text.length);
+    const { layOutLabelled } = await import('../../src/inspector/page/diagram/overview/labelled.js');
+    const [frame, measure] = [{ width: 1400, height: 650, mostHeight: 650 }, (text: string) => 7.5 * text.length];
+    if (layOutLabelled(sheet, frame, measure) === undefined) layOut(sheet, frame, measure);
   }
   const { user, system } = process.cpuUsage(before);
   process.stdout.write(((user + system) / 1_000).toFixed(0));

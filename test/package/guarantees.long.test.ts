@@ -5,6 +5,8 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Locator, Page } from 'playwright-core';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { lifecycles } from '../../src/inspector/data/groups.ts';
+import { sheets } from '../../src/inspector/data/sheets.ts';
 import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
 import { inSight } from '../inspector/browser/in-sight.ts';
 import { Project } from './installed.ts';
@@ -77,12 +79,12 @@ describe.runIf(isInstalled)(
 
     async function opened(hash = '', options = {}): Promise<Page> {
       const page = await open(address + hash, { viewport: { width: 1440, height: 900 }, ...options });
-      await page.locator('.resource text').first().waitFor();
+      await page.locator('.resource svg').nth(2).waitFor();
       return page;
     }
 
     test('it opens on the bug and its cure, with every state in sight', async () => {
-      const page = await opened('', { viewport: { width: 1440, height: 836 } });
+      const page = await opened('', { viewport: { width: 1440, height: 900 } });
       expect(await inSight(page.locator('strong'))).toEqual([`Juliet reads “${GOODBYE}”.`, `“${GOODBYE}” is lost.`]);
       expect(await inSight(page.locator('.guarantees-wires'))).toEqual([
         'Wires: none leads from presence to the route.',
@@ -91,8 +93,15 @@ describe.runIf(isInstalled)(
       ]);
       // An installed package watches nothing.
       expect(await page.evaluate("'watched' in document.documentElement.dataset")).toBe(false);
-      expect(await inSight(page.locator('.resource g:not(.resource-event) > text'))).toHaveLength(17);
-      expect(await inSight(page.locator('.resource-event text'))).toEqual(['presence.unavailable']);
+      const states = lifecycles.flatMap((name) => sheets.get(name)?.states ?? []);
+      expect(await inSight(page.locator('.resource .name'))).toHaveLength(states.length);
+      expect(await inSight(page.locator('.resource .is-no .resource-meaning'))).toEqual([
+        'The client is not available: contacts see it as offline, and it can be reached all the same.',
+      ]);
+      expect(await inSight(page.locator('.resource-cause:not(:empty)'))).toEqual([
+        'Earlier: The client says that it is unavailable. presence.unavailable',
+        "Now: An owed answer has come, such as a room's goodbye. answer.settled",
+      ]);
       await picture(page, 'guarantees');
     });
 
@@ -126,13 +135,13 @@ describe.runIf(isInstalled)(
       const page = await opened('#/guarantees/close/waystate/0');
       const fired = () => inSight(page.locator('.wire.has-fired > *'));
       await page.keyboard.press('ArrowRight');
-      expect(await fired()).toEqual(['drainRoute', 'endPresence']);
+      expect(await fired()).toEqual(['drain route', 'end presence']);
       await page.keyboard.press('ArrowLeft');
       expect([await statesOf(page), await fired()]).toEqual([ONLINE, []]);
       await page.keyboard.press('ArrowRight');
       await page.getByLabel('Steps').getByRole('button').last().press('Tab');
       await page.keyboard.press('ArrowRight');
-      expect(await fired()).toEqual(['endPresence', 'closes it']);
+      expect(await fired()).toEqual(['end presence', 'closes it']);
       await page.getByLabel('Show XML').press('Space');
       await page.keyboard.press('End');
       expect(await page.locator('.is-missed code').innerText()).toContain('<status code="110"/>');

@@ -1,10 +1,11 @@
 /** The machines as data for a page: states, transitions, descriptions and sections, read from the definitions that
  *  run. Not here: their diagrams, which are files of the page. @module */
-import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { wires } from '../../../machines/wires.ts';
-import { embeddingOf, escapeKey, pathOf } from '../../machine-formats/model.ts';
+import { definedIn, embeddingOf, escapeKey, pathOf, transitionId } from '../../machine-formats/model.ts';
+import { takenOf as takenIn } from '../page/shared/taken.js';
 import { wiresFrom } from './wiring.ts';
 
 /** One state of a machine. */
@@ -15,6 +16,8 @@ export interface StateSheet {
   readonly spec: readonly string[];
   readonly isFinal: boolean;
   readonly isInitial: boolean;
+  /** Its tags, and those of the states around it. */
+  readonly tags?: readonly string[];
   /** Classes that a drawing gives a state of a user's machine, such as `region` or `unreachable`. */
   readonly marks?: readonly string[];
   /** `FILE:LINE`, of a user's machine. */
@@ -26,6 +29,7 @@ export interface TransitionSheet {
   /** Its state, its event, and which of the answers to it: a diagram names it so too. */
   readonly id: string;
   readonly source: string;
+  /** Empty for `always`. */
   readonly event: string;
   /** Absent when the machine stays where it is. */
   readonly target?: string;
@@ -47,6 +51,10 @@ export interface MachineSheet {
   readonly name: string;
   readonly about: string;
   readonly spec: string;
+  /** The title under which one of Waystate's machines is listed. */
+  readonly group?: string;
+  /** What the events of a lifecycle mean, by type. Only a page has these (`sheetsText`). */
+  readonly meanings?: Readonly<Record<string, string>>;
   readonly states: readonly StateSheet[];
   readonly transitions: readonly TransitionSheet[];
   /** Its effects that are events of other machines. */
@@ -64,15 +72,13 @@ type Named = string | { readonly type: string };
 const nameOf = (named: Named): string => (typeof named === 'string' ? named : named.type);
 const sectionsOf = (meta: unknown): readonly string[] => [(meta as { readonly spec: string | readonly string[] } | undefined)?.spec ?? []].flat();
 
-/** A timer is named for its delay and its state: the delay says enough. */
-const eventName = (type: string): string => (type.startsWith('xstate.after.') ? `after ${type.split('.')[2]}` : type);
-
 /** Every machine of the house, in the order of the catalogue. */
 export const sheets: ReadonlyMap<string, MachineSheet> = new Map(catalogue.map((entry) => [entry.name, sheetOf(entry)]));
 
 function sheetOf({ name, about, spec, step }: CatalogueEntry): MachineSheet {
   const { machine } = step;
-  return { name, about, spec, states: statesOf(machine), transitions: below(machine.root as AnyStateNode).flatMap(transitionsOf), wires: wiresOf(name) };
+  const transitions = below(machine.root as AnyStateNode).flatMap(definedIn).map(transitionOf);
+  return { name, about, spec, states: statesOf(machine), transitions, wires: wiresOf(name) };
 }
 
 /** The states of any machine. */
@@ -90,13 +96,22 @@ function wiresOf(machine: string): WireSheet[] {
 
 function stateOf(node: AnyStateNode): StateSheet {
   const isInitial = node.parent?.initial?.target?.[0] === node;
-  return { path: pathOf(node), description: node.description ?? '', spec: sectionsOf(node.meta), isFinal: node.type === 'final', isInitial };
+  const tags = tagsOf(node);
+  return {
+    path: pathOf(node), description: node.description ?? '', spec: sectionsOf(node.meta),
+    isFinal: node.type === 'final', isInitial, ...(tags.length > 0 && { tags }),
+  };
 }
 
-function transitionsOf(node: AnyStateNode): TransitionSheet[] {
-  return [...node.transitions.values()].flatMap((answers) => answers.map(({ eventType, target, guard, actions, meta }, index) => ({
-    id: `${pathOf(node)}/${eventName(eventType)}/${index}`,
-    source: pathOf(node),
+function tagsOf(node: AnyStateNode | undefined): string[] {
+  return node === undefined ? [] : [...tagsOf(node.parent), ...node.tags];
+}
+
+function transitionOf(transition: AnyTransitionDefinition): TransitionSheet {
+  const { source, eventType, target, guard, actions, meta } = transition;
+  return {
+    id: transitionId(transition),
+    source: pathOf(source),
     event: eventType,
     ...(target?.[0] !== undefined && { target: pathOf(target[0]) }),
     ...(guard !== undefined && { guard: nameOf(guard as Named) }),
@@ -104,7 +119,7 @@ function transitionsOf(node: AnyStateNode): TransitionSheet[] {
     effects: (actions as readonly Named[]).map(nameOf).filter((name) => !name.startsWith('note')),
     spec: sectionsOf(meta),
     ...embeddingOf(meta),
-  })));
+  };
 }
 
 /** A state's value as its path, or as several where it has regions: none of ours has.
@@ -148,16 +163,12 @@ export function stateValue(path: string): unknown {
  *  @param from, to the paths of the states before and after
  *  @param effects what was ordered: of two transitions to the same state it tells which */
 export function takenOf(machine: string, event: string, from: string, to: string, effects: readonly string[] = []): TransitionSheet | undefined {
-  const candidates = sheets.get(machine)?.transitions.filter((each) => each.event === event && isWithin(from, each.source)) ?? [];
-  // The innermost state that knows the event answers it; of several answers, the one that leads to where the machine is.
-  const innermost = Math.max(...candidates.map(({ source }) => source.length));
-  const own = candidates.filter(({ source }) => source.length === innermost);
-  const there = own.filter(({ target }) => target === undefined ? from === to : isWithin(to, target));
-  const ordered = there.filter((each) => each.effects.every((effect) => effects.includes(effect))).sort((a, b) => b.effects.length - a.effects.length);
-  return ordered[0] ?? there[0] ?? own[0];
+  return takenIn(sheets.get(machine), { event, from, to, effects });
 }
 
-const isWithin = (path: string, outer: string): boolean => path === outer || path.startsWith(`${outer}.`);
+/** Whether a state of a machine, or one around it, has a tag. */
+export const hasTag = (machine: string, path: string | undefined, tag: string): boolean =>
+  sheets.get(machine)?.states.some((state) => state.path === path && state.tags?.includes(tag)) ?? false;
 
 /** Whether a machine has come to its end. */
 export const isFinal = (machine: string, path: string): boolean => sheets.get(machine)?.states.some((state) => state.path === path && state.isFinal) ?? false;

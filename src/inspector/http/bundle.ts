@@ -31,7 +31,7 @@ export const bundleWithout = (): string => fileWith('TRACE', new Set(sheets.keys
 /** The page for the site of the documentation: with the examples, and the code that Guarantees and Play run. */
 export async function bundleForSite(): Promise<string> {
   const files = new Map([...pageFiles({ live: 'none' }), ...(await playCode())]);
-  const answers: Record<string, string> = { '/machines.json': JSON.stringify([...sheets.values()]) };
+  const answers: Record<string, string> = {};
   for (const [path, { body }] of files) if (/\.(json|svg|ts|md)$/.test(path)) answers[path] = body.toString();
   for (const name of await exampleNames()) answers[`/traces/example%3A${name}`] = (await exampleTrace(name)) ?? '';
   return oneFile('site', files, answers);
@@ -44,7 +44,8 @@ function fileWith(trace: string, machines: ReadonlySet<string>, cited: readonly 
   const textOf = (path: string): string => files.get(path)?.body.toString() ?? '';
   const drawings = [...machines].map((machine) => `/machines/${machine}.svg`).filter((path) => files.has(path));
   const answers: Readonly<Record<string, string>> = {
-    '/traces/given': trace, '/machines.json': JSON.stringify([...sheets.values()]), ...Object.fromEntries(drawings.map((path) => [path, textOf(path)])),
+    '/traces/given': trace, '/machines.json': textOf('/machines.json'),
+    ...Object.fromEntries(drawings.map((path) => [path, textOf(path)])),
     ...sectionsOf([...cited, ...[...machines].flatMap(citedBy)], textOf),
   };
   return oneFile('trace', files, answers);

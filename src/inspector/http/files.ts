@@ -3,6 +3,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { changedMachines } from '../data/drawn.ts';
+import { grouped, lifecycles } from '../data/groups.ts';
+import { eventMeanings } from '../data/meanings.ts';
 import { sheets } from '../data/sheets.ts';
 
 /** One file. */
@@ -32,10 +34,11 @@ interface PageKind {
 }
 
 /** What a machine's files have and the page does not need: it takes the style of all drawings from machines.css, and
- *  shows the drawing, so the same diagram in Mermaid would only repeat it as source text. */
+ *  shows the drawing, so the same diagram in Mermaid would only repeat it as source text. The tables of states and
+ *  transitions stand below the machine's diagram. */
 const unusedParts: Readonly<Record<string, RegExp>> = {
   '.svg': /<style>[^<]*<\/style>/,
-  '.md': / The same as text,[^`]*```mermaid[^`]*```/,
+  '.md': / The same as text,[^`]*```mermaid[^`]*```|^## States\n[^]*?(?=^## )|^## Transitions\n[^]*/gm,
 };
 
 /** A doc comment on lines of its own. The page's scripts keep their types in these, which no browser needs. */
@@ -52,7 +55,7 @@ tables, run \`node docs/tools/generate.ts\`.\n\n`;
  *  @returns by the path under which each is served, such as `/app.js` or `/machines/route.svg` */
 export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind): ReadonlyMap<string, PageFile> {
   const files = new Map([...filesIn(join(import.meta.dirname, '..', 'page')), ...machineTexts()]);
-  files.set('/machines.json', { type: 'application/json', body: Buffer.from(JSON.stringify([...sheets.values()])) });
+  files.set('/machines.json', { type: 'application/json', body: Buffer.from(sheetsText(files)) });
   for (const name of changedMachines()) {
     files.delete(`/machines/${name}.svg`);
     const page = files.get(`/machines/${name}.md`);
@@ -68,6 +71,15 @@ export function pageFiles({ live, hasOwn = false, isWatched = false }: PageKind)
   const known = marks.filter(Boolean).join('');
   if (first !== undefined && known !== '') files.set('/', { ...first, body: Buffer.from(first.body.toString().replace('<html ', `<html ${known}`)) });
   return files;
+}
+
+/** The machines as the page lists them, with what the sources of the lifecycles say about their events. */
+function sheetsText(files: ReadonlyMap<string, PageFile>): string {
+  const listed = grouped([...sheets.values()]).map((sheet) => {
+    const source = lifecycles.includes(sheet.name) ? files.get(`/machines/${sheet.name}.ts`) : undefined;
+    return { ...sheet, ...(source && { meanings: eventMeanings(source.body.toString()) }) };
+  });
+  return JSON.stringify(listed);
 }
 
 /** Reads the files of a page, each with the path under which it is served.

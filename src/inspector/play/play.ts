@@ -3,7 +3,8 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { Step, Stepper } from '../../../machines/step.ts';
-import { sheets, statePath, takenOf } from '../data/sheets.ts';
+import { sheets, statePath } from '../data/sheets.ts';
+import { allTakenOf } from '../page/shared/taken.js';
 import { guardsOf } from './refusals.ts';
 import { senderOf, timersAfter } from './running.ts';
 import type { StateSheet, TransitionSheet } from '../data/sheets.ts';
@@ -170,16 +171,8 @@ export class Play {
     const label = labels?.get(event.type);
     const [from, to] = [statePath(before.value), statePath(state.value)];
     const ordered = effects as readonly Ordered[];
-    const transition =
-      ignored || states !== undefined
-        ? undefined
-        : takenOf(
-            machine,
-            event.type,
-            from,
-            to,
-            ordered.map(({ type }) => type),
-          );
+    const sheet = ignored || states !== undefined ? undefined : sheets.get(machine);
+    const all = allTakenOf(sheet, { event: event.type, from, to, effects: ordered.map(({ type }) => type) });
     return {
       state,
       taken: {
@@ -190,8 +183,8 @@ export class Play {
         effects: ordered,
         ignored,
         context: state.context as unknown,
-        transition,
-        transitions: result.transitions ?? (transition === undefined ? [] : [transition.id]),
+        transition: all[0],
+        transitions: result.transitions ?? all.map(({ id }) => id),
         ...(ignored && canArrive && { refusedBy: guardsOf(before, event) }),
         ...(label !== undefined && { label }),
         ...(failure !== undefined && { failure }),

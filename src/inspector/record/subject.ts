@@ -1,7 +1,7 @@
 /** Whom an inspector tells of: the session of a client, a room, a stream or link with another server, the contacts of an
  *  account, an actor of the embedding program; with the states of its machines and its last transitions. Not here: whose a transition is (roll.ts). @module */
 import { Ring } from './ring.ts';
-import { isFinal } from '../data/sheets.ts';
+import { hasTag, isFinal } from '../data/sheets.ts';
 
 /** What kinds of subjects there are. */
 export const kinds = ['session', 'room', 'link', 'account', 'actor'] as const;
@@ -43,7 +43,8 @@ const leading: ReadonlySet<string> = new Set(['stream', 'room', 'link', 'peer', 
 /** Machines of which a subject has one for each contact, nick or request: so many are shown, no more. */
 export const partLimit = 32;
 
-export const isAway = (session: string | undefined): boolean => session === 'detached' || session === 'returning';
+export const isAway = (session: string | undefined): boolean =>
+  hasTag('session', session, 'detached') || hasTag('session', session, 'returning');
 
 export class Subject {
   readonly key: string;

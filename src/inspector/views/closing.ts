@@ -2,7 +2,7 @@
  *  the transitions that were recorded. Spec: RFC 6120 §4.4, DESIGN D5. Not here: the order itself, which is the
  *  machines' (machines/stream.ts, session.ts, route.ts, visit.ts). @module */
 import type { Reason } from './reason.ts';
-import { takenOf } from '../data/sheets.ts';
+import { hasTag, takenOf } from '../data/sheets.ts';
 import { isAway } from '../record/subject.ts';
 import type { Subject, TransitionEntry } from '../record/subject.ts';
 
@@ -84,7 +84,7 @@ function sessionText({ effects, event }: Step): string {
 
 function presenceText({ effects, from }: Step, cause: Step | undefined): string {
   if (!orders(effects, 'broadcastUnavailable')) {
-    const was = from === 'connected' ? 'The resource was not available' : 'The resource was invisible';
+    const was = hasTag('presence', from, 'invisible') ? 'The resource was invisible' : 'The resource was not available';
     return `${was}. The server sends unavailable presence only to those who had received directed presence.`;
   }
   const others = 'to the user\'s other resources and to the subscribers';
@@ -111,7 +111,7 @@ function owedOf(after: readonly Step[], states: ReadonlyMap<string, string>): re
 
 function routeOf(after: readonly Step[], owed: readonly Owed[], cause: Step | undefined): readonly Reason[] {
   const closed = after.find(({ machine, to }) => machine === 'route' && to === 'closed');
-  const drains = after.find(({ machine, to }) => machine === 'route' && to === 'draining');
+  const drains = after.find(({ machine, to }) => machine === 'route' && hasTag(machine, to, 'draining'));
   const isUnnamed = owed.length === 0 && drains !== undefined;
   const debt = isUnnamed ? 'The client was waiting for answers. The inspector has not kept from whom.' : owed.length === 0 ? 'The client was not waiting for the last presence of any room.' : `The client was waiting for the last presence of ${named(owed.map(({ room }) => room))}.`;
   const open = owed.filter(({ settled }) => settled === undefined).map(({ room }) => room);

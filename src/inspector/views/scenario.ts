@@ -9,6 +9,7 @@ import { NS } from '../../core/xml/namespaces.ts';
 import { Cast } from './cast.ts';
 import type { Entry, Subject, TransitionEntry } from '../record/subject.ts';
 import { isStanza, turnsOf } from './watched.ts';
+import { hasTag } from '../data/sheets.ts';
 
 const subscribing: ReadonlySet<string> = new Set(['subscribe', 'subscribed', 'unsubscribe', 'unsubscribed']);
 /** What the server has added on the way. */
@@ -93,8 +94,9 @@ class Scenario {
       this.#say(this.#who, '<iq id="roster" type="get"><query xmlns="jabber:iq:roster"/></iq>');
       this.#write(this.#who, 'receives', '<iq id="roster" type="result"/>');
     }
-    if (presence.startsWith('available')) {
-      this.#say(this.#who, presence === 'available' ? '<presence/>' : '<presence><priority>-1</priority></presence>');
+    if (hasTag('presence', presence, 'available') && !hasTag('presence', presence, 'invisible')) {
+      const isNegative = hasTag('presence', presence, 'optedOut');
+      this.#say(this.#who, isNegative ? '<presence><priority>-1</priority></presence>' : '<presence/>');
       this.#write(this.#who, 'receives', '<presence type="absent"/>');
     }
     const isIn = (room: string): boolean => stateOf('visit', room) === 'visiting.present';

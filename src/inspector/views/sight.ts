@@ -2,6 +2,7 @@
  *  facts (src/core/watching/sight.ts). @module */
 import type { Denial, Party, ResourceInSight, Sight } from '../../core/watching/sight.ts';
 import type { Reason } from './reason.ts';
+import { hasTag, isFinal } from '../data/sheets.ts';
 
 type Verdict = NonNullable<Reason['verdict']>;
 
@@ -60,9 +61,13 @@ function strangerStep({ jid, home }: Party): Reason | undefined {
 
 function presenceStep({ jid, presence, isShown, priority, route }: ResourceInSight): Reason {
   const step = 'presence';
-  if (route === 'draining' || presence === 'ended') return reason(step, 'no', `${jid} is unavailable, because its session has ended.`, 'RFC 6121 §4.5.2');
+  if (hasTag('route', route, 'draining') || isFinal('presence', presence))
+    return reason(step, 'no', `${jid} is unavailable, because its session has ended.`, 'RFC 6121 §4.5.2');
   if (isShown) return reason(step, 'yes', `${jid} is available, with priority ${priority}${priority < 0 ? '; the priority affects only messages, not presence' : ''}.`, priority < 0 ? 'RFC 6121 §4.2.2, RFC 6121 §4.7.2.3' : 'RFC 6121 §4.2.2');
-  if (presence === 'connected') return reason(step, 'no', `${jid} is not available: it has sent no presence, or has become unavailable. It still receives messages.`, 'RFC 6121 §4.2.1, DESIGN D2');
+  if (!hasTag('presence', presence, 'invisible')) {
+    const why = 'it has sent no presence, or has become unavailable. It still receives messages.';
+    return reason(step, 'no', `${jid} is not available: ${why}`, 'RFC 6121 §4.2.1, DESIGN D2');
+  }
   return reason(step, 'no', `${jid} is in invisible mode, so the server broadcasts its presence to nobody.`, 'XEP-0186 §3.1.1');
 }
 

@@ -87,6 +87,13 @@ const furtherRules = `.machine .parallel>.box{fill:var(--hue);fill-opacity:.05;s
 const pageRules = `.machine.overview .name{font-size:12px;text-rendering:geometricPrecision}
 .machine.overview{--line:var(--muted)}
 .machine.overview .way{stroke-width:1.1}
+.machine.overview :is(.event,.guard){font-weight:400;text-rendering:geometricPrecision}
+.machine.overview :is(.guard,.state>.event){fill:var(--muted)}
+.machine.overview .state:not(.compound,.lit)>.tint{fill-opacity:.18}
+.machine.overview .plate{fill:var(--line);fill-opacity:.09;stroke:none}
+.machine .labelled:is(:hover,:has(.lit,.outgoing))>.plate{fill:var(--hue);fill-opacity:.22}
+.machine .labelled:has(>text:hover) .way{stroke:var(--hue);stroke-width:2.6}
+.machine .automatic>.way{stroke-dasharray:4 3}
 .machine .hit{fill:none;stroke:transparent;stroke-width:7}
 .machine.overview .transition+.transition{pointer-events:none}
 .machine.overview .edge:is(:hover,:has(.lit))>.way,.machine .edge.outgoing>.way{stroke:var(--hue);stroke-width:2.6}

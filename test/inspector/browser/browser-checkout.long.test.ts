@@ -1,14 +1,16 @@
 /** `waystate inspect` in a copy of the checkout: the page follows each save of a machine. Not here: how fast it does
  *  (test/bench/save.ts). @module */
 import { readFileSync } from 'node:fs';
-import type { Page } from 'playwright-core';
-import { beforeAll, describe, expect, test } from 'vitest';
+import type { Locator, Page } from 'playwright-core';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { inspectCopy } from '../checkout.ts';
 import type { CheckoutCopy } from '../checkout.ts';
+import { presenceEdits } from '../edited-presence.ts';
 import { ask, cookieOf } from '../looking.ts';
 import { browsing, isInstalled, showDetails } from './browsing.ts';
+import { inSight } from './in-sight.ts';
 
-const [ROUTE, WIRES] = ['machines/route.ts', 'machines/wires.ts'];
+const [PRESENCE, ROUTE, WIRES] = ['machines/presence.ts', 'machines/route.ts', 'machines/wires.ts'];
 /** Shrinking takes long on a busy machine. */
 const slowly = { timeout: 400_000 };
 
@@ -52,12 +54,17 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         expect(steps).toBeGreaterThan(1);
         expect(steps).toBeLessThanOrEqual(6);
       }
+      await statusOf(page).getByText('Not proved:').first().waitFor(slowly);
       await check(page, 'exercise');
       await expect.poll(() => copy.said()).toContain('Broken: A route closes only');
 
       copy.save(WIRES);
       await page.locator('.tie', { hasText: 'no influence' }).waitFor();
       await statusOf(page).getByText('Both guarantees hold in 4 histories each').waitFor(slowly);
+      await statusOf(page)
+        .getByText(/All \d+ proofs hold/)
+        .waitFor(slowly);
+      await statusOf(page).getByText('No type errors').waitFor();
       expect(await stories.count()).toBe(0);
       expect(complaints).toEqual([]);
     },
@@ -67,7 +74,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     const page = await open(`${copy.address}#/machines/route`);
     await showDetails(page);
     const [before, after] = ["'answer.owed': { meta", "'answer.owed': { target: '#route.parked', meta"];
-    const states = ['\n  states: {\n', '\n  states: {\n    parked: {},\n'] as const;
+    const states = ['\n  states: {\n', "\n  states: {\n    parked: { tags: 'open' },\n"] as const;
     copy.save(ROUTE, states, [before, after]);
     await page.locator('.diagram svg:not(.overview) [data-state="parked"]').waitFor();
     await page.getByRole('button', { name: 'Details', exact: true }).click();
@@ -85,13 +92,46 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     expect(complaints).toEqual([]);
   });
 
+  test('nested states, a delay and `always` are drawn on the first screen and under Machines, and played', async () => {
+    copy.save(PRESENCE, ...presenceEdits);
+    onTestFinished(() => copy.save(PRESENCE));
+    const viewport = { width: 1440, height: 1000 };
+    const page = await open(`${copy.address}#/machines/presence`, { viewport });
+    const arrow = (from: string, to: string) => page.locator(`.automatic[data-from="${from}"][data-to="${to}"]`);
+    const [delay, always] = [arrow('available.active', 'available.idle'), arrow('greeted', 'available')];
+    const labelOf = (has: Locator) => inSight(page.locator('.labelled', { has }).locator('text'));
+    await delay.waitFor({ state: 'attached' });
+    expect([await labelOf(delay), await labelOf(always)]).toEqual([['after 3000'], ['always']]);
+    await check(page, 'edited-machine', false);
+
+    // A key keeps the page from opening a story by itself.
+    await page.keyboard.press('Shift');
+    await page.evaluate("location.hash = '#/guarantees/invisible/waystate/5'");
+    const figure = page.locator('figure[data-machine="presence"]');
+    await figure.locator('[data-omitted="0"] [data-state="available.active"].is-current').waitFor();
+    expect(await figure.innerText()).toMatch(/yes[^]*just sent presence[^]*after 3000 → available.idle[^]*then always/);
+    expect([await delay.count(), await always.locator('.lit').count()]).toEqual([1, 1]);
+    expect(await inSight(figure.locator('.name'))).toEqual(expect.arrayContaining(['active', 'idle', 'greeted']));
+    await page.getByLabel('What Juliet can do').getByText('Go unavailable').waitFor();
+    await check(page, 'edited-first-screen', false);
+
+    await page.evaluate("location.hash = '#/play/presence'");
+    await page.locator('.play-events').getByRole('button', { name: 'presence.available' }).click();
+    await always.locator('.lit').waitFor({ state: 'attached' });
+    await page.locator('.play-events').getByRole('button', { name: 'after 3000' }).click();
+    await page.locator('.diagram [data-state="available.idle"].lit').waitFor();
+    await check(page, 'edited-play', false);
+    expect(complaints).toEqual([]);
+  });
+
   test('a file that does not load gives its error and line, and the page stays usable', async () => {
     const page = await open(`${copy.address}#/guarantees`);
-    const [initial, imported] = ["initial: 'open',", "from './step.ts'"];
+    const [state, initial, imported] = ['    draining: {', "initial: 'open',", "from './step.ts'"];
     const faults = [
       [ROUTE, [initial, "initial: 'open' oops,"], lineOf(ROUTE, initial), "Expected ','"],
       [ROUTE, [imported, "from './stop.ts'"], lineOf(ROUTE, imported), "Cannot find module 'machines/stop.ts'"],
       [ROUTE, ["target: 'draining'", "target: 'nowhere'"], lineOf(ROUTE, '.createMachine('), 'nowhere'],
+      [ROUTE, [state, `${state} entry: () => {},`], lineOf(ROUTE, state), 'setup'],
       [WIRES, ['  visit,', '  visits,'], lineOf(WIRES, '  visit,'), 'visits is not defined'],
     ] as const;
     for (const [file, edit, line, message] of faults) {
@@ -103,8 +143,11 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     }
     await page.getByRole('link', { name: 'route', exact: true }).click();
     await showDetails(page);
-    copy.save(WIRES);
+    copy.save(WIRES, ['export const wires', "export const most: number = 'many'; export const wires"]);
     await statusOf(page).getByText('does not load').waitFor({ state: 'detached' });
+    await statusOf(page)
+      .getByText(`${WIRES}:${lineOf(WIRES, 'export const wires')}: Type 'string'`)
+      .waitFor(slowly);
     expect(complaints).toEqual([]);
   });
 });

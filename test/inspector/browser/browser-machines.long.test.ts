@@ -23,7 +23,15 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
   const panel = (page: Page): ReturnType<Page['locator']> => page.locator('dialog.panel');
 
   test('a transition that is clicked shows its guard, its effects, and the text of its section beside the diagram', async () => {
-    const page = await opened('#/machines/route');
+    const page = await opened('#/machines');
+    await page.locator('.machine-lifecycles [data-machine="route"]').waitFor();
+    const listed = await page.locator('.machine-index a b').allTextContents();
+    expect(listed.slice(0, 3)).toEqual(['session', 'presence', 'route']);
+    expect(listed.sort()).toEqual(catalogue.map(({ name }) => name).sort());
+    await check(page, 'machines');
+    await page.getByRole('link', { name: /^route/ }).click();
+    await page.locator('.diagram text', { hasText: 'route.displaced' }).click();
+    await details(page).getByRole('heading', { name: 'route.displaced' }).waitFor();
     await showDetails(page);
     const [saved] = await Promise.all([page.waitForEvent('download'), page.getByText('Save SVG').click()]);
     expect(readFileSync(await saved.path(), 'utf8')).toMatch(/^<svg [^>]*><style>[^<]*--hue[^]*drain\.begun/);
@@ -77,7 +85,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
   });
 
   test('every text of every drawing stays in its box, whatever font the browser has', async () => {
-    const page = await opened('#/machines');
+    const page = await opened('#/machines/iq');
     for (const { name } of catalogue) {
       await go(page, `#/machines/${name}`);
       await page.locator(`.diagram svg[data-machine="${name}"]`).waitFor();
@@ -150,7 +158,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
   });
 
   test('every citation of every machine opens a text', async () => {
-    const page = await opened('#/machines');
+    const page = await opened('#/machines/iq');
     const seen = new Set<string>();
     for (const { name } of catalogue) {
       await go(page, `#/machines/${name}`);

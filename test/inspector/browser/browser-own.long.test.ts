@@ -15,13 +15,15 @@ const states = Object.fromEntries(Array.from({ length: 1_200 }, (_, n) => [`s${n
 const huge = createMachine({ initial: 's0', states });
 const slow = createMachine({ initial: 'a', states: { a: { after: { slow: 'b' } }, b: {} } }, { delays: { slow: 9 } });
 
-/** The names that are too small, or outside their box, the frame or the window. */
-const unreadable = `[...document.querySelectorAll('.diagram .name')].filter((name) => {
+/** The texts that are too small, or outside their box or the frame. Those of a user's machine must also be in the
+ *  window, as must all on a desktop; on a phone, Waystate's machines grow downwards instead of losing their labels. */
+const unreadable = `[...document.querySelectorAll('.diagram :is(.name, [data-names])')].filter((name) => {
   const { left, right, top, bottom } = name.getBoundingClientRect();
-  const isCut = [name.closest('.diagram'), name.parentNode.querySelector('.box')]
+  const isCut = [name.closest('.diagram'), name.parentNode.querySelector('.box, .plate')]
     .map((each) => each.getBoundingClientRect())
     .some((outer) => left < outer.left || right > outer.right || top < outer.top || bottom > outer.bottom);
-  return isCut || bottom > innerHeight || parseFloat(getComputedStyle(name).fontSize) * name.getScreenCTM().a < 11;
+  const isBelow = bottom > innerHeight && (innerWidth > 1000 || name.closest('.own') !== null);
+  return isCut || isBelow || parseFloat(getComputedStyle(name).fontSize) * name.getScreenCTM().a < 11;
 }).map((name) => name.textContent)`;
 
 describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : ' (skipped: no Chromium)'}`, () => {
@@ -51,7 +53,7 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
     const page = await opened('#/machines/own/player');
     await state(page, 'off').waitFor();
     await click(page, 'Zoom in');
-    await page.locator('.diagram .event').first().waitFor();
+    await page.locator('.diagram svg:not(.overview) .event').first().waitFor();
     const first = await width(page);
     await click(page, 'Zoom in');
     expect(await width(page)).toBeGreaterThan(first * 1.2);
@@ -112,6 +114,8 @@ describe.runIf(isInstalled)(`a user's machines in a browser${isInstalled ? '' : 
       await page.evaluate(`location.hash = '#/machines/${name}'`);
       await page.locator(`.overview[data-machine="${name.replace('own/', '')}"][data-omitted="0"]`).waitFor();
       expect(await page.evaluate(unreadable), name).toEqual([]);
+      // An arrow without a label is a child of the drawing itself.
+      if (!name.startsWith('own/')) expect(await page.locator('.overview > .edge').count(), name).toBe(0);
     }
     expect(complaints).toEqual([]);
   });

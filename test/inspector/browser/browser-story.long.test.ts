@@ -55,10 +55,13 @@ describe.runIf(isInstalled)('the story of a failure in a browser', () => {
   });
 
   const textsOf = (page: Page, selector: string) => page.locator(selector).allTextContents();
-  const statesOf = async (page: Page) => (await textsOf(page, '.resource .is-current text')).join(' ');
+  async function statesOf(page: Page): Promise<string> {
+    await page.locator('.resource svg').nth(2).waitFor();
+    return (await textsOf(page, '.resource .is-current text')).join(' ');
+  }
 
   test('has a step for each action, the machines, what was read, and the internal steps on demand', async () => {
-    const page = await open(`${inspector.address}#/traces/given`, { viewport: { width: 1440, height: 760 } });
+    const page = await open(`${inspector.address}#/traces/given`, { viewport: { width: 1440, height: 800 } });
     await expect.poll(() => statesOf(page)).toBe('ended ended closed');
     expect(await textsOf(page, '.story-ending')).toEqual([ENDING]);
     expect(await page.locator('.guarantees-steps li').count()).toBe(4);

@@ -2,7 +2,7 @@
  *  there the pictures of the README and of docs/guides/inspect.md. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RunningServer } from '../../../src/server/running-server.ts';
-import { browsing, isInstalled, showDetails } from './browsing.ts';
+import { browsing, isInstalled } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';
 
 describe.runIf(isInstalled)('a tour of the inspector', () => {
@@ -72,8 +72,7 @@ describe.runIf(isInstalled)('a tour of the inspector', () => {
     await picture(page, 'trace');
     await page.getByRole('link', { name: 'Machines' }).click();
     await page.getByRole('link', { name: /^route/ }).first().click();
-    await showDetails(page);
-    await page.locator('svg [data-transition="draining/answer.settled/0"]').first().click();
+    await page.locator('.diagram .labelled > text', { hasText: 'answer.settled' }).click();
     await page.getByText('Exiting a Room').first().waitFor();
     await picture(page, 'machine');
     expect(complaints).toEqual([]);

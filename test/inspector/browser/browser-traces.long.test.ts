@@ -51,7 +51,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
   test('without a server the page offers traces and machines, and says so where the server would be', async () => {
     const page = await web.open(inspector.address);
     await page.getByRole('link', { name: 'Machines', exact: true }).click();
-    await page.locator('.machines .diagram svg').waitFor();
+    await page.locator('.machine-lifecycles svg').first().waitFor();
     await page.getByRole('link', { name: 'Traces', exact: true }).click();
     await page.getByRole('heading', { name: 'Traces', exact: true }).waitFor();
     expect(await page.getByRole('link', { name: 'Live' }).count()).toBe(0);

@@ -1,9 +1,13 @@
 /** The layout of overviews: they fit their frames at a legible size, and their arrows say only what is true. @module */
 import { describe, expect, test } from 'vitest';
+import { lifecycles } from '../../../src/inspector/data/groups.ts';
 import { sheets } from '../../../src/inspector/data/sheets.ts';
 import type { MachineSheet } from '../../../src/inspector/data/sheets.ts';
+import { withAnyState } from '../../../src/inspector/page/diagram/overview/any-state.js';
 import { lineageOf, PITCH } from '../../../src/inspector/page/diagram/overview/graph.js';
-import type { Rectangle } from '../../../src/inspector/page/diagram/overview/graph.js';
+import type { Arrow, Rectangle } from '../../../src/inspector/page/diagram/overview/graph.js';
+import { layOutLabelled } from '../../../src/inspector/page/diagram/overview/labelled.js';
+import type { LabelledOverview } from '../../../src/inspector/page/diagram/overview/labelled.js';
 import { layOut, LEAST_SCALE } from '../../../src/inspector/page/diagram/overview/layout.js';
 import type { Overview } from '../../../src/inspector/page/diagram/overview/layout.js';
 import * as applications from '../own/applications.ts';
@@ -92,6 +96,45 @@ test.each(Array.from({ length: 20 }, (_, n) => n + 1))('machine %i has each tran
   );
   expect([faultsOf(overview), new Set(drawn)]).toEqual([[], new Set(wanted)]);
   expect(new Set(arrows.map(({ source, target }) => `${source.id} ${target.id}`)).size).toBe(arrows.length);
+});
+
+/** Makes each label a box in which its arrows end, and from which one leads on, so that `faultsOf` judges it too. */
+function withLabelsAsBoxes(overview: LabelledOverview): Overview {
+  const [places, ways] = [new Map(overview.places), new Map()];
+  for (const [index, { arrows, place, way }] of overview.labels.entries()) {
+    const { target } = arrows[0] as Arrow;
+    const [parent] = [...overview.places].findLast(([box, outer]) => box.isOpen && holds(outer, place)) ?? [];
+    const box = { ...target, id: `label ${index}`, parent, isOpen: false, name: { lines: [], width: 0, height: 0 } };
+    places.set(box, place);
+    for (const arrow of arrows) ways.set({ ...arrow, target: box }, overview.ways.get(arrow));
+    for (const arrow of arrows) ways.set({ source: box, target: arrow.target }, way);
+  }
+  return { ...overview, places, ways };
+}
+
+test.each([
+  ...[...sheets].map(([name, sheet]) => [name, 900, sheet] as const),
+  ...machines.filter(([name]) => lifecycles.includes(name)).map(([name, sheet]) => [name, 360, sheet] as const),
+  ...[1, 2, 3].map((seed) => [`machine ${seed}`, 1400, formsOf(generated(seed).config).sheet] as const),
+])('%s in %i pixels names the event of each arrow, and nothing lies on a label', (_, width, sheet) => {
+  const frame = { width, height: 620, mostHeight: Infinity };
+  const overview = layOutLabelled(withAnyState(sheet), frame, measure) as LabelledOverview;
+  expect(faultsOf(withLabelsAsBoxes(overview))).toEqual([]);
+  expect(overview.width * LEAST_SCALE).toBeLessThanOrEqual(width);
+  const moving = sheet.transitions.filter(({ source, target = source }) => target !== source);
+  const named = overview.labels.flatMap(({ rows }) => rows.flatMap(({ ids }) => ids));
+  expect(new Set(named)).toEqual(new Set(moving.map(({ id }) => id)));
+  // A shared label would otherwise claim an event for a state that doesn't have it.
+  for (const { arrows, rows } of overview.labels)
+    for (const { ids } of rows)
+      expect(arrows.filter(({ transitions }) => !transitions.some(({ id }) => ids.includes(id)))).toEqual([]);
+});
+
+test('an arrow begins at "any state" only if no state lacks its event', () => {
+  const sheet = sheets.get('presence') as MachineSheet;
+  const lacking = { ...sheet, transitions: sheet.transitions.filter(({ id }) => id !== 'hidden/session.ended/0') };
+  expect(withAnyState(sheet).states).toHaveLength(sheet.states.length + 1);
+  expect(withAnyState(lacking)).toBe(lacking);
 });
 
 test('50 states on one level all fit a desktop, and on a phone grow only downwards', () => {

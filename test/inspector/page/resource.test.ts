@@ -1,34 +1,28 @@
-/** The three compact diagrams as data: what they draw, and which wires they claim. No browser. @module */
+/** The three compact diagrams as data: what they say, and which wires they claim. No browser. @module */
 import { describe, expect, test } from 'vitest';
+import { eventMeanings } from '../../../src/inspector/data/meanings.ts';
 import { sheets } from '../../../src/inspector/data/sheets.ts';
 import type { MachineSheet } from '../../../src/inspector/data/sheets.ts';
 import { firedWires, routeMovedByPresence } from '../../../src/inspector/page/resource/fired.js';
-import { layoutOf, places, sizes } from '../../../src/inspector/page/resource/layout.js';
+import { answerOf } from '../../../src/inspector/page/resource/questions.js';
 
-describe.each(Object.keys(places))('%s', (name) => {
+test.each([
+  ['session', { connected: 'yes', resumable: 'yes', detached: 'cut off', returning: 'cut off', ended: 'no' }],
+  ['presence', { connected: 'no', available: 'yes', availableNegative: 'yes', hidden: 'no', invisible: 'unseen' }],
+  ['route', { open: 'yes', draining: 'by rooms', detached: 'later', retired: 'no', closed: 'no' }],
+])('the tags of %s answer its question', (name, answers) => {
   const sheet = sheets.get(name) as MachineSheet;
+  for (const [path, answer] of Object.entries(answers)) expect(answerOf(sheet, path), path).toBe(answer);
+});
 
-  test('each state has a place', () => {
-    expect(new Set(Object.keys(places[name] ?? {}))).toEqual(new Set(sheet.states.map(({ path }) => path)));
-  });
-
-  test.each([110, sizes.column, 300])(
-    'at %i pixels the arrows are those of the definition, and no states overlap',
-    (width) => {
-      const { boxes, edges } = layoutOf(sheet, width);
-      const drawn = edges.flatMap(({ sources, target }) => sources.map((source) => `${source} ${target}`));
-      const defined = sheet.transitions.flatMap(({ source, target }) => (target ? [`${source} ${target}`] : []));
-      expect(new Set(drawn)).toEqual(new Set(defined));
-      // An arrow from the border stands for every state inside it.
-      for (const { sources } of edges) expect([1, boxes.size - 1]).toContain(sources.length);
-      const all = [...boxes.values()];
-      for (const a of all) {
-        expect(
-          all.filter((b) => Math.abs(a.x - b.x) < a.width && Math.abs(a.y - b.y) < (a.height + b.height) / 2),
-        ).toEqual([a]);
-      }
-    },
-  );
+test('an event means the first sentence of its own comment', () => {
+  const source = `/** The events. */ type Event =
+    | { readonly type: 'a' }
+    /** It has
+     *  rung. Twice. */
+    | { readonly type: 'b'; readonly times: number }
+    | { readonly type: 'c' };`;
+  expect(eventMeanings(source)).toEqual({ b: 'It has rung.' });
 });
 
 describe('a trace of the explorer has only states', () => {

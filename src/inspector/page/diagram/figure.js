@@ -14,7 +14,7 @@ import { walkable } from './walkable.js';
 
 /** Shift and an arrow key pan by these pixels. @type {Readonly<Record<string, readonly [number, number]>>} */
 const pans = { ArrowLeft: [-80, 0], ArrowRight: [80, 0], ArrowUp: [0, -80], ArrowDown: [0, 80] };
-const help = 'Select a state or an arrow, or zoom in, for events, guards and actions.';
+const help = 'Select a state or an event, or zoom in, for all guards and actions.';
 
 /** The machines whose details were open when a save had the view shown anew. @type {Set<string | null>} */
 let reopened = new Set();

@@ -82,11 +82,13 @@ export function viewportOf(frame, { isMain, setDetailed, onResize }) {
     svg.style.height = `${size().height * scale}px`;
   }
 
-  /** The pixels that a drawing has. */
+  /** The pixels that a drawing has. Inside an element with `data-grows`, an overview may take more height. */
   function room() {
     const { top, width } = frame.getBoundingClientRect();
     const left = isMain ? Math.max(LEAST_HEIGHT, innerHeight - top - scrollY - 8) : Infinity;
-    return { width: width - 4, height: Math.min(left, parseFloat(getComputedStyle(frame).maxHeight) || 600) - 4 };
+    const most = parseFloat(getComputedStyle(frame).maxHeight);
+    const height = Math.min(left, most || (isMain ? Infinity : 600)) - 4;
+    return { width: width - 4, height, mostHeight: frame.closest('[data-grows]') ? Infinity : height };
   }
 
   const fittingScale = () => Math.min(room().width / size().width, room().height / size().height);

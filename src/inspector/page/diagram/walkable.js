@@ -35,8 +35,10 @@ export function walkable(diagram, choose) {
     for (const each of all) each.setAttribute('tabindex', each === part ? '0' : '-1');
   };
   diagram.addEventListener('click', ({ target }) => {
-    const part = target instanceof Element ? target.closest(parts) : null;
-    if (part !== null) choose(idOf(part), mergedWith(part));
+    const part = target instanceof Element ? target.closest(`${parts}, [data-names]`) : null;
+    if (part === null) return;
+    const named = JSON.parse(part.getAttribute('data-names') ?? 'null');
+    choose(named?.[0] ?? idOf(part), named ?? mergedWith(part));
   });
   diagram.addEventListener('focusin', ({ target }) => stopAt(all.find((part) => part === target)));
   diagram.addEventListener('keydown', (event) => {

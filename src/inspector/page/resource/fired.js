@@ -1,4 +1,5 @@
 /** Finds the wires that have fired in a step, from what the machines of one resource did. @module */
+import { isWithin } from '../shared/taken.js';
 
 /** @import { MachineSheet, TransitionSheet } from '../../data/sheets.ts' */
 /** One transition, with its states as paths.
@@ -67,7 +68,9 @@ function readingOf(move, sheet) {
   const fitting =
     isEventOf(move, sheet) || move.event.type.startsWith('presence.') || move.event.type === 'xstate.init'
       ? [{ event: move.event.type, effects: move.effects.map(({ type }) => type) }]
-      : (sheet?.transitions.filter(({ source, target = source }) => source === move.from && target === move.to) ?? []);
+      : (sheet?.transitions.filter(
+          ({ source, target = source }) => isWithin(move.from, source) && isWithin(move.to, target),
+        ) ?? []);
   return {
     machine: move.machine,
     events: fitting.map(({ event }) => event),

@@ -83,8 +83,16 @@ export function svgOf(text) {
  *  @param {string} [machine] that has taken the event; under wrong wires a route begins anew */
 export function eventName(type, machine) {
   if (type === 'xstate.init' && machine === 'route') return 'a new route';
+  if (type === '') return 'always';
   return type.startsWith('xstate.after.') ? `after ${type.split('.')[2]}` : type;
 }
+
+/** Whether a machine takes a transition by itself: `after` or `always`. @param {{ event: string }} transition */
+export const isAutomatic = ({ event }) => /^(always$|after )/.test(eventName(event));
+
+/** @type {(sheet: MachineSheet | undefined, path: string | undefined, tag: string) => boolean} */
+export const hasTag = (sheet, path, tag) =>
+  sheet?.states.some((state) => state.path === path && state.tags?.includes(tag)) ?? false;
 
 /** The address of a state or a transition.
  *  @param {string} machine

@@ -9,7 +9,7 @@ import type { Core } from '../../../core/server.ts';
 import { GoodbyeJudge } from '../../../judges/goodbye.ts';
 import { bareOf } from '../../../judges/presence.ts';
 import { memoryStore } from '../../../stores/memory/memory.ts';
-import { statePath } from '../../data/sheets.ts';
+import { hasTag, statePath } from '../../data/sheets.ts';
 import { PlayServer } from '../server.ts';
 import { ROOM, users } from './cases.ts';
 import type { Action, User } from './cases.ts';
@@ -113,7 +113,7 @@ export class PlayedUser {
   #brokenBy(arrived: readonly Element[], read: readonly string[]): Guarantee[] {
     const faults = read.map((xml) => (xml === CLOSING_TAG ? this.#judge.closed() : this.#judge.read(parse(xml))));
     const stanzas = read.filter((xml) => xml !== CLOSING_TAG).map(parse);
-    const due = this.#states['session'] === 'connected' ? arrived : [];
+    const due = hasTag('session', this.#states['session'], 'connected') ? arrived : [];
     const isUnread = ({ attrs }: Element): boolean => !stanzas.some((each) => each.attrs.id === attrs.id);
     const isUntold = due.some(isGoodbye) && !stanzas.some(isGoodbye) && this.#judge.rooms.length > 0;
     const broken: Guarantee[] = [];
@@ -123,8 +123,8 @@ export class PlayedUser {
   }
 
   #possible(): readonly Action[] {
-    if (this.#states['session'] !== 'connected') return ['wait'];
-    const presence = this.#states['presence'] === 'available' ? 'unavailable' : 'available';
+    if (!hasTag('session', this.#states['session'], 'connected')) return ['wait'];
+    const presence = hasTag('presence', this.#states['presence'], 'available') ? 'unavailable' : 'available';
     return ['close', presence, this.#hasJoined ? 'leave' : 'join', 'write', this.#isHiding ? 'show' : 'hide'];
   }
 

@@ -9,6 +9,9 @@
 /** In cells of distance: for an arrow that must bend, and for one that runs up or to the left. */
 const penalties = { bend: 0.8, backwards: 0.25 };
 
+/** Gives a source of numbers from 0 to 1. @param {number} seed */
+export const seededRandom = (seed) => () => (seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0) / 2 ** 32;
+
 /** @param {Link} link */
 function costOf({ from, to, weight }) {
   const across = Math.max(0, to.x - from.x - from.width + 1, from.x - to.x - to.width + 1);
@@ -44,8 +47,7 @@ export function anneal(items, links, { columns, rows }, moves) {
   /** @type {(Rectangle | undefined)[]} */
   const occupants = Array(columns * rows).fill(undefined);
   for (const item of items) for (const cell of cellsOf(item, columns)) occupants[cell] = item;
-  let seed = 1;
-  const random = () => (seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0) / 2 ** 32;
+  const random = seededRandom(1);
   const cellOf = (/** @type {Rectangle} */ { x, y }) => y * columns + x;
   /** Puts items on cells, and gives the change of the cost.
    *  @type {(moved: readonly Rectangle[], cells: readonly number[]) => number} */

@@ -1,16 +1,22 @@
 /** Draws the overview of a machine, with the classes and ids of the detailed drawing, so that a page styles, lights and
  *  walks both alike. @module */
-import { eventName } from '../../shared/sheets.js';
+import { eventName, isAutomatic } from '../../shared/sheets.js';
+import { ANY_STATE, withAnyState } from './any-state.js';
 import { wayOf } from './way.js';
 import { allIn, FONT_SIZE, LINE_HEIGHT } from './graph.js';
+import { layOutLabelled } from './labelled.js';
 import { layOut } from './layout.js';
 import { headOf } from './packing.js';
 
 /** @import { MachineSheet, TransitionSheet } from '../../../data/sheets.ts' */
-/** @import { Arrow, Box, Rectangle } from './graph.js' */
+/** @import { Arrow, Box, Measure, Rectangle } from './graph.js' */
+/** @import { LabelledOverview, PlacedLabel } from './labelled.js' */
+/** @import { Row } from './labels.js' */
+/** @import { Overview } from './layout.js' */
+/** @import { Point } from './routing.js' */
 
-/** That of `.overview .name` in machines.css. */
-const font = `700 ${FONT_SIZE}px "Helvetica Neue",Helvetica,Arial,"Liberation Sans",Arimo,"Nimbus Sans",sans-serif`;
+/** That of an overview's text in machines.css. */
+const font = `${FONT_SIZE}px "Helvetica Neue",Helvetica,Arial,"Liberation Sans",Arimo,"Nimbus Sans",sans-serif`;
 
 /** Makes an element of a drawing.
  *  @param {string} name
@@ -35,18 +41,28 @@ export const transitionText = ({ event, branch, guard, effects, target }) =>
     .filter(Boolean)
     .join(' ');
 
-/** @param {MachineSheet} sheet
- *  @param {{ width: number, height: number }} frame
+/** Gives a function that measures text as this browser sets it. @returns {Measure} */
+export function textMeasure() {
+  const context = /** @type {CanvasRenderingContext2D} */ (document.createElement('canvas').getContext('2d'));
+  return (text, weight = 'bold') => {
+    context.font = `${weight} ${font}`;
+    return context.measureText(text).width;
+  };
+}
+
+/** Draws a machine with its events, or without them where they have no room.
+ *  @param {MachineSheet} sheet
+ *  @param {Parameters<typeof layOutLabelled>[1]} frame
  *  @param {ReadonlyMap<string, boolean>} choices as for `layOut` */
 export function drawOverview(sheet, frame, choices) {
-  const context = /** @type {CanvasRenderingContext2D} */ (document.createElement('canvas').getContext('2d'));
-  context.font = font;
-  const { width, height, places, ways, stays, omitted } = layOut(
-    sheet,
-    frame,
-    (text) => context.measureText(text).width,
-    choices,
-  );
+  const measure = textMeasure();
+  const labelled = layOutLabelled(withAnyState(sheet), frame, measure, choices);
+  return drawLayout(sheet, labelled ?? layOut(sheet, frame, measure, choices));
+}
+
+/** @param {MachineSheet} sheet
+ *  @param {Overview & Partial<LabelledOverview>} layout */
+export function drawLayout(sheet, { width, height, places, ways, stays, omitted, labels, lists }) {
   const name = sheet.name.replace(/^own\//, '');
   const attributes = {
     class: 'machine overview',
@@ -64,14 +80,16 @@ export function drawOverview(sheet, frame, choices) {
       box,
       place,
       stays.find(({ source }) => source === box),
+      lists?.get(box),
     ),
   );
-  const edges = [...ways].map(([arrow, points]) => edgeOf(arrow, wayOf(points, 6)));
+  const edges =
+    labels?.map((label) => labelOf(label, ways)) ?? [...ways].map(([arrow, points]) => edgeOf(arrow, wayOf(points, 6)));
   return svgPart('svg', attributes, svgPart('rect', { class: 'paper', width, height }), ...states, ...edges);
 }
 
-/** @type {(box: Box, place: Rectangle, stay: Arrow | undefined) => Element | undefined} */
-function stateOf(box, place, stay) {
+/** @type {(box: Box, place: Rectangle, stay: Arrow | undefined, list?: Row[]) => Element | undefined} */
+function stateOf(box, place, stay, list) {
   const { id, state, isOpen, children } = box;
   if (state === undefined) return undefined;
   const { x, y, width, height } = place;
@@ -79,20 +97,23 @@ function stateOf(box, place, stay) {
   const kind = children.length > 0 ? 'compound' : state.isFinal ? 'final' : 'atomic';
   const classes = ['state', kind, state.isInitial && 'initial', isCollapsed && 'collapsed', ...(state.marks ?? [])];
   const text = isOpen ? box.title : box.name;
-  const [left, top] = isOpen ? [x + 8, y + 3] : [x + width / 2, y + (height - text.height) / 2];
+  const head = isOpen ? headOf(box) + 1 : list ? text.height + 9 : height;
+  const [left, top] = isOpen ? [x + 8, y + 3] : [x + width / 2, y + (head - text.height) / 2];
   const lines = text.lines.map((line, index) =>
     svgPart('tspan', { x: left, y: top + 10.5 + index * LINE_HEIGHT }, line),
   );
+  if (id === ANY_STATE) return svgPart('text', { class: 'guard any-state', 'text-anchor': 'middle' }, ...lines);
   const about = [id, state.description, isCollapsed && `${allIn(box).length - 1} inside`].filter(Boolean).join(': ');
   return svgPart(
     'g',
     { class: classes.filter(Boolean).join(' '), 'data-state': id },
     svgPart('title', {}, about),
     svgPart('rect', { class: 'box', ...place, rx: 6 }),
-    svgPart('rect', { class: 'tint', ...place, height: isOpen ? headOf(box) + 1 : height, rx: 6 }),
+    svgPart('rect', { class: 'tint', ...place, height: head, rx: 6 }),
     state.isFinal
       && svgPart('rect', { class: 'inner', x: x + 2.5, y: y + 2.5, width: width - 5, height: height - 5, rx: 4 }),
     svgPart('text', { class: 'name', 'text-anchor': isOpen ? 'start' : 'middle' }, ...lines),
+    ...textsOf(list ?? [], { x, y: y + head, width, height: height - head }),
     state.isInitial
       && svgPart(
         'g',
@@ -109,13 +130,35 @@ function stateOf(box, place, stay) {
   );
 }
 
+/** Centres rows in a rectangle. A click on one chooses the transitions that it names (walkable.js).
+ *  @type {(rows: readonly Row[], place: Rectangle) => Element[]} */
+function textsOf(rows, { x, y, width, height }) {
+  const top = y + (height - rows.length * LINE_HEIGHT) / 2 + 10;
+  return rows.map(({ text, kind, ids }, index) => {
+    const place = { x: x + width / 2, y: top + index * LINE_HEIGHT, 'text-anchor': 'middle' };
+    return svgPart('text', { class: kind, 'data-names': JSON.stringify(ids), ...place }, text);
+  });
+}
+
+/** A label with the arrows that run through it.
+ *  @type {(label: PlacedLabel, ways: ReadonlyMap<Arrow, Point[]>) => Element} */
+function labelOf({ arrows, rows, place, way }, ways) {
+  const exit = wayOf(way, 8);
+  const edges = arrows.map((arrow) => {
+    const entry = wayOf(ways.get(arrow) ?? [], 5);
+    return edgeOf(arrow, { way: entry.way + exit.way, head: entry.head + exit.head });
+  });
+  const plate = svgPart('rect', { class: 'plate', ...place, rx: 4 });
+  return svgPart('g', { class: 'labelled' }, ...edges, plate, ...textsOf(rows, place));
+}
+
 /** The transitions of an arrow lie on each other. The first takes the pointer, and its tooltip names them all.
  *  @type {(arrow: Arrow, paths: { way: string, head: string }) => Element} */
 function edgeOf({ source, target, transitions }, { way, head }) {
   const texts = transitions.map((each) => `${each.source}: ${transitionText(each)}`);
   return svgPart(
     'g',
-    { class: 'edge', 'data-from': source.id, 'data-to': target.id },
+    { class: transitions.every(isAutomatic) ? 'edge automatic' : 'edge', 'data-from': source.id, 'data-to': target.id },
     svgPart('path', { class: 'way', d: way }),
     svgPart('path', { class: 'head', d: head }),
     ...transitions.map(({ id }, index) =>

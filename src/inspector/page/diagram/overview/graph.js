@@ -13,7 +13,8 @@
  *    name: Text, title: Text,
  *  }} Box */
 /** @typedef {{ source: Box, target: Box, transitions: TransitionSheet[] }} Arrow */
-/** Gives the width of a name in pixels. @typedef {(text: string) => number} Measure */
+/** Gives the width of a text in pixels, by default in bold.
+ *  @typedef {(text: string, weight?: 'normal' | 'bold') => number} Measure */
 
 export const FONT_SIZE = 12;
 export const LINE_HEIGHT = 13;
@@ -25,6 +26,9 @@ const LONGEST_NAME = 60;
 /** In pixels: a wider word is broken anywhere, and a wider title between its words. */
 const LONGEST_WORD = 160;
 const TITLE_WIDTH = 220;
+
+/** Rounds to the grid, and never to -0, which would slow all arithmetic on places. @param {number} pixels */
+export const snap = (pixels) => (Math.round(pixels / PITCH + 1e-6) * PITCH) | 0;
 
 /** Makes the boxes, all open.
  *  @param {Pick<MachineSheet, 'name' | 'states'>} sheet
@@ -72,7 +76,7 @@ function wrap(name, most, measure) {
     const last = lines.pop() ?? '';
     lines.push(...(last !== '' && measure(last + word) > most ? [last, word] : [last + word]));
   }
-  return { lines, width: Math.max(...lines.map(measure)), height: lines.length * LINE_HEIGHT };
+  return { lines, width: Math.max(...lines.map((line) => measure(line))), height: lines.length * LINE_HEIGHT };
 }
 
 /** A box and all inside it, hidden or not. @type {(box: Box) => Box[]} */

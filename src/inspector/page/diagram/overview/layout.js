@@ -27,14 +27,16 @@ const shown = { least: 6, most: 150 };
 /** Once so many states have found no room to open, the frame is full. */
 const MOST_REFUSALS = 8;
 
+/** The length that a layout may use of a frame's side. @param {number} pixels */
+export const roomIn = (pixels) => (Math.floor(pixels / LEAST_SCALE / PITCH) - 2) * PITCH;
+
 /** @param {Pick<MachineSheet, 'name' | 'states' | 'transitions'>} sheet
  *  @param {Size} frame in pixels
  *  @param {Measure} measure
  *  @param {ReadonlyMap<string, boolean>} [choices] whether a state is open, for those that the user has decided
  *  @returns {Overview} */
 export function layOut(sheet, frame, measure, choices = new Map()) {
-  const inner = (/** @type {number} */ pixels) => (Math.floor(pixels / LEAST_SCALE / PITCH) - 2) * PITCH;
-  const room = { width: inner(frame.width), height: inner(frame.height) };
+  const room = { width: roomIn(frame.width), height: roomIn(frame.height) };
   /** @type {Overview[]} */
   const tried = [];
   for (const gap of gaps) {
@@ -64,7 +66,7 @@ function pack(sheet, room, gap, measure, choices) {
     openWhatFits(root, packing, choices);
     const shape = packing.best(root);
     const slack = packing.slackOf(shape);
-    const score = slack >= 1 ? shownIn(root).length : slack - Number(shape.width > room.width);
+    const score = slack >= 1 ? shownIn(root).length : slack - Math.max(0, shape.width - room.width);
     tried.push({ root, packing, score });
     if (score === allIn(root).length) break;
   }
@@ -97,7 +99,7 @@ function openWhatFits(root, packing, choices) {
  *  @param {readonly Arrow[]} arrows
  *  @param {ReadonlyMap<Box, Rectangle>} places
  *  @param {Size} size */
-function routeAll(arrows, places, size) {
+export function routeAll(arrows, places, size) {
   const lengthOf = (/** @type {Arrow} */ { source, target }) => {
     const [a, b] = /** @type {[Rectangle, Rectangle]} */ ([places.get(source), places.get(target)]);
     return Math.abs(a.x + a.width / 2 - b.x - b.width / 2) + Math.abs(a.y + a.height / 2 - b.y - b.height / 2);

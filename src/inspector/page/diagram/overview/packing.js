@@ -13,7 +13,7 @@ import { lineageOf, PITCH } from './graph.js';
 const FINE_CELL = 24;
 
 /** Rounds up so that the middle of a box lies on the grid too. @param {number} pixels */
-const even = (pixels) => Math.ceil(pixels / (2 * PITCH)) * 2 * PITCH;
+export const even = (pixels) => Math.ceil(pixels / (2 * PITCH)) * 2 * PITCH;
 
 /** The height of a closed box with a name. @param {Size} name */
 export const heightFor = ({ height }) => even(height + 7);

@@ -1,6 +1,6 @@
 /** Gives each box of a packed machine its rectangle, from the outside inwards. @module */
 import { anneal, cellsOf } from './annealing.js';
-import { lineageOf, PITCH, shownIn } from './graph.js';
+import { lineageOf, PITCH, shownIn, snap } from './graph.js';
 import { cellsUsedIn, closedSizeIn, headOf, heightFor } from './packing.js';
 
 /** @import { Link } from './annealing.js' */
@@ -11,8 +11,6 @@ import { cellsUsedIn, closedSizeIn, headOf, heightFor } from './packing.js';
 const moves = { perBox: 1_200, inAll: 60_000 };
 /** Where the frame has room, a cell grows by up to this factor. */
 const STRETCH = 1.6;
-
-const snap = (/** @type {number} */ pixels) => Math.round(pixels / PITCH + 1e-6) * PITCH;
 
 /** @param {Box} root
  *  @param {readonly Arrow[]} arrows

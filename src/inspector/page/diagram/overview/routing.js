@@ -102,10 +102,10 @@ export class Router {
     const { x, y, width } = place;
     this.#numbers.set(box, this.#numbers.size + 1);
     for (const point of this.#pointsIn(place)) this.#owners[point] = this.#numbers.size;
-    if (box.state === undefined) return;
+    if (box.state === undefined && box.parent === undefined) return;
     this.#sidesOf(box).forEach((side, direction) => side.forEach((point) => this.#mark(point, axisOf(direction + 1))));
     const title = box.isOpen && { x, y, width: box.title.width + 2 * PITCH, height: headOf(box) };
-    const dot = box.state.isInitial && { x: x - PITCH, y: y - PITCH, width: 0, height: 2 * PITCH };
+    const dot = box.state?.isInitial && { x: x - PITCH, y: y - PITCH, width: 0, height: 2 * PITCH };
     const button = box.children.length > 0 && { x: x + width - PITCH, y, width: PITCH, height: PITCH };
     for (const part of [title, dot, button])
       if (part) for (const point of this.#pointsIn(part)) this.#mark(point, BOTH);

@@ -79,7 +79,7 @@ export function clientOf({ Strophe, $build, $msg, $pres }, { service, room }, us
 
   function begin() {
     connection.addHandler(read, '', 'message', '');
-    connection.addHandler((stanza) => (readRoom(stanza), true), '', 'presence', '');
+    connection.addHandler((/** @type {Element} */ stanza) => (readRoom(stanza), true), '', 'presence', '');
     sendPresence(true);
   }
 

@@ -55,7 +55,7 @@ function screenOf(code, sheets, signal) {
     (id) => open(`${id}/${view.rule}/0`).then(remember),
   );
   const steps = stepBar((at) => change({ at }), signal);
-  const rules = rulesPanel(code, (rule) => change({ rule }));
+  const rules = rulesPanel(code, sheets, (rule) => change({ rule }));
   const owners = choice(
     'Whose machines',
     code.userNames.map((user) => [user, `${user}’s machines`]),

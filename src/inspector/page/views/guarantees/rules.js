@@ -1,7 +1,9 @@
 /** The switch between the two rules. Each side says what the current step comes to under its rule, in sentences that
  *  are made from the machines' states and from what the clients have read. @module */
 import { h } from '../../shared/dom.js';
+import { hasTag } from '../../shared/sheets.js';
 
+/** @import { MachineSheet } from '../../../data/sheets.ts' */
 /** @import { User } from '../../../play/guarantees/cases.ts' */
 /** @import { Comparison, Frame, Rule, UserFrame } from '../../../play/guarantees/compare.ts' */
 /** @typedef {typeof import('../../../play/guarantees/compare.ts')} Code */
@@ -17,8 +19,9 @@ const guarantees = /** @type {const} */ ([
 ]);
 
 /** @param {Code} code
+ *  @param {ReadonlyMap<string, MachineSheet>} sheets
  *  @param {(rule: Rule) => void} choose */
-export function rulesPanel(code, choose) {
+export function rulesPanel(code, sheets, choose) {
   const sides = rules.map(([rule, title, about]) => {
     const input = h('input', { type: 'radio', name: 'rule', change: () => choose(rule) });
     const result = h('div', {});
@@ -47,7 +50,7 @@ export function rulesPanel(code, choose) {
         input.checked = rule === chosen;
         result.setAttribute('aria-live', rule === chosen ? 'polite' : 'off');
         const sentences = [
-          routeSentence(whose, /** @type {Frame} */ (frames[at])[whose]),
+          routeSentence(sheets, whose, /** @type {Frame} */ (frames[at])[whose]),
           ...newsOf(code, frames, whose),
         ];
         result.replaceChildren(h('p', {}, ...sentences), h('ul', {}, ...verdictsOf(frames)));
@@ -62,14 +65,18 @@ function wiresLine({ isTied, notable }) {
   return h('p.guarantees-wires', {}, h('b', {}, 'Wires:'), ` ${phrases.join('; ')}.`);
 }
 
-/** @param {User} user
+/** @param {ReadonlyMap<string, MachineSheet>} sheets
+ *  @param {User} user
  *  @param {UserFrame} frame */
-function routeSentence(user, { states: { session, presence, route }, isShownInRoom }) {
-  if (session === undefined) return `${user} is not logged in.`;
-  if (route === 'draining') return `${user}’s session is over, but the route waits for the room’s answer.`;
-  if (session === 'ended') return `${user}’s route ${isShownInRoom ? 'has not waited for the room' : 'is closed'}.`;
-  if (presence === 'available') return `${user} is available, ${route === 'open' ? 'and has a' : 'but has no'} route.`;
-  return `${user} is not available, ${route === 'open' ? 'but the route is open' : 'so there is no route'}.`;
+function routeSentence(sheets, user, { states, isShownInRoom }) {
+  /** @type {(machine: string, tag: string) => boolean} */
+  const is = (machine, tag) => hasTag(sheets.get(machine), states[machine], tag);
+  const isOpen = is('route', 'takesMessages');
+  if (states['session'] === undefined) return `${user} is not logged in.`;
+  if (is('route', 'draining')) return `${user}’s session is over, but the route waits for the room’s answer.`;
+  if (is('session', 'ended')) return `${user}’s route ${isShownInRoom ? 'has not waited for the room' : 'is closed'}.`;
+  if (is('presence', 'available')) return `${user} is available, ${isOpen ? 'and has a' : 'but has no'} route.`;
+  return `${user} is not available, ${isOpen ? 'but the route is open' : 'so there is no route'}.`;
 }
 
 /** What a user has read or missed in the last frame, or else what a loss has left behind.

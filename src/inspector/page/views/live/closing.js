@@ -1,6 +1,7 @@
 /** Why the route of the session that is open was closed, and the way to ask who sees its presence. @module */
 import { h, setText } from '../../shared/dom.js';
 import { reasonList } from '../../shared/reasons.js';
+import { isWithin } from '../../shared/taken.js';
 
 /** @import { Opened } from '../../../views/view.ts' */
 
@@ -9,7 +10,7 @@ import { reasonList } from '../../shared/reasons.js';
 function headingOf(route, steps) {
   if (steps.at(-1)?.step === 'session') return 'Why the session waits for its client';
   if (route === 'closed') return 'Why the route was closed';
-  return route === 'draining' ? 'Why the route is about to close' : 'Why the stream ended';
+  return isWithin(route, 'draining') ? 'Why the route is about to close' : 'Why the stream ended';
 }
 
 /** Makes the part of the panel that answers. */

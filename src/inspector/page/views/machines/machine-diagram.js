@@ -28,7 +28,8 @@ export function diagramPage(sheet) {
     if (id === chosen) choose(id);
     else location.hash = addressOf(sheet.name, id);
   }, { isMain: true });
-  const element = h('div', {}, h('div.split', {}, diagram.element, details.element), tables);
+  const split = h('div.split', { 'data-grows': !sheet.name.startsWith('own/') }, diagram.element, details.element);
+  const element = h('div', {}, split, tables);
 
   /** @param {string} id */
   function choose(id) {

@@ -19,6 +19,7 @@ export function machineMenu(all) {
   function filter() {
     const words = search.value.trim().toLowerCase();
     for (const link of links.values()) link.hidden = !link.textContent.toLowerCase().includes(words);
+    for (const heading of menu.querySelectorAll('h2')) heading.hidden = words !== '';
   }
 
   /** @param {Event} event */
@@ -31,13 +32,13 @@ export function machineMenu(all) {
    *  @param {OwnList['machines']} own */
   function list(own) {
     const theirs = own.map(({ name, summary }) => linkOf(`own/${name}`, 'own', name, summary));
-    const ours = [...all.values()].map(({ name, about }) => linkOf(name, hueOf(name), name, about));
-    links = new Map([...theirs, ...ours]);
-    const group = (/** @type {string} */ title, /** @type {typeof ours} */ members) => [
-      ...(own.length === 0 ? [] : [h('li', {}, h('h2', {}, title))]),
-      ...members.map(([, link]) => h('li', {}, link)),
-    ];
-    menu.replaceChildren(...group('Your machines', theirs), ...group("Waystate's machines", ours));
+    const groups = new Map(own.length === 0 ? [] : [['Your machines', theirs]]);
+    for (const { name, about, group = '' } of all.values()) {
+      groups.set(group, [...(groups.get(group) ?? []), linkOf(name, hueOf(name), name, about)]);
+    }
+    links = new Map([...groups.values()].flat());
+    const items = [...groups].flatMap(([title, members]) => [h('h2', {}, title), ...members.map(([, link]) => link)]);
+    menu.replaceChildren(...items.map((item) => h('li', {}, item)));
     filter();
   }
 
@@ -59,5 +60,5 @@ export function machineMenu(all) {
  *  @returns {readonly [string, HTMLElement]} */
 const linkOf = (address, hue, name, about) => [
   address,
-  h('a', { class: hue, href: `#/machines/${encodeURI(address)}` }, name, h('small', {}, about)),
+  h('a', { class: hue, title: about, href: `#/machines/${encodeURI(address)}` }, name, h('small', {}, about)),
 ];

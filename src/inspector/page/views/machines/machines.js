@@ -3,6 +3,7 @@
  *  and for a machine of the user `#/machines/own/door`. @module */
 import { cites, h, hueOf } from '../../shared/dom.js';
 import { diagramPage } from './machine-diagram.js';
+import { machineIndex } from './machine-index.js';
 import { machineMenu } from './machine-menu.js';
 import { ownMachinePage } from './own-machine.js';
 import { onOwnChange, ownList } from '../../shared/own.js';
@@ -67,8 +68,8 @@ function machinesIn(main, all, wanted) {
   /** Shows what is wanted now. */
   function follow() {
     const [name = '', ...rest] = wanted().split('/');
-    const sheet = all.get(name) ?? (own.length === 0 ? [...all.values()][0] : undefined);
-    if (sheet === undefined) return followOwn(rest);
+    const sheet = all.get(name);
+    if (sheet === undefined) return own.length === 0 ? showIndex() : followOwn(rest);
     const kind = pages.find(([kindName]) => kindName === rest.join('/'))?.[0] ?? '';
     if (shown !== `${sheet.name}/${kind}`) {
       shown = `${sheet.name}/${kind}`;
@@ -81,6 +82,16 @@ function machinesIn(main, all, wanted) {
     }
     mark(sheet.name);
     page?.choose?.(rest.join('/'));
+  }
+
+  function showIndex() {
+    if (shown === 'index') return;
+    shown = 'index';
+    side.remove();
+    place.className = 'machine-index';
+    place.replaceChildren(...machineIndex(all));
+    scrollTo(0, 0);
+    document.title = 'Machines · Waystate inspector';
   }
 
   /** @param {readonly string[]} parts of the address, after `own` */

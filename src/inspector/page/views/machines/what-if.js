@@ -11,7 +11,8 @@ import { eventName } from '../../shared/sheets.js';
 /** @import { TheoremsSheet } from '../../../data/theorems.ts' */
 /** @import { Mutant } from '../../shared/proofs.js' */
 
-/** Fills the section; it stays empty where the page has no mutants.
+/** Fills the section; it stays empty where the page has no mutants. A transition that is newer than their report
+ *  has only a note.
  *  @param {HTMLElement} element
  *  @param {MachineSheet} sheet
  *  @param {TransitionSheet} transition */
@@ -21,6 +22,7 @@ export function fillWhatIf(element, { name, transitions }, transition) {
       const places = placesOf(transition, transitions);
       const own = all.filter(({ machine, where }) => machine === name && places.includes(where));
       if (own.length > 0) element.append(...answerOf(own, transition, theorems));
+      else element.append(olderNote(theorems, ['mutants']) ?? '');
     },
     () => {},
   ); // A page that is one file has none.

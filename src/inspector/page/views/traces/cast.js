@@ -3,7 +3,7 @@
 import { cardOf } from '../../shared/card.js';
 import { h, keptOf, keyed, setText } from '../../shared/dom.js';
 import { pathOf, slotOf } from './timeline.js';
-import { takenOf } from './taken.js';
+import { takenOf } from '../../shared/taken.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts'
  *  @import { Placed, Timeline } from './timeline.js'

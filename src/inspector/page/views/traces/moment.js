@@ -5,7 +5,7 @@ import { titled } from '../../shared/names.js';
 import { eventName } from '../../shared/sheets.js';
 import { pathOf } from './timeline.js';
 import { timeText } from './steplist.js';
-import { takenOf } from './taken.js';
+import { takenOf } from '../../shared/taken.js';
 
 /** @import { TraceQueue, TraceStep } from '../../../../core/traces/trace.ts'
  *  @import { MachineSheet } from '../../../data/sheets.ts'
