@@ -67,6 +67,11 @@ export const readsBehindCursor = ({ account }: Session): boolean => account.canS
 export const isNamedIn = ({ aside }: StoredMessage, { resourcepart }: Session): boolean =>
   aside?.had.includes(resourcepart) === true;
 
+/** Whether no client has received a message, or it follows the last that the session's name has had (DESIGN D19).
+ *  @param lastHad 0 if the name has had none */
+export const isOwedWithoutPresence = ({ aside, sequence }: StoredMessage, lastHad: number): boolean =>
+  aside === undefined || (lastHad !== 0 && sequence > lastHad);
+
 /** Finds the message behind which a session without presence goes on. Those in memory are behind it too. */
 function findLastHad(host: Host, resource: Session, { messages, lastHad }: Page): void {
   const { account, cursor } = resource;
@@ -82,8 +87,7 @@ function findLastHad(host: Host, resource: Session, { messages, lastHad }: Page)
 function send(host: Host, resource: Session, message: StoredMessage, mark: number): boolean {
   const { cursor } = resource;
   if (includes(cursor.had, message.sequence) || isNamedIn(message, resource)) return true;
-  const followsLastHad = cursor.lastHad !== 0 && message.sequence > cursor.lastHad;
-  if (message.aside !== undefined && !followsLastHad && passesOverKept(resource)) return false;
+  if (!isOwedWithoutPresence(message, cursor.lastHad) && passesOverKept(resource)) return false;
   // Only now, so that it makes no difference whether the store has skipped a message that the archive has shown.
   if (cursor.hasHad(message)) return true;
   return host.ports.writeStored(resource, message, mark) !== 'withheld' || !readsBehindCursor(resource);

@@ -73,5 +73,6 @@ const presence = catalogue.find(({ name }) => name === 'presence')!;
 const begin = await chartsOf(scxml(presence));
 for (const { steps } of goldenOf(presence).traces) {
   const chart = await begin();
-  for (const { event, ignored: _, ...recorded } of steps) assert.deepEqual(chart.tell(event), recorded);
+  for (const { event, state, effects, context } of steps)
+    assert.deepEqual(chart.tell(event), { state, effects, context });
 }

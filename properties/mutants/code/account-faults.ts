@@ -135,7 +135,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a bot under new names',
     harm: 'A bot gets all its old orders again at each login.',
     file: 'pages.ts',
-    old: '!followsLastHad && passesOverKept(resource)',
+    old: '!isOwedWithoutPresence(message, cursor.lastHad) && passesOverKept(resource)',
     new: 'false',
   },
   {

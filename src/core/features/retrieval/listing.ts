@@ -2,7 +2,7 @@
  *  DESIGN D10, D19. Not here: the protocol (retrieval.ts). @module */
 import { parse } from 'ltx';
 import { isAvailableForStored } from '../../../../machines/messages/entry.ts';
-import { isNamedIn } from '../../../../machines/messages/pages.ts';
+import { isNamedIn, isOwedWithoutPresence } from '../../../../machines/messages/pages.ts';
 import { lastOf } from '../../../../machines/messages/ranges.ts';
 import type { Ranges } from '../../../../machines/messages/ranges.ts';
 import { pageLengthOf } from '../../config.ts';
@@ -90,8 +90,7 @@ export function* findLastHad(kernel: Kernel, resource: Resource): Task<number> {
 export function listAll(kernel: Kernel, resource: Resource, fits: Filter = () => true): Listing {
   const lastHad = resource.retrieval?.lastHad ?? 0;
   const isAvailable = isAvailableForStored(resource);
-  const isOwed: Filter = ({ aside, sequence }) =>
-    aside === undefined || isAvailable || (lastHad > 0 && sequence > lastHad);
+  const isOwed: Filter = (message) => isAvailable || isOwedWithoutPresence(message, lastHad);
   return new Listing(
     kernel,
     resource,
