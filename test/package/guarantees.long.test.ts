@@ -2,6 +2,8 @@
  *  WAYSTATE_SCREENSHOTS naming a folder it leaves there the README's picture, `guarantees.png`. @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Locator, Page } from 'playwright-core';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -67,6 +69,9 @@ describe.runIf(isInstalled)(
     let address = '';
     beforeAll(async () => {
       const project = new Project();
+      // The package's `files` have the sources of the machines, whose comments explain the events.
+      const sources = join(project.folder, 'node_modules/waystate/machines');
+      cpSync(join(import.meta.dirname, '../../machines'), sources, { recursive: true });
       const command = ['node_modules/waystate/dist/src/cli/main.js', 'inspect', '--port', '0'];
       const child = spawn(process.execPath, command, { cwd: project.folder, stdio: ['ignore', 'pipe', 'inherit'] });
       [address] = (await once(createInterface(child.stdout), 'line')) as [string];

@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Page } from 'playwright-core';
 import { catalogue } from '../../../machines/catalogue.ts';
+import type { CatalogueEntry } from '../../../machines/catalogue.ts';
+import { mutantNamesOf } from '../../../properties/mutants/operators.ts';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { matrixOf } from '../../../src/inspector/data/matrix.ts';
 import { isWhole } from '../../effort.ts';
@@ -69,6 +71,13 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     const page = await opened('#/machines/stream/negotiating/after%20unauthenticatedTimeout/0');
     const answer = page.getByRole('region', { name: 'What if this transition were wrong?' });
     await answer.locator('li', { hasText: 'Missing' }).waitFor();
+    // The report takes half an hour and may be older than a machine, so the page gets the mutants of today's.
+    const placesOf = (entry: CatalogueEntry) =>
+      Object.fromEntries(mutantNamesOf(entry).map((name) => [name.split(': ')[1], [['any', 'survived']]]));
+    const machines = Object.fromEntries(catalogue.map((entry) => [entry.name, placesOf(entry)]));
+    await page.route('**/mutants.json', (route) => route.fulfill({ json: { machines, statements: [] } }));
+    await page.reload();
+    await answer.getByRole('heading').waitFor();
     const without = await page.evaluate(`(async () => {
       const [{ machines }, { fillWhatIf }] = await Promise.all([import('./shared/sheets.js'), import('./views/machines/what-if.js')]);
       const whatIf = (sheet, transition) => {
@@ -78,7 +87,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
       };
       const all = [...(await machines()).values()].flatMap((sheet) => sheet.transitions.map((transition) => ({ id: sheet.name + ': ' + transition.id, made: whatIf(sheet, transition) })));
       await new Promise((resolve) => setTimeout(resolve));
-      return all.filter(({ made }) => made.childElementCount === 0).map(({ id }) => id);
+      return all.filter(({ made }) => made.querySelector('h3') === null).map(({ id }) => id);
     })()`);
     expect(without).toEqual([]);
     expect(complaints).toEqual([]);

@@ -112,12 +112,12 @@ describe.runIf(isInstalled)(isInstalled ? 'in a browser' : 'in a browser (skippe
     await page.getByText('juliet@localhost/balcony').click();
     await page.locator('.m-route summary').click();
     await page.locator('.m-route svg [data-state="open"].lit').waitFor();
-    expect(await page.locator('.m-route svg .lit').count()).toBe(1);
+    expect(await page.locator('.card.m-route svg .lit').count()).toBe(1);
     await page.locator('.m-session .levels .lit', { hasText: 'connected' }).waitFor();
     expect(await page.locator('.m-session summary').isVisible()).toBe(false);
     await page.locator('#status', { hasText: /^live$/ }).waitFor();
     juliet.send('</stream:stream>');
-    await page.locator('.m-route svg [data-transition].lit').waitFor({ state: 'attached' });
+    await page.locator('.card.m-route svg [data-transition].lit').waitFor({ state: 'attached' });
     await page.locator('.m-route svg [data-state="closed"].lit').waitFor({ state: 'attached' });
     expect(complaints).toEqual([]);
   });

@@ -1,5 +1,5 @@
 /** The session, presence and route of one resource as three compact diagrams side by side, with the wires between
- *  them. Not here: a machine's full diagram (diagram/figure.js). @module */
+ *  them. Not here: one of them (lifecycle.js), a machine's full diagram (diagram/figure.js). @module */
 import { h } from '../shared/dom.js';
 import { firedWires, isTie, routeMovedByPresence, wiresOf } from './fired.js';
 import { lifecycleFigure } from './lifecycle.js';

@@ -37,7 +37,7 @@ const MOST_PIECES = 64;
 const ROUNDS = 1_500;
 /** A small machine is laid out several times, within the work for so many pieces, and the best result is shown. */
 const PIECES_IN_ALL = 42;
-const MOST_ATTEMPTS = 4;
+const MOST_ATTEMPTS = 5;
 const NAME_WIDTH = 160;
 
 /** @param {Pick<MachineSheet, 'name' | 'states' | 'transitions'>} sheet
@@ -70,6 +70,7 @@ export function layOutLabelled(sheet, frame, measure, choices = new Map()) {
     const isApart = all.every((a) => all.every((b) => a === b || overlapOf(a, b, 2 * PITCH) === 0));
     const next = isApart ? routed(content, pieces) : undefined;
     if (next && (!best || inkOf(next) < inkOf(best))) best = next;
+    if (!best && seed > 2 && room.height === mostHeight) break;
     if (!best && (seed > 1 || room.height > height)) room.height = Math.min(mostHeight, even(1.25 * room.height));
   }
   return best;

@@ -24,7 +24,11 @@ export function rowsOf(transitions, hasGuards) {
     const ids = own.map(({ id }) => id);
     const guards = hasGuards && own.every(({ guard }) => guard) ? new Set(own.map(({ guard = '' }) => guard)) : [];
     /** @type {Row[]} */
-    const below = [...guards].map((guard) => ({ text: `[${shortened(guard)}]`, kind: 'guard', ids }));
+    const below = [...guards].map((guard, index) => ({
+      text: `${index > 0 ? 'or ' : ''}[${shortened(guard)}]`,
+      kind: 'guard',
+      ids,
+    }));
     return [{ text: shortened(event), kind: 'event', ids }, ...below];
   });
 }

@@ -1,6 +1,6 @@
 /** Lays out the overview of a machine for a frame. The size of the text is given, and the layout adapts: it collapses
  *  states, and at worst grows downwards. ELK, which lays out the details, can't keep to a width, and takes longer to
- *  load than this takes to run. @module */
+ *  load than this takes to run. Not here: the overview with labels (labelled.js). @module */
 import { allIn, arrowsOf, FONT_SIZE, lineageOf, PITCH, shownIn, treeOf } from './graph.js';
 import { Packing } from './packing.js';
 import { place } from './placement.js';

@@ -74,11 +74,10 @@ function screenOf(code, sheets, signal) {
   const hint = h(
     'p.hint',
     {},
-    'Two real servers run on this page. Step with ← and →, or take over with the users’ buttons.',
-    h('br', {}),
+    'Two real servers run on this page. Step with ← and →, or take over with the users’ buttons. ',
     'The guarantees have three exceptions: a negative priority, the client’s own filters, and a dead connection.',
   );
-  left.append(hint);
+  users.element.append(hint);
   return { open, parts: [cases.element, steps.element, limit, rules.element, stage] };
 
   /** @param {string} part of the address */
