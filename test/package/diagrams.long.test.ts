@@ -42,7 +42,8 @@ const illegible = `(() => {
   const overlap = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width
     && a.y + 1 < b.y + b.height && b.y + 1 < a.y + a.height;
   return texts.filter(({ text, box }, index) => {
-    const around = text.closest('.edge')?.querySelector('.plate') ?? text.closest('.state').querySelector('.box');
+    const around = text.closest('.edge, .labelled')?.querySelector('.plate')
+      ?? text.closest('.state').querySelector('.box');
     const outer = around.getBBox();
     const isOutside = box.x < outer.x || box.x + box.width > outer.x + outer.width
       || box.y + box.height > outer.y + outer.height;

@@ -19,7 +19,7 @@ const lineOf = (file: string, text: string): number => textOf(file).split(text)[
 const statusOf = (page: Page) => page.getByRole('region', { name: 'Your checkout' });
 
 describe.runIf(isInstalled)('the inspector of a checkout', () => {
-  const { open, complaints, check } = browsing();
+  const { open: openPage, complaints, check } = browsing();
   let copy: CheckoutCopy;
   beforeAll(async () => {
     // The exercise fails within these first histories, so the default number shrinks to the same stories.
@@ -28,6 +28,13 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     await served('/checkout.json');
     return () => copy[Symbol.asyncDispose]();
   });
+
+  /** After a save the machines are loaded, parsed and bundled, while the checks compete for the processor. */
+  async function open(...args: Parameters<typeof openPage>): Promise<Page> {
+    const page = await openPage(...args);
+    page.setDefaultTimeout(120_000);
+    return page;
+  }
 
   async function served(path: string): Promise<string> {
     return (await ask(copy.address, { path, headers: { cookie: await cookieOf(copy.address) } })).text;
@@ -56,6 +63,8 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       }
       await statusOf(page).getByText('Not proved:').first().waitFor(slowly);
       await check(page, 'exercise');
+      const proof = await statusOf(page).getByRole('link', { name: /^T\d/ }).first().getAttribute('href');
+      expect(await served(proof?.slice(1) ?? '')).toContain('"waystate":"trace"');
       await expect.poll(() => copy.said()).toContain('Broken: A route closes only');
 
       copy.save(WIRES);

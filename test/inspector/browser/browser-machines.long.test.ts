@@ -168,6 +168,8 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
 
   test('every citation of every machine opens a text', async () => {
     const page = await opened('#/machines/iq');
+    // A diagram that is not displayed is not laid out, which would take longer than all citations.
+    await page.evaluate("document.styleSheets[0].insertRule('.diagram-view { display: none }')");
     const seen = new Set<string>();
     for (const { name } of catalogue) {
       await go(page, `#/machines/${name}`);

@@ -55,6 +55,7 @@ describe.runIf(isInstalled)('a tour of the inspector', () => {
       await page.locator('.opened').getByRole('img', { name }).waitFor();
     }
     await page.locator('.opened h1').scrollIntoViewIfNeeded();
+    await page.mouse.move(0, 0);
     await picture(page, 'session');
     await page.getByRole('button', { name: 'Sequence' }).click();
     await page.locator('.sequence').scrollIntoViewIfNeeded();
@@ -64,7 +65,7 @@ describe.runIf(isInstalled)('a tour of the inspector', () => {
   });
 
   test('what Openfire did, and what a machine does with an event', async () => {
-    const page = await open(server.inspector ?? '', { viewport: { width: 1440, height: 830 } });
+    const page = await open(server.inspector ?? '', { viewport: { width: 1440, height: 900 } });
     await page.getByRole('link', { name: 'The route removed on unavailable' }).click();
     await page.locator('.failure', { hasText: 'fails' }).waitFor();
     await page.locator('.step-list').getByText('a1: unavailable').click();
