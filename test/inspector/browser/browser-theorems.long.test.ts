@@ -50,7 +50,7 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     await theorem(page, 'composed system: T2.a').locator('summary').click();
     await theorem(page, 'composed system: T2.a').locator('.facts-list').waitFor();
     const text = await theorem(page, 'composed system: T2.a').innerText();
-    for (const part of ['Presence never closes a route.', '24 scopes', 'counts the same states', 'finds ', 'openfire-4.6.0-route-removed-on-unavailable']) expect(text).toContain(part);
+    for (const part of ['Presence never closes a route.', '26 scopes', 'counts the same states', 'finds ', 'openfire-4.6.0-route-removed-on-unavailable']) expect(text).toContain(part);
     expect(new URL(page.url()).hash).toBe('#/theorems/composed%20system%3A%20T2.a');
     expect(browser.complaints).toEqual([]);
     expect([...browser.origins]).toEqual([new URL(server.inspector ?? '').origin]);
