@@ -26,6 +26,7 @@ const { values } = readCommandLine({
     'every-killer': { type: 'boolean', about: 'counts every statement that finds a mutant, not only the first' },
     json: { type: 'string', value: 'FILE', about: 'where the report goes' },
     source: { type: 'boolean', about: 'changes the text of guards and updates instead, and tries the proofs' },
+    guarantees: { type: 'boolean', about: 'with --source, also runs the two guarantees on real servers' },
     code: { type: 'boolean', about: "applies the written faults to the server's code; the options below need it" },
     generated: { type: 'boolean', about: 'takes a sample of mechanical mutants instead of the written faults' },
     sample: { type: 'integer', min: 1, about: 'how many mechanical mutants; 150 unless it is given' },
@@ -74,6 +75,7 @@ function run(taken: Extent): void {
 const ofCode = ['generated', 'sample', 'only', 'judge', 'seed', 'runs', 'jobs', 'timeout', 'resume', 'survivors'] as const;
 const misplaced = ofCode.find((name) => values[name] !== undefined && values[name] !== false);
 
+if (values.guarantees && !values.source) refuse('--guarantees needs --source.');
 if (values.code) {
   // Only this needs the TypeScript compiler and the simulation, which take seconds to load.
   const { campaign } = await import('./mutants/code/campaign.ts');
@@ -82,5 +84,5 @@ if (values.code) {
 else if (values.source) {
   if (values.json !== undefined || values.list !== undefined) refuse('--source prints its report, and writes no file.');
   const { campaign } = await import('./mutants/source/campaign.ts');
-  process.exitCode = (await campaign(isAsked)) ? 0 : 1;
+  process.exitCode = (await campaign(isAsked, values.guarantees === true)) ? 0 : 1;
 } else run(values.scope === 'test' ? 'test' : 'pull request');

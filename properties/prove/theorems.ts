@@ -343,9 +343,13 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     name: 'T3.unacked',
     statement:
       'When the session of a client that acknowledges stanzas ends, the order is given to decide again about those '
-      + 'that it has not acknowledged. Only a server that stops holds that order back, to wait for an answer.',
+      + 'that it has not acknowledged. Only a server that stops holds that order back, to wait for an answer. '
+      + 'What any other connected client was sent is not decided about again.',
     invariants: [...sessions, acknowledgements],
-    step: implies(both('acknowledges', not(hasEnded), willHaveEnded), '(distinct said.redistributed by.suspension)'),
+    step: both(
+      implies(both('acknowledges', not(hasEnded), willHaveEnded), '(distinct said.redistributed by.suspension)'),
+      implies(both(not('acknowledges'), isIn('session', ['connected', 'resumable'])), not('said.redistributed')),
+    ),
     assumes: [],
   },
   ...inboxTheorems,

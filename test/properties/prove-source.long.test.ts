@@ -1,5 +1,5 @@
 /** The proofs and the explorer follow the text of a machine's file: its mutants, and edits that a user might make.
- *  `npm run mutants -- --source` tries every mutant with all judges; `.ci/run` proves with every 28th. @module */
+ *  `npm run mutants -- --source` tries every mutant in all small scopes; `.ci/run` proves with every 28th. @module */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { entryOf } from '../../properties/checker/machines/alone.ts';
@@ -64,7 +64,7 @@ describe.each(mutatedMachines)('the mutants of %s.ts', (machine) => {
     const trial = new Trial(aloneChecks, 'test', true);
     const fates = new Map<string, string>();
     for (const mutant of mutants.filter((_, index) => isWhole || index % 28 === 1))
-      fates.set(mutant.name, (await fateOf(ask, mutant, trial, () => true))[0]);
+      fates.set(mutant.name, (await fateOf(ask, mutant, trial))[0]);
     expect([...fates].filter(([, fate]) => fate === 'MISSED')).toEqual([]);
     expect([...fates.values()]).toContain('refuted');
   }, 900_000);

@@ -11,13 +11,12 @@ import { readExpressions } from '../../../src/machine-formats/source/machine.ts'
 import { tableOf } from '../../../src/machine-formats/table.ts';
 import type { Table } from '../../../src/machine-formats/table.ts';
 import { entryOf } from '../../checker/machines/alone.ts';
-import { checks } from '../../checks.ts';
 import { registerTable } from '../../prove/formula-table.ts';
 import { prove } from '../../prove/induction.ts';
 import type { Solver } from '../../prove/solver.ts';
 import { provedTheorems } from '../../prove/theorems.ts';
 import { root } from '../code/fault.ts';
-import { Trial } from '../run.ts';
+import type { Trial } from '../run.ts';
 import { fileOf } from './generate.ts';
 import type { SourceMutant } from './generate.ts';
 
@@ -81,15 +80,14 @@ export type Fate = keyof typeof fates;
 
 /** Of all checks, the statements of T1 and T2. */
 const isGuarantee = (statement: string): boolean => /^T[12]\b/.test(statement);
-const everyCheck = new Trial(checks, 'test', true);
 
 /** The fate of a mutant, with the proof that fails or the statements that it breaks.
  *  @param keeps the last judge, for a mutant in which the explorer sees a difference and no broken guarantee */
 export async function fateOf(
   ask: Solver,
   mutant: SourceMutant,
-  trial = everyCheck,
-  keeps = keepsGuarantees,
+  trial: Trial,
+  keeps?: typeof keepsGuarantees,
 ): Promise<readonly [Fate, ...by: readonly string[]]> {
   if (isDeepStrictEqual(exportOf(mutant), tableOf(entryOf(mutant.machine)))) return ['UNEXPORTED'];
   const entry = await load(mutant);
@@ -98,13 +96,14 @@ export async function fateOf(
   const verdict = trial.verdictOf({ ...mutant, step: entry.step, operator: '', isSameTable: false, merged: [] });
   if (verdict.fate === 'equivalent in scope') return ['same'];
   const broken = new Set(verdict.fate === 'killed' ? [verdict, ...verdict.killers].map((each) => each.statement) : []);
-  if (![...broken].some(isGuarantee) && keeps(mutant)) return ['harmless', ...broken];
+  const isOfExplorer = [...broken].some(isGuarantee);
+  if (!isOfExplorer && keeps?.(mutant) !== false) return ['harmless', ...broken];
   const other = await unproved(ask, provedTheorems, entry);
-  return other === undefined ? ['MISSED', ...broken] : ['refuted', other];
+  return other === undefined ? ['MISSED', ...(isOfExplorer ? broken : ['npm run guarantees'])] : ['refuted', other];
 }
 
 /** Whether `npm run guarantees -- --seed 1` succeeds on servers that have the mutant. */
-function keepsGuarantees({ name }: SourceMutant): boolean {
+export function keepsGuarantees({ name }: SourceMutant): boolean {
   const env = {
     ...process.env,
     WAYSTATE_SOURCE_MUTANT: name,
