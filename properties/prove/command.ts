@@ -147,10 +147,11 @@ export async function run(): Promise<boolean> {
   for (const theorem of chosen) await tryToProve(ask, theorem, wrong);
   // A proof for one room says nothing about a composition that treats rooms differently.
   const isComposed = ({ isAboutMessage, isAboutVisit }: ProvedTheorem): boolean => !isAboutMessage && !isAboutVisit;
-  if (summary.every(({ proved }) => proved) && chosen.some(isComposed) && !areRoomsIndependent()) {
+  if (chosen.some(isComposed) && !areRoomsIndependent()) {
     const failure = 'The composition does not treat each room as if it were the only one.';
     for (const [index, theorem] of chosen.entries())
-      if (isComposed(theorem)) summary[index] = { name: theorem.name, ways: 0, proved: false, failure };
+      if (isComposed(theorem) && summary[index]?.proved === true)
+        summary[index] = { name: theorem.name, ways: 0, proved: false, failure };
   }
   const failed = summary.filter(({ proved }) => !proved).length;
   if (failed > 0) console.log(`\n${failed} can't be proved`);

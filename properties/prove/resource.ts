@@ -306,6 +306,21 @@ export class AnyResource extends Generations {
     if (this.#isGone as boolean) this.#othersAtOnce();
   }
 
+  override session(event: Parameters<Generations['session']>[0]): void {
+    super.session(this.#withAnyFields('session', event));
+  }
+
+  override route(event: Parameters<Generations['route']>[0]): void {
+    super.route(this.#withAnyFields('route', event));
+  }
+
+  /** A wire carries its event as it is. One from outside may have any of the fields that its machine reads. */
+  #withAnyFields<Event extends { readonly type: string }>(machine: 'session' | 'route', event: Event): Event {
+    const all: readonly Event[] = this.#eventsOf(machine, event.type);
+    if (isWired(machine, event.type) || all.includes(event)) return event;
+    return all.find((each) => each === all.at(-1) || this.#choices.decide()) ?? event;
+  }
+
   override perform(effect: OuterEffect<number>, trigger: Trigger<number>): void {
     this.#isRedistributed ||= effect.type === 'redistributeQueue';
     this.#isGone ||= effect.type === 'endDirected';

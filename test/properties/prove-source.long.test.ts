@@ -97,6 +97,13 @@ describe('a failed proof names the transition', () => {
     expect(failing?.transitions).toContain('presence: connected on presence.available [isOdd] → availableNegative');
   });
 
+  test('of a guard on a new field of an event of the session', async () => {
+    const guard = withGuard('isBrief: ({ event }) => (event.max ?? 600) < 5');
+    const edit = ["'acks.enabled': {", "'acks.enabled': { target: 'ended', guard: 'isBrief',"] as const;
+    const failing = await failingOf('T1.d', 'session', guard, edit);
+    expect(failing?.transitions).toContain('session: connected on acks.enabled [isBrief] → ended');
+  });
+
   test.each([
     ['inDoubt', "on: { ...answered, 'room.entered': crossing }", "on: { 'room.entered': crossing }"],
     ['spokenFor', ", 'room.entered': { guard: 'isUntold', meta: speaking }", ''],
