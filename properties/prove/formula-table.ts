@@ -35,6 +35,8 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
   readonly name: string;
   /** The paths of its innermost states, also of those to which nothing leads. */
   readonly stateNames: readonly string[];
+  /** Those in which the whole machine has ended. */
+  readonly finals: readonly string[];
   /** Events that together stand for all that it can be sent. */
   readonly events: readonly AnyEvent[];
   readonly #table: Table;
@@ -49,6 +51,7 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     tables.set(entry.step, this.#table);
     this.name = entry.name;
     this.stateNames = leavesOf(entry.step.machine);
+    this.finals = this.stateNames.filter((state) => entry.step.machine.states[state]?.type === 'final');
     const alphabet = entry.alphabet as readonly AnyEvent[];
     const types = new Set([...alphabet.map(({ type }) => type), ...this.#table.events]);
     this.events = [...types].flatMap((type) => eventsOf(this.#table, alphabet, type));

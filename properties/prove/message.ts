@@ -75,12 +75,9 @@ function unknown(what: string): never {
 export class AnyMessage {
   readonly #choices = new Choices();
   readonly #table: FormulaTable<typeof inboxMachine>;
-  readonly #finals: readonly string[];
 
   constructor(substitutes?: Substitutes) {
-    const entry = entryOf('inbox', substitutes);
-    this.#table = new FormulaTable(entry, this.#choices);
-    this.#finals = this.#table.stateNames.filter((state) => entry.step.machine.states[state]?.type === 'final');
+    this.#table = new FormulaTable(entryOf('inbox', substitutes), this.#choices);
   }
 
   /** Every variable with its sort. */
@@ -129,7 +126,7 @@ export class AnyMessage {
   }
 
   #valuesOf(state: number): Readonly<Record<string, string>> {
-    const left = String(this.#table.isAmong(state, this.#finals));
+    const left = String(this.#table.isAmong(state, this.#table.finals));
     return { ...this.#table.read(state), left };
   }
 }

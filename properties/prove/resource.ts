@@ -176,6 +176,7 @@ export class AnyResource extends Generations {
         this.#start();
         happen();
         this.#readAlong();
+        this.#isFollowed &&= this.#endsPresenceWithSession();
         const said: string[] = this.outputs.map(({ what }) => what.replace('self ', ''));
         if (this.#isRedistributed) said.push('redistributed');
         const next = Object.fromEntries(Object.entries(this.#now()).filter(([name, value]) => name !== value));
@@ -188,11 +189,12 @@ export class AnyResource extends Generations {
   /** What happens whether or not a room is looked at. */
   #ofAny(): readonly Happening[] {
     // By a join, or because the room shows the resource in: also while the stream is lost.
-    const owe = (): void => {
-      this.#choices.assume(!this.isIn('session', this.at.session, 'ended'));
-      this.#other(1);
-    };
+    const owe = this.#whileLasting(() => this.#other(1));
     const stall = this.#onlyIn('stream', ['bound'], () => this.stream({ type: 'reader.stuck' }));
+    const settleNothing = (): void => {
+      this.#choices.assume(new Formula('(= route.owed 0)'));
+      this.carry(wires.visit.settleAnswer);
+    };
     const acknowledge = (): void => {
       if (this.isIn('session', this.at.session, 'connected')) this.#memory.acknowledges = true;
       this.session(events.acknowledging);
@@ -222,6 +224,7 @@ export class AnyResource extends Generations {
       ['more routes drain than may', 'deadline', () => this.route({ type: 'route.displaced' })],
       ['another room comes to owe a goodbye', 'other', owe],
       ['another room says goodbye', 'other', () => this.#other(-1)],
+      ['an answer comes while none is owed', 'other', settleNothing],
       ['the full JID is bound anew', 'replaced', () => this.#rebind()],
     ];
   }
@@ -246,7 +249,8 @@ export class AnyResource extends Generations {
       .map((event) => {
         const send = (): void => (machine === 'visit' ? this.visit(0, event as never) : this[machine](event as never));
         const stanza = words[event.type];
-        if (stanza === undefined) return [`the ${machine} gets ${event.type}`, 'other', send];
+        const act = machine === 'presence' ? this.#whileLasting(send) : send;
+        if (stanza === undefined) return [`the ${machine} gets ${event.type}`, 'other', act];
         return this.#stanza(stanza, send, event.type.endsWith('available'));
       });
   }
@@ -428,6 +432,20 @@ export class AnyResource extends Generations {
       ...this.#tables.map((table, index) => (numbers[index] === undefined ? {} : table.read(numbers[index]))),
       mapValues(this.#memory, textOf),
     ) as Record<string, string>;
+  }
+
+  /** An act that is possible only until the session ends. */
+  #whileLasting(act: () => void): () => void {
+    return () => (this.isIn('session', this.at.session, 'ended') ? this.#choices.assume(false) : act());
+  }
+
+  /** Presence gets no events after its session. That is right if a step that ends the session leaves it in a final
+   *  state, which takes none. */
+  #endsPresenceWithSession(): boolean {
+    const table = this.#tableOf('presence');
+    const isEnd = ({ machine, to }: Taken): boolean =>
+      machine === 'session' && to !== undefined && isTagged(machine, to, 'ended');
+    return !this.#choices.taken.some(isEnd) || table.isAmong(this.at.presence, table.finals);
   }
 
   /** An act that is possible only while a machine is in one of some states. */

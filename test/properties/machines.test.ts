@@ -238,7 +238,7 @@ const wrong: readonly (readonly [about: string, mutant: string, statement: strin
   ['keeps its links', 'shutdown: stopping on clients.left: drop closeLinks', 'links close last', 3],
   ['seems to have links', 'shutdown: stopping on clients.left: remove the target', 'what the core reads', 3],
   ['leaves waiting what came during recovery', 'home: opening on work.done: drop serve', 'recovery first', 2],
-  ['moves with its clients attached', 'home: serving on move.requested: drop detachClients', 'clients leave once', 3],
+  ['moves with its clients attached', 'home: serving on move.requested #2: drop detachClients', 'clients leave once', 3],
   ['moves without coming to rest', 'home: draining on close.requested #1: drop quiesce', 'one way to close', 4],
   ['moves without its sessions', 'home: settling on work.done: drop writeHandoffState', 'handoff at rest', 5],
   ['never gives up its shard', 'home: closing on work.done: drop the transition', 'what the node reads', 3],
