@@ -1,5 +1,5 @@
 /** The picture of the architecture, drawn from what the files import: a box for each main layer, and an arrow to each
- *  layer of the next row that it builds on. Written by `node docs/tools/generate.ts`. @module */
+ *  layer of the next row that it builds on. Written by `npm run generate`. @module */
 import { writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { importsOf, layerOf, mayImport, sourceFiles } from './layers.ts';

@@ -10,6 +10,7 @@ const commands = [
   ['properties/explore.ts', '--update', '--machines'],
   ['docs/tools/theorems.ts'],
   ['docs/tools/generate.ts'],
+  ['docs/tools/api-report.ts'],
 ];
 
 try {
@@ -17,11 +18,12 @@ try {
   writeMatrices();
   // The pages are written for a machine that breaks a statement too, since they help to see why.
   for (const command of commands) {
-    const { status } = spawnSync(process.execPath, command, {
-      cwd: join(import.meta.dirname, '../..'),
-      stdio: 'inherit',
-    });
-    if (status !== 0) process.exitCode = 1;
+    console.log(`node ${command.join(' ')}`);
+    const cwd = join(import.meta.dirname, '../..');
+    const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
+    if (status === 0) continue;
+    console.error(stdout + stderr);
+    process.exitCode = 1;
   }
 } catch (error) {
   if (!(error instanceof UnsupportedMachineError)) throw error;

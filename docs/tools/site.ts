@@ -25,7 +25,7 @@ const apiAddress = 'reference/api';
  *  await buildSite('dist-site'); // ['index.html', 'start.html', …] */
 export async function buildSite(out: string, api = join(root, 'docs/reference/api')): Promise<readonly string[]> {
   const changed = changedMachines().join(', ');
-  if (changed !== '') throw new Error(`The drawings and pages of ${changed} are old. Run: node docs/tools/generate.ts`);
+  if (changed !== '') throw new Error(`The drawings and pages of ${changed} are old. Run: npm run generate`);
   const all = sources();
   const hasApi = existsSync(join(api, listOfExports));
   const write = (address: string, text: string): void => {

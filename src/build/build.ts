@@ -48,7 +48,7 @@ export function build(out = dist): void {
   const built = readdirSync(out, { recursive: true, encoding: 'utf8' })
     .map((name) => join(out, name).replaceAll(sep, '/'));
   const declarations = built.filter((file) => file.endsWith('.d.ts'));
-  for (const file of declarations) change(file, nameModules);
+  for (const file of declarations) change(file, (text) => widenTags(nameModules(text)));
   const needed = publicDeclarations(out);
   for (const file of declarations) if (!needed.has(normalize(file))) rmSync(file);
   const play = execFileSync(process.execPath, [join(import.meta.dirname, 'play.ts')], { maxBuffer: 2 ** 24 });
@@ -86,6 +86,11 @@ export function nameModules(text: string): string {
     .replaceAll(/(from |import\(|import )(['"])(\.{1,2}\/[^'"]+)\.ts\2/g, '$1$2$3.js$2')
     .replaceAll(/(<reference path=")[^"]*\/src\/(\w+\.d\.ts)" preserve="true"/g, '$1../$2"');
 }
+
+/** A released program may pass any string to `hasTag`, so only the sources have the tags' narrow types. In the type of
+ *  a machine, they stand before its input and output. */
+export const widenTags = (text: string): string =>
+  text.replaceAll(/(\w+Tag|"\w+")(?=(, import\("xstate"\)\.NonReducibleUnknown){2})/g, 'string');
 
 export function change(file: string, by: (text: string) => string): void {
   writeFileSync(file, by(readFileSync(file, 'utf8')));

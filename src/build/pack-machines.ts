@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkMachines } from '../machine-formats/source/derived.ts';
 import whole from '../../package.json' with { type: 'json' };
-import { change, compile, nameModules } from './build.ts';
+import { change, compile, nameModules, widenTags } from './build.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -40,7 +40,7 @@ function assemble(folder: string): void {
   const sources = entries.map(([, entry]) => join(root, entry['waystate-source']));
   compile(sources, join(folder, 'dist'));
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-    if (name.endsWith('.d.ts')) change(join(folder, name), (text) => renamed(nameModules(text)));
+    if (name.endsWith('.d.ts')) change(join(folder, name), (text) => renamed(widenTags(nameModules(text))));
   }
   const copies = {
     LICENSE: 'LICENSE',

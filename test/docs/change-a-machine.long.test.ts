@@ -21,11 +21,15 @@ test('three files and one command give presence the state busy', { timeout: 600_
     else copy.write(file, parts[0]!.code);
   }
   expect(await copy.run('npm run generate')).toEqual({ code: 0, said: expect.any(String) });
-  const generated = ['test/machines/golden/presence.txt', 'docs/reference/machines/presence.md'];
+  const generated = [
+    'test/machines/golden/presence.txt',
+    'docs/reference/machines/presence.md',
+    'docs/reference/api-report.md',
+  ];
   for (const file of [...generated, 'src/inspector/page/machines/presence.svg'])
     expect(copy.read(file)).toContain('busy');
 
-  const tests = 'scenarios/in-process.test machines/tags.test machines/golden.test docs/generate.test';
+  const tests = 'scenarios/in-process.test machines/tags.test machines/golden.test docs/generate.test docs/sections';
   expect(await copy.run(`npm test -- --reporter=verbose ${tests}`)).toEqual({
     code: 0,
     said: expect.stringMatching(/✓.*busy\.txt/),

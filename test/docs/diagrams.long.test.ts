@@ -16,7 +16,7 @@ beforeAll(async () => {
   for (const entry of catalogue) layouts.set(entry.name, await layoutOf(modelOf(entry)));
 });
 
-test('docs: the drawings of the machines are up to date; if not, run node docs/tools/generate.ts', async () => {
+test('docs: the drawings of the machines are up to date; if not, run npm run generate', async () => {
   expect(await staleDrawings()).toEqual([]);
 });
 

@@ -15,7 +15,7 @@ const played = (file: string): ReturnType<typeof replay> => replay(join(folder, 
 const directory = mkdtempSync(join(tmpdir(), 'waystate-examples-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test('the examples are not stale: otherwise run node docs/tools/generate.ts', async () => {
+test('the examples are not stale: otherwise run npm run generate', async () => {
   expect(await staleExamples()).toEqual([]);
 });
 

@@ -7,7 +7,7 @@ import { isStale } from '../../docs/tools/theorems.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 import { changedMachines } from '../../src/inspector/data/drawn.ts';
 
-test('docs: the pages of the machines are up to date; if not, run node docs/tools/generate.ts', () => {
+test('docs: the pages of the machines are up to date; if not, run npm run generate', () => {
   expect(stalePages()).toEqual([]);
   expect(changedMachines()).toEqual([]);
 });
@@ -25,7 +25,7 @@ function below(node: AnyStateNode): AnyStateNode[] {
   return Object.values(node.states as Record<string, AnyStateNode>).flatMap((child) => [child, ...below(child)]);
 }
 
-test('docs: the picture of the architecture shows what the files import; if not, run node docs/tools/generate.ts', () => {
+test('docs: the picture of the architecture shows what the files import; if not, run npm run generate', () => {
   expect(isPictureStale()).toBe(false);
   expect(importedBy('src/core')).toEqual(['machines']);
 });

@@ -94,7 +94,7 @@ describe('what is refused, with its line', () => {
     [{ top: 'const f = (n) => f(n);', guards: 'g: () => f(1)' }, 2, 'without recursion'],
     [{ top: 'let most = 1;', guards: 'g: () => most' }, 3, '`const`'],
     [{ guards: 'g: ({ context }) => context.x % 2' }, 3, '`context.x % 2` is not supported'],
-    [{ guards: 'g: () => Math.random() > 0' }, 3, '`random`'],
+    [{ guards: 'g: ({ context }) => Math.abs(context.x)' }, 3, '`abs`'],
     [{ guards: 'g: ({ event }) => event.type.startsWith("g")' }, 3, 'let the event carry'],
     [{ guards: 'g: ({ context }) => { context.x += 1; return true; }' }, 3, '`const`, `if` and `return`'],
     [{ guards: 'g: ({ context }) => context.o !== undefined' }, 3, 'with `null`'],

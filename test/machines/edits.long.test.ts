@@ -28,6 +28,17 @@ test.each([
   expect(await copy.run('node properties/prove.ts')).toEqual({ code: 1, said: expect.stringContaining('drain.begun') });
 });
 
+test('a changed constant in another file changes the export', async () => {
+  using copy = new EditedCheckout();
+  const imported = behind("from 'xstate';", "import { LEAST } from './least.ts';");
+  copy.save('machines/route.ts', imported, ['context.owed > 0', 'context.owed > LEAST']);
+  for (const least of [1, 2]) {
+    copy.write('machines/least.ts', `export const LEAST = ${least};`);
+    await copy.run(`${waystate} export --format table --machine route --out out`);
+    expect(JSON.parse(copy.read('out/route.table.json')).guards.isOwed['>'][1]).toBe(least);
+  }
+});
+
 test('an inline entry is refused alike by each command, with its line and without a stack trace', async () => {
   using copy = new EditedCheckout();
   copy.save('machines/route.ts', behind('    draining: {\n', "entry: () => console.log('draining'),\n"));

@@ -45,7 +45,7 @@ const unusedParts: Readonly<Record<string, RegExp>> = {
 const docComment = /^ *\/\*\*(?:(?!\*\/)[^])*\*\/\n/gm;
 
 const outdated = `The machine has changed since this page was written, and only its diagram follows. To renew the
-tables, run \`node docs/tools/generate.ts\`.\n\n`;
+tables, run \`npm run generate\`.\n\n`;
 
 /** Reads the folder of the page, and the sources of the machines. A machine that has changed since it was drawn has no
  *  drawing here, and its page of the documentation says so.

@@ -22,9 +22,10 @@ let checked: ByMachine | undefined;
  *  @throws UnsupportedMachineError with file, line and what to write instead */
 export function checkMachines(): ByMachine {
   if (checked !== undefined) return checked;
-  const all = cached(() =>
-    Object.fromEntries(catalogue.map(({ name }) => [name, readExpressions(fileOf(name), read)])),
-  );
+  const folder = 'src/machine-formats/source';
+  const own = readdirSync(join(root, folder)).filter((name) => /^[\w-]+\.ts$/.test(name));
+  const translator = digestOf([...own, '../expression.ts'].map((name) => read(`${folder}/${name}`)));
+  const all = Object.fromEntries(catalogue.map(({ name }) => [name, cachedExpressions(fileOf(name), translator)]));
   for (const entry of catalogue) {
     for (const [path, reason] of violationsOf(entry, all[entry.name] as MachineExpressions))
       refuse(placeIn(fileOf(entry.name), read, path), reason);
@@ -32,25 +33,32 @@ export function checkMachines(): ByMachine {
   return (checked = all);
 }
 
-/** Parsing would delay each start of a server, so its result is kept under the digest of all that it depends on. */
-function cached(derive: () => ByMachine): ByMachine {
-  const hash = createHash('sha256');
-  for (const folder of ['machines', 'src/machine-formats']) {
-    const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).sort();
-    // An editor's lock files begin with a dot.
-    for (const name of names) if (/(^|[\\/])[\w-]+\.ts$/.test(name)) hash.update(name).update(read(join(folder, name)));
-  }
-  const file = join(root, 'node_modules/.cache/waystate/expressions', `${hash.digest('hex')}.json`);
+const digestOf = (texts: readonly string[]): string => createHash('sha256').update(texts.join('\0')).digest('hex');
+
+interface Cached {
+  /** The machine's file and those from which it has taken something, and the digest of their texts. */
+  readonly files: readonly string[];
+  readonly digest: string;
+  readonly expressions: MachineExpressions;
+}
+
+/** Parsing would delay each start of a server, so its result is kept until something that it depends on changes. */
+function cachedExpressions(file: string, translator: string): MachineExpressions {
+  const path = join(root, 'node_modules/.cache/waystate/expressions', `${digestOf([translator, read(file)])}.json`);
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as ByMachine;
+    const { files, digest, expressions } = JSON.parse(readFileSync(path, 'utf8')) as Cached;
+    if (digestOf(files.map(read)) === digest) return expressions;
   } catch {
-    const all = derive();
-    try {
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, JSON.stringify(all));
-    } catch {
-      // A checkout that can't be written works without the cache.
-    }
-    return all;
+    // An entry that is missing or half written is derived again.
   }
+  const texts = new Map<string, string>();
+  const expressions = readExpressions(file, (each) => texts.set(each, read(each)).get(each) as string);
+  const cached: Cached = { files: [...texts.keys()], digest: digestOf([...texts.values()]), expressions };
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, JSON.stringify(cached));
+  } catch {
+    // A checkout that can't be written works without the cache.
+  }
+  return expressions;
 }

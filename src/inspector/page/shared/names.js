@@ -45,6 +45,7 @@ export const ruleNames = {
   D18: 'the machines are joined once',
   D19: 'once without presence',
   D20: 'receipts are exact',
+  D21: 'a machine has one source',
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.
