@@ -35,9 +35,6 @@ export interface SessionContext {
   readonly isSuspended?: boolean;
 }
 
-/** The event of the timer that runs while a session is detached. */
-export const resumptionTimeout = { type: 'xstate.after.resumptionTimeout.session.detached' } as const;
-
 const closing = ['endPresence', 'closeRoute'] as const;
 const retiring = ['retireRoute', ...closing] as const;
 const draining = ['endPresence', 'drainRoute'] as const;

@@ -8,7 +8,7 @@ import type { Cause, Host, OuterEffect, RoomWire } from '../../machines/resource
 import { expansions } from '../../machines/resource/expansions.ts';
 import type { RoomOrder } from '../../machines/resource/expansions.ts';
 import { stepRoute } from '../../machines/route.ts';
-import { resumptionTimeout, stepSession } from '../../machines/session.ts';
+import { stepSession } from '../../machines/session.ts';
 import { stepStream } from '../../machines/stream.ts';
 import type { TimerEvent } from '../../machines/step.ts';
 import { isOwing, stepVisit } from '../../machines/visit.ts';
@@ -75,7 +75,8 @@ export const events = {
   streamEnded: { type: 'stream.ended' }, streamLost: { type: 'stream.lost' }, streamFailed: { type: 'stream.failed', condition: 'policy-violation' }, replaced: { type: 'route.replaced' }, stanza: { type: 'stanza.received' },
   available: { type: 'presence.available', priority: 0 }, negative: { type: 'presence.available', priority: -1 }, unavailable: { type: 'presence.unavailable' },
   ...roomEvents, check: { type: 'check.due' },
-  acknowledging: { type: 'acks.enabled' }, resumable: { type: 'resumption.enabled' }, timeout: resumptionTimeout,
+  acknowledging: { type: 'acks.enabled' }, resumable: { type: 'resumption.enabled' },
+  timeout: timers.resumptionTimeout.event,
   claimed: { type: 'session.claimed' }, resumed: { type: 'session.resumed' },
 } as const;
 

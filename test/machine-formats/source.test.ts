@@ -109,6 +109,7 @@ describe('what is refused, with its line', () => {
     [{ a: "exit: 'closeRoute'" }, 5, 'each transition out of'],
     [{ others: "c: { invoke: { src: 'load' } }" }, 5, 'as an event'],
     [{ a: "type: 'parallel', states: { c: {} }" }, 5, 'parallel'],
+    [{ a: 'after: 3000' }, 5, '{ 3000: { target } }'],
     [{ others: 'c: {}' }, 5, 'Give it `tags` from: open'],
     [{ a: "on: { '*': 'b' }" }, 5, 'Name each event'],
     [{ a: "on: { go: { target: 'b', guard: () => true } }" }, 5, 'Declare the guard'],

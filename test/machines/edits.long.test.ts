@@ -25,7 +25,8 @@ test.each([
   copy.save('machines/route.ts', ...edits);
   expect(await copy.run(`${waystate} export --format table --machine route --out out`)).toEqual(passed);
   expect(JSON.parse(copy.read('out/route.table.json')).guards).toMatchObject(guards);
-  expect(await copy.run('node properties/prove.ts')).toEqual({ code: 1, said: expect.stringContaining('drain.begun') });
+  const proof = await copy.run('node properties/prove.ts --theorem T2.c');
+  expect(proof).toEqual({ code: 1, said: expect.stringContaining('drain.begun') });
 });
 
 test('a changed constant in another file changes the export', async () => {

@@ -94,6 +94,7 @@ function* ofState({ name }: CatalogueEntry, node: AnyStateNode): Generator<Viola
   if (node.parent !== undefined && !/^\w+$/.test(node.key)) yield [path, 'Name the state with letters and digits.'];
   if (node.type === 'final' && node.path.length > 1)
     yield [[...path, 'type'], 'A nested final state is not supported. Make it an ordinary state.'];
+  if (typeof (config['after'] ?? {}) !== 'object') yield [[...path, 'after'], 'Write `after: { 3000: { target } }`.'];
   if (typeof config['initial'] === 'object') yield [[...path, 'initial'], 'Write `initial` as the name of a state.'];
   if (typeof config['context'] === 'function') yield [[...path, 'context'], 'Write `context` as an object.'];
   if (ofResource.includes(name) && node.type !== 'compound' && !isTagged(node)) {
