@@ -52,15 +52,6 @@ export function beginCounting(kernel: Kernel, resource: Resource): void {
   advanceOutbox(kernel, resource, { type: 'counting.begun', modulus: MODULUS, window: kernel.sizes.clientWindow });
 }
 
-/** What a client's count says. `@xmpp/client` sets its counter to 0 a moment after it has read `<enabled/>`, and a
- *  prompt request can fall into that moment. Its first count then includes earlier stanzas, and the next ones go back.
- *  Such a count acknowledges nothing new, so the ping after a short count finds out what was read.
- *  @param uncounted how many earlier stanzas the count may include */
-export function correctedCount({ config }: Kernel, { state: { context } }: Outbox, h: number, uncounted = 0): number {
-  const isMiscounted = config.promptAcks === true && !isWithin(context, h) && h <= context.sent + uncounted;
-  return isMiscounted ? context.acked : h;
-}
-
 /** The resumption time in milliseconds: the seconds that the client asks for, up to a limit. */
 function timeFor({ config, resumptionLimits: { longest } }: Kernel, max: string | undefined): number {
   const asked = max !== undefined && /^\d{1,9}$/.test(max) ? Number(max) * 1000 : config.delays.resumptionTimeout;
@@ -84,15 +75,14 @@ export function resumeSession(kernel: Kernel, stream: Stream): void {
   // Another account's session is treated like one that never existed (XEP-0198 §5).
   if (resource?.outbox === undefined || resource.account.jid !== stream.account || resource.isDraining)
     return explain(kernel, stream, previd);
-  const count = correctedCount(kernel, resource.outbox, h);
-  if (!isWithin(resource.outbox.state.context, count)) return refuse(kernel, stream, 'item-not-found');
+  if (!isWithin(resource.outbox.state.context, h)) return refuse(kernel, stream, 'item-not-found');
   const { claim } = resource;
   if (claim !== undefined) {
     // The claim is passed on and not dropped, or the session would count among those that are away in between.
     claim.stream.claims = undefined;
     kernel.wiring.stream(claim.stream, { type: 'stream.failed', condition: 'conflict' });
   }
-  resource.claim = { stream, h: count };
+  resource.claim = { stream, h };
   stream.claims = resource;
   stream.isBusy = true;
   kernel.resources.session(resource, { type: 'session.claimed' });

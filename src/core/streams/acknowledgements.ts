@@ -1,12 +1,14 @@
 /** What a client says of stanzas that it has or wants acknowledged. Spec: XEP-0198 §3, §4, §6. Not here: the counts
  *  (outbox.ts), sessions that are asked for before a resource is bound (sessions/resumption.ts). @module */
 import type { Element } from 'ltx';
+import { isWithin } from '../../../machines/acknowledged.ts';
+import type { Outbox } from '../state/outbox.ts';
 import { reportAckDelay } from '../messages/stored.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox } from '../kernel/write.ts';
 import type { Resource, Stream } from '../state/resources.ts';
-import { beginCounting, correctedCount, enable } from '../sessions/resumption.ts';
+import { beginCounting, enable } from '../sessions/resumption.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
@@ -29,7 +31,7 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       const h = countIn(element);
       if (h === undefined)
         return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
-      const count = correctedCount(kernel, outbox, h, resource.uncounted);
+      const count = kernel.config.promptAcks === true ? correctedCount(outbox, h, resource.uncounted) : h;
       resource.uncounted = 0;
       advanceOutbox(kernel, resource, { type: 'ack.received', h: count });
       return reportAckDelay(kernel, resource);
@@ -39,6 +41,13 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       kernel.send(stream, failedXml('unexpected-request'));
   }
 }
+
+/** What a client's count says. `@xmpp/client` sets its counter to 0 a moment after it has read `<enabled/>`, and a
+ *  prompt request can fall into that moment. Its first count then includes earlier stanzas, and the next ones go back.
+ *  Such a count acknowledges nothing new, so the ping after a short count finds out what was read.
+ *  @param uncounted how many earlier stanzas the count may include */
+const correctedCount = ({ state: { context } }: Outbox, h: number, uncounted: number): number =>
+  !isWithin(context, h) && h <= context.sent + uncounted ? context.acked : h;
 
 /** The server stops, and what has arrived matters still; stanzas are not handled any more, and the client will send
  *  them again. */
