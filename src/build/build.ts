@@ -88,9 +88,9 @@ export function nameModules(text: string): string {
 }
 
 /** A released program may pass any string to `hasTag`, so only the sources have the tags' narrow types. In the type of
- *  a machine, they stand before its input and output. */
+ *  a machine or a snapshot, they stand before its input or output. */
 export const widenTags = (text: string): string =>
-  text.replaceAll(/(\w+Tag|"\w+")(?=(, import\("xstate"\)\.NonReducibleUnknown){2})/g, 'string');
+  text.replaceAll(/(\w+Tag|"\w+"( \| "\w+")*)(?=, import\("xstate"\)\.NonReducibleUnknown)/g, 'string');
 
 export function change(file: string, by: (text: string) => string): void {
   writeFileSync(file, by(readFileSync(file, 'utf8')));
