@@ -115,7 +115,12 @@ const harmless = [
 
 /** What the server asks of a state. */
 type VisitTag =
-  | ('none' | 'left' | 'unrequested' | 'present' | 'leaving' | 'owedToFormer')
+  | 'none'
+  | 'left'
+  | 'unrequested'
+  | 'present'
+  | 'leaving'
+  | 'owedToFormer'
   /** The room owes a goodbye to some session of the full JID. */
   | 'owing'
   /** The room owes nothing, and may still repeat an answer that the client has had. */

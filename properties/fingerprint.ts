@@ -6,15 +6,14 @@ import { join, sep } from 'node:path';
 
 /** A text in quotes, which is kept, or a comment. */
 const COMMENTS = /('(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`[^`]*`)|\/\*[^]*?\*\/|\/\/.*/g;
-/** In code without white space: a state's tags or description, and the type of the tags. */
-const LABELS =
-  /\b(tags|description):((''|\{\})as[\w'|]+|\[[^\]]*\]|'([^'\\]|\\.)*'|"[^"]*"),?|(export)?type\w+Tag=[^;]*;/g;
+/** In code without white space. Tags count as code, since the server decides by them. */
+const DESCRIPTIONS = /\bdescription:(\+?('([^'\\]|\\.)*'|"[^"]*"))+,?/g;
 
 const codeOf = (source: string): string =>
   source
     .replaceAll(COMMENTS, '$1')
     .replaceAll(/\s/g, '')
-    .replaceAll(LABELS, '')
+    .replaceAll(DESCRIPTIONS, '')
     .replaceAll(/,(?=[)\]}])/g, '');
 
 /** A hash of the sources in a folder of machines. It reads the sources and not the machines' tables, because those lack

@@ -23,13 +23,12 @@ const text: Field = [isText, 'a string'];
 const count: Field = [isCount, 'a whole number'];
 
 const ofClient = { session: text };
+/** The events of a resource name their session, unless `fields` says otherwise. */
+const ofResource = Object.fromEntries(Object.keys(entries).map((type) => [type, ofClient]));
 const ofRoom = { resource: text, room: text };
 
 const fields: Readonly<Record<AccountEvent['type'], Readonly<Record<string, Field>>>> = {
-  ...(Object.fromEntries(Object.keys(entries).map((type) => [type, ofClient])) as Record<
-    keyof typeof entries,
-    typeof ofClient
-  >),
+  ...(ofResource as Record<keyof typeof entries, typeof ofClient>),
   'resource.bound': {
     session: text,
     resource: [(value) => isText(value) && value !== '', 'a string that is not empty'],

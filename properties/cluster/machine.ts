@@ -107,7 +107,7 @@ export class Machine {
       if (this.#moving.has(shard) || node.stateOf(shard) === 'closed') return;
       this.#moving.add(shard);
       this.#step({ type: 'shard.draining', shard, isMoving: true });
-      this.#until(() => node.stateOf(shard) !== 'draining', deadlines.drain, close);
+      this.#until(() => !node.isDraining(shard), deadlines.drain, close);
     });
   }
 

@@ -1,8 +1,9 @@
 /** All events of a machine, with formulas for what they bring. The fields are those that the machine's guards and
  *  updates read, so a new one needs no entry anywhere. Not here: when each can happen (resource.ts). @module */
+import { operationOf } from '../../src/machine-formats/expression.ts';
 import type { Expression } from '../../src/machine-formats/expression.ts';
 import type { Table } from '../../src/machine-formats/table.ts';
-import { Formula, operationOf } from './formula.ts';
+import { Formula } from './formula.ts';
 import type { Sort, Value } from './formula.ts';
 
 /** An event whose fields may be formulas; an absent one is null. */

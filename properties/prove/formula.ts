@@ -1,7 +1,7 @@
 /** The expressions of the machines (src/machine-formats/expression.ts) as formulas over numbers without bounds, written
  *  in SMT-LIB. What is known already is worked out, so a formula holds only what is open. Not here: which machine says
  *  what (formula-table.ts). @module */
-import { evaluate } from '../../src/machine-formats/expression.ts';
+import { evaluate, operationOf } from '../../src/machine-formats/expression.ts';
 import type { Expression } from '../../src/machine-formats/expression.ts';
 import { UnprovableError } from './unprovable.ts';
 
@@ -49,13 +49,6 @@ export const plus = (value: Value, more: Value): Value => new Formula(`(+ ${text
 
 export const sortOf = (value: unknown): Sort =>
   isOpen(value) ? value.sort : typeof value === 'number' ? 'Int' : typeof value === 'boolean' ? 'Bool' : 'Object';
-
-/** The operator of an expression and its parts; undefined for a constant. */
-export function operationOf(expression: Expression): { name: string; parts: readonly Expression[] } | undefined {
-  if (typeof expression !== 'object' || expression === null || Array.isArray(expression)) return undefined;
-  const [[name, parts] = ['', null]] = Object.entries(expression) as [string, unknown][];
-  return { name, parts: (Array.isArray(parts) ? parts : [parts]) as readonly Expression[] };
-}
 
 /** Writes an expression as a formula.
  *  @throws UnprovableError when there is none for it

@@ -71,7 +71,7 @@ function inPairs<T>(parts: readonly T[]): [T, T][] {
 }
 
 /** The operator of an expression and its parts; undefined when it stands for itself. */
-function operationOf(expression: Expression): { readonly name: string; readonly parts: List } | undefined {
+export function operationOf(expression: Expression): { readonly name: string; readonly parts: List } | undefined {
   if (typeof expression !== 'object' || expression === null || isList(expression)) return undefined;
   const [[name, parts] = ['', null]] = Object.entries(expression) as [string, Expression | List][];
   return { name, parts: isList(parts) ? parts : [parts] };

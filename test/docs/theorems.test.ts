@@ -38,7 +38,7 @@ test('each theorem of the core that the table counts on exists', () => {
   expect(starts.filter((start) => !allTheorems.some(({ name }) => name.startsWith(start)))).toEqual([]);
 });
 
-test('the fingerprint changes with the code of a machine, and not with its comments, its tags or the hub', () => {
+test('the fingerprint changes with the code of a machine, and not with its comments, its descriptions or the hub', () => {
   const folder = mkdtempSync(join(tmpdir(), 'waystate-fingerprint-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const after = (file: string, text: string): string => {
@@ -53,10 +53,10 @@ test('the fingerprint changes with the code of a machine, and not with its comme
   expect(after('hub/hub.ts', 'export {};')).toBe(first);
   expect(after('resource/route.ts', '/** Owed. */\nconst isOwed = (owed) => owed >= 0;\n')).not.toBe(first);
   const plain = after('lamp.ts', "setup({ types: { a: 1 } }, { on: { url: 'http://a' } });");
-  const tagged = `export type LampTag = 'lit'; // Why.
-    setup({ types: { a: 1, tags: '' as LampTag } }, { on: { description: 'On.', tags: ['lit'], url: 'http://a' } });`;
-  expect(after('lamp.ts', tagged)).toBe(plain);
-  expect(after('lamp.ts', tagged.replace('//a', '//b'))).not.toBe(plain);
+  const described = "setup({ types: { a: 1 } }, { on: { description: 'On, ' + 'lit.', url: 'http://a' } }); // Why.";
+  expect(after('lamp.ts', described)).toBe(plain);
+  expect(after('lamp.ts', described.replace('//a', '//b'))).not.toBe(plain);
+  expect(after('lamp.ts', described.replace('url', "tags: 'lit', url"))).not.toBe(plain);
 });
 
 test.each([

@@ -100,6 +100,7 @@ describe('what is refused, with its line', () => {
     [{ guards: 'g: ({ context }) => context.o !== undefined' }, 3, 'with `null`'],
     [{ guards: 'g: ({ context }) => context.z' }, 3, 'has no `z`'],
     [{ guards: 'g: ({ event }) => event.isBusy' }, 3, 'No example'],
+    [{ guards: 'g: ({ context }) => context.x > 0.5' }, 3, 'whole numbers'],
     [{ actions: 'count: assign({ x: 1 })' }, 4, 'with `note`'],
     [{ actions: 'noteIt: () => {}' }, 4, '`assign'],
     [{ actions: 'deliverQueue: () => console.log({})' }, 4, 'never runs'],

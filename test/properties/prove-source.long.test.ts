@@ -115,7 +115,7 @@ describe('a failed proof names the transition', () => {
 
 test.each([
   ['route', 'context.owed > 0', 'context.debt > 0', /machines\/route\.ts.*isOwed.*context\.debt.*first value/],
-  ['route', 'context.owed + 1', 'context.owed + 0.5', /machines\/route\.ts.*noteOwed.*whole numbers/],
+  ['route', 'context.owed + 1', 'context.owed + 0.5', /machines\/route\.ts:\d+: `0.5`.*whole numbers/],
   ['visit', "'check.due': ping", "'check.late': ping", /check\.late of the visit needs a rule/],
 ])('what the proofs have no formula for is refused: %s, %s as %s', async (machine, old, by, message) => {
   await expect(failingOf(machine === 'visit' ? 'T2.owed' : 'T2.a', machine, [old, by])).rejects.toThrow(message);

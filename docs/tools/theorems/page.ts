@@ -85,7 +85,7 @@ ${assumptions.map(({ name, text, facts }) => wrap(`\`${name}\`: ${text} Check: $
 ## Reports
 
 The folder \`docs/reference/reports\` has the results of long runs, and \`npm run report\` makes them anew. Each records a
-fingerprint of the sources in \`machines\`, apart from comments, descriptions, tags and the hub. If that differs from
+fingerprint of the sources in \`machines\`, apart from comments, descriptions and the hub. If that differs from
 today's, or is missing, the report is marked as older here, by the command and in the inspector. No test fails for that;
 a release needs current ones. A change of the core alone does not mark it.
 

@@ -1,6 +1,7 @@
 /** Counts what has happened in all histories: the inputs of the cores, the transitions of their machines, and the
  *  obligations of the theorems. Whatever there is and has not happened is known, too. @module */
 import type { AnyStateNode } from 'xstate';
+import { pathOf } from '../../../machines/engine/states.ts';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
@@ -16,12 +17,6 @@ import type { Statement } from '../theorem.ts';
 export type Tally = Map<string, number>;
 
 const bump = (tally: Tally, key: string, by = 1): void => void tally.set(key, (tally.get(key) ?? 0) + by);
-
-function pathOf(value: unknown): string {
-  if (typeof value === 'string') return value;
-  const [[state, inner] = ['', '']] = Object.entries(value as object);
-  return `${state}.${pathOf(inner)}`;
-}
 
 const nodesOf = (node: AnyStateNode): AnyStateNode[] => [node, ...Object.values(node.states).flatMap(nodesOf)];
 const isWithin = (path: string, ancestor: string): boolean => ancestor === '' || `${path}.`.startsWith(`${ancestor}.`);

@@ -81,8 +81,8 @@ export class HostedCore {
     return this.#state.value;
   }
 
-  get isClosed(): boolean {
-    return this.#state.hasTag('closed');
+  hasTag(tag: 'draining' | 'closed'): boolean {
+    return this.#state.hasTag(tag);
   }
 
   open(): void {

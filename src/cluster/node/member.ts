@@ -84,7 +84,7 @@ export class RunningMember implements Member {
   drain(shard: number, isMoving: boolean): Promise<void> {
     const isLast = !isMoving && this.#savesSessions;
     this.#tell({ type: 'shard.draining', shard, isMoving: isMoving || isLast, isLast });
-    return this.#until(() => this.node.stateOf(shard) !== 'draining', this.#drainMs);
+    return this.#until(() => !this.node.isDraining(shard), this.#drainMs);
   }
 
   async close(shard: number): Promise<void> {

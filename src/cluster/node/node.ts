@@ -103,6 +103,10 @@ export class Node implements Core {
     return this.#hosted.get(shard)?.state ?? 'closed';
   }
 
+  isDraining(shard: number): boolean {
+    return this.#hosted.get(shard)?.hasTag('draining') === true;
+  }
+
   step(told: Input | AnyOrder | NodeOrder, at: number): readonly Effect[] {
     const dispatcher = this.#dispatcher;
     dispatcher.at = at;
@@ -116,7 +120,7 @@ export class Node implements Core {
       this.#deliverOwn();
       for (const hosted of this.#leaving) {
         hosted.proceed();
-        if (hosted.isClosed) this.#drop(hosted.address.shard);
+        if (hosted.hasTag('closed')) this.#drop(hosted.address.shard);
       }
     } while (dispatcher.own.length > 0);
     if (!dispatcher.hasTimer('links') && [...dispatcher.links.values()].some((link) => !link.isIdle))

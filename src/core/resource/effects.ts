@@ -46,7 +46,7 @@ export interface Circumstances {
   readonly wasShown?: boolean;
   /** For a session event: the state that it has led to. */
   readonly session?: string;
-  /** For a visit's event: the visit, and its state before. */
+  /** For a visit's event: the visit, and whether it was unrequested before. */
   readonly visit?: Visit;
   readonly wasUnrequested?: boolean;
   /** For a room's answer: passes it to the client. */
@@ -98,8 +98,7 @@ export class Effects implements Host<string> {
   }
 
   #unavailable(): Element {
-    if (this.#stanza?.attrs.type === undefined) this.#stanza = undefined;
-    return this.#said;
+    return this.#said.attrs.type === undefined ? unavailableFrom(this.#resource) : this.#said;
   }
 
   send(wire: Wire | RoomWire<string>): void {
@@ -137,7 +136,8 @@ export class Effects implements Host<string> {
       case 'broadcastUnavailable':
         return presence.broadcast(resource, this.#unavailable());
       case 'endDirected':
-        this.#unavailable();
+        // The directed presence that follows is this stanza.
+        this.#stanza = this.#unavailable();
         return this.#findHearers();
       case 'routePresence':
       case 'sendUnavailable': {

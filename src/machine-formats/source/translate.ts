@@ -35,8 +35,9 @@ export function translate(wrapped: t.Node, scope: Scope): Value {
   if (isFunction(node)) return functionOf(node, scope);
   if (isMember(node)) return memberOf(translate(node.object, scope), keyOf(node.property, node.computed, scope), place);
   switch (node.type) {
-    case 'StringLiteral':
     case 'NumericLiteral':
+      return Number.isSafeInteger(node.value) ? scalar(node.value) : unsupported(node, scope, 'Use whole numbers.');
+    case 'StringLiteral':
     case 'BooleanLiteral':
       return scalar(node.value);
     case 'NullLiteral':
