@@ -50,7 +50,7 @@ describe('export: XState\'s JSON', () => {
   test('a function without an expression is not left out in silence', () => {
     const { config } = route.step.machine;
     const withFunction = { ...route, step: { machine: { config: { ...config, entry: { type: 'x', params: () => ({}) } } } } } as unknown as CatalogueEntry;
-    expect(() => plainConfig(withFunction)).toThrow('the parameters of {"type":"x"} have no expression');
+    expect(() => plainConfig(withFunction)).toThrow('entry/params has no expression');
   });
 });
 

@@ -112,7 +112,8 @@ describe.runIf(isInstalled)(`causes in a browser${isInstalled ? '' : ' (skipped:
     for (const [view, item, hasSearch] of [
       ['live', '.row > a', true],
       ['why', '.rows summary', true],
-      ['machines', '.menu a', true],
+      ['machines', '.machine-index a', true],
+      ['machines/route', '.menu a', true],
       ['theorems/route alone', '.theorem > summary, .opening a', true],
       ['conformance', '.requirement', true],
       ['traces', '.examples a', false],
@@ -124,6 +125,9 @@ describe.runIf(isInstalled)(`causes in a browser${isInstalled ? '' : ' (skipped:
       expect(await items.first().evaluate((first) => first.matches(':focus')), view).toBe(true);
       await page.keyboard.press('/');
       expect(await page.locator('input[type=search]:focus').count(), view).toBe(Number(hasSearch));
+      if (!view.startsWith('machines')) continue;
+      await page.keyboard.type('bosh');
+      expect(await items.count(), view).toBe(1);
     }
   });
 });

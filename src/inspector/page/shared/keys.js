@@ -7,7 +7,7 @@ const lists = [
   '.requirement',
   '.pairs summary',
   '.examples a',
-  '.menu a',
+  '.menu a, .machine-index a',
   '.play-side button',
   'tbody a',
 ];

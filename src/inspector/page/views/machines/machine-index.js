@@ -2,6 +2,7 @@
 import { drawOverview } from '../../diagram/overview/drawing.js';
 import { h, hueOf } from '../../shared/dom.js';
 import { drawingStyle } from '../../shared/sheets.js';
+import { machineSearch } from './machine-menu.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
 
@@ -15,9 +16,17 @@ export function machineIndex(all) {
   const groups = others.map(([group, sheets]) =>
     h('section', {}, h('h2', {}, group), h('ul', {}, ...sheets.map((sheet) => h('li', {}, linkTo(sheet))))),
   );
+  const cards = first.map(cardOf);
+  const search = machineSearch((fits) => {
+    for (const section of [...cards, ...groups]) {
+      const links = [...section.querySelectorAll('a')];
+      for (const link of links) link.hidden = !fits(link);
+      section.hidden = !links.some(fits);
+    }
+  });
   return [
-    h('header', {}, h('h1', {}, title), h('p.hint', {}, lead)),
-    h('div.machine-lifecycles', {}, ...first.map(cardOf)),
+    h('header', {}, h('h1', {}, title), h('p.hint', {}, lead), search),
+    h('div.machine-lifecycles', {}, ...cards),
     h('div.machine-groups', {}, ...groups),
   ];
 }

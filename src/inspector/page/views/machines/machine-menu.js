@@ -4,23 +4,27 @@ import { h, hueOf } from '../../shared/dom.js';
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
 /** @import { OwnList } from '../../../own/listing.ts' */
 
+/** @param {(fits: (link: HTMLElement) => boolean) => void} filter is called at each change of the text
+ *  @returns {HTMLInputElement} */
+export function machineSearch(filter) {
+  const input = () => filter((link) => link.textContent.toLowerCase().includes(search.value.trim().toLowerCase()));
+  const search = h('input', { type: 'search', 'aria-label': 'Find a machine', placeholder: 'Find a machine', input });
+  return search;
+}
+
 /** @param {ReadonlyMap<string, MachineSheet>} all Waystate's machines */
 export function machineMenu(all) {
   const menu = h('ul.menu', {});
-  const named = { 'aria-label': 'Find a machine', placeholder: 'Find a machine' };
-  const search = h('input', { type: 'search', ...named, input: filter });
+  const search = machineSearch((fits) => {
+    for (const link of links.values()) link.hidden = !fits(link);
+    for (const heading of menu.querySelectorAll('h2')) heading.hidden = search.value.trim() !== '';
+  });
   const side = h('nav', { 'aria-label': 'Machines' }, search, menu);
   /** A machine of the user gets the whole window, so the list folds away. */
   const chooser = h('details.chooser', { click: fold, keydown: fold }, h('summary', {}, 'All machines'));
   /** @type {ReadonlyMap<string, HTMLElement>} */
   let links = new Map();
   return { side, chooser, list, mark };
-
-  function filter() {
-    const words = search.value.trim().toLowerCase();
-    for (const link of links.values()) link.hidden = !link.textContent.toLowerCase().includes(words);
-    for (const heading of menu.querySelectorAll('h2')) heading.hidden = words !== '';
-  }
 
   /** @param {Event} event */
   function fold(event) {
@@ -39,7 +43,7 @@ export function machineMenu(all) {
     links = new Map([...groups.values()].flat());
     const items = [...groups].flatMap(([title, members]) => [h('h2', {}, title), ...members.map(([, link]) => link)]);
     menu.replaceChildren(...items.map((item) => h('li', {}, item)));
-    filter();
+    search.dispatchEvent(new Event('input'));
   }
 
   /** @param {string} current */
