@@ -150,10 +150,19 @@ export function ecmaScript(expression: Expression): string {
   if (name === 'var') return variable(String(first));
   // A state chart knows by itself which state it is in.
   if (name === '===' && first !== undefined && isState(first)) return `In(${literal(second)})`;
-  const texts = parts.map((part) => (needsBrackets(part) ? `(${ecmaScript(part)})` : ecmaScript(part)));
+  const texts = parts.map(name === 'object' ? memberText : operandText);
   // What an event leaves out is undefined there.
   if ((name === '===' || name === '!==') && parts.includes(null)) return texts.join(` ${name.slice(0, 2)} `);
   return operatorOf(name).text(texts);
+}
+
+const operandText = (part: Expression): string => (needsBrackets(part) ? `(${ecmaScript(part)})` : ecmaScript(part));
+
+/** An object leaves out a member that is null. */
+function memberText(member: Expression): string {
+  const { name, parts: [condition = null, yes = null, no = null] = [] } = operationOf(member) ?? {};
+  if (name === 'if') return `(${operandText(condition)} ? ${memberText(yes)} : ${memberText(no)})`;
+  return member === null ? 'undefined' : operandText(member);
 }
 
 const literal = (value: unknown): string => (typeof value === 'string' ? `'${value.replaceAll(/['\\]/g, '\\$&')}'` : JSON.stringify(value));

@@ -20,7 +20,8 @@ test('three files and one command give presence the state busy', { timeout: 600_
     if (parts[0]!.language === 'diff') copy.save(file, ...parts.flatMap(({ code }) => editsOf(code)));
     else copy.write(file, parts[0]!.code);
   }
-  expect(await copy.run('npm run generate')).toEqual({ code: 0, said: expect.any(String) });
+  const { code, said } = await copy.run('npm run generate');
+  expect(code, said).toBe(0);
   const generated = [
     'test/machines/golden/presence.txt',
     'docs/reference/machines/presence.md',

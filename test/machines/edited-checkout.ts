@@ -5,7 +5,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '..', '..');
-const copied = ['machines', 'src', 'properties', 'docs', 'test', 'package.json', 'tsconfig.json', 'vitest.config.ts'];
+const copied = [
+  'machines',
+  'src',
+  'properties',
+  'docs',
+  'test',
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+  'vitest.config.ts',
+];
 const leftOut = ['test/released', 'docs/reference/api'].map((folder) => join(root, folder));
 
 export type Edit = readonly [before: string, after: string];

@@ -144,7 +144,7 @@ export const accountFaults: readonly AccountFault[] = [
     scope: 'a script between two logins of a device',
     harm: "A script takes a device's order.",
     file: 'pages.ts',
-    old: 'cursor.lastHad !== 0 && message.sequence > cursor.lastHad',
+    old: 'lastHad !== 0 && sequence > lastHad',
     new: 'false',
   },
 ];
