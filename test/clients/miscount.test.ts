@@ -1,14 +1,12 @@
 /** `@xmpp/client` on a line that brings `<enabled/>`, a message and the request for its receipt in one read. @module */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { client, xml } from '@xmpp/client';
+import { client } from '@xmpp/client';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { chat, drain, embedded, ports } from '../embedded/embedded.ts';
 
-const ping = () => xml('ping', { xmlns: 'urn:xmpp:ping' });
-
-test('its stream stays open, and no message comes twice (XEP-0198 §4)', async () => {
+test('its stream stays open, and it is not pinged while it closes (XEP-0198 §4)', async () => {
   const { server, online } = await embedded({ ports: { ...ports, http: 0 } });
   await server.accounts.create('juliet', 'secret');
   const nurse = await online('nurse');
@@ -36,13 +34,14 @@ test('its stream stays open, and no message comes twice (XEP-0198 §4)', async (
   juliet.reconnect.stop();
   const heard: string[] = [];
   juliet.on('error', (error: Error) => heard.push(error.message));
-  juliet.on('stanza', (stanza) => stanza.is('message') && heard.push(stanza.attrs.id));
+  juliet.on('stanza', (stanza) => stanza.attrs.type !== 'result' && heard.push(stanza.attrs.id));
   await juliet.start();
   await expect.poll(() => heard).toEqual(['first']);
-  // After two round trips she has answered the ping that follows a wrong count.
-  for (const to of ['localhost', 'localhost']) await juliet.iqCaller.request(xml('iq', { type: 'get', to }, ping()));
-  await juliet.stop();
-  expect(heard).toEqual(['first']);
+  // She logs out at the next message, whose count is one short.
+  const stopped = new Promise((resolve) => juliet.once('stanza', () => resolve(juliet.stop())));
+  nurse.send(chat('juliet', 'second'));
+  await stopped;
+  expect(heard).toEqual(['first', 'second']);
   const again = await online('juliet');
   expect(await drain(again)).not.toContain('first');
 });

@@ -163,6 +163,7 @@ export function advanceOutbox(host: WriteHost, resource: Resource, event: AnyAck
         for (const { xml } of outbox.written) host.send(resource.stream, xml);
         break;
       case 'dealOut':
+        host.cancelTimer(checkTimerOf(resource));
         dealOut(host, outbox);
         break;
       case 'startTimer': {
@@ -175,7 +176,18 @@ export function advanceOutbox(host: WriteHost, resource: Resource, event: AnyAck
         break;
     }
   }
-  if (answered !== undefined) checkShortCount(host, resource, outbox, answered);
+  if (answered === undefined) return;
+  if (host.config.promptAcks !== true) checkShortCount(host, resource, outbox, answered);
+  else if (outbox.written.includes(answered)) checkShortCountLater(host, resource, outbox);
+}
+
+/** A prompt request must not bring a prompt ping. That would reach a program which logs out as soon as it has its
+ *  message, and `@xmpp/client` throws at a request while it closes. */
+function checkShortCountLater(host: WriteHost, resource: Resource, outbox: Outbox): void {
+  if (host.hasTimer(checkTimerOf(resource))) return;
+  host.startTimer(checkTimerOf(resource), 'ackDelay', () => {
+    if (outbox.asked !== undefined && !outbox.isDetached) checkShortCount(host, resource, outbox, outbox.asked);
+  });
 }
 
 /** A count falls short of the request that it follows. Either the client miscounts, as some do that forget the answers
@@ -200,6 +212,7 @@ export function noteRead({ outbox }: Resource, id: string): void {
 }
 
 const timerOf = ({ generation }: Resource): string => `ack ${generation}`;
+const checkTimerOf = ({ generation }: Resource): string => `short-count ${generation}`;
 
 function forget(host: WriteHost, outbox: Outbox, count: number): void {
   if (count === 0) return;

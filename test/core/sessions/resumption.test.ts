@@ -564,11 +564,13 @@ describe('with promptAcks, no timer stands between a message and its receipt (XE
     expect([await heardBy(juliet), timersOf('ack')]).toEqual([[], []]);
   });
 
-  test('a client that miscounts is pinged once, and not asked again and again', async () => {
+  test('a client that miscounts is pinged once, after a pause, and not asked again and again', async () => {
     const juliet = await connect('balcony');
     say('a');
     await heardBy(juliet);
     juliet.send(`<a xmlns="${sm}" h="0"/>`.repeat(3));
+    expect(await heardBy(juliet)).toEqual([]);
+    for (const timer of timersOf('short-count')) world.fire(timer);
     expect(await heardBy(juliet)).toEqual([expect.stringMatching(/^iq get/)]);
   });
 
@@ -580,6 +582,8 @@ describe('with promptAcks, no timer stands between a message and its receipt (XE
     say('a', juliet.jid);
     await heardBy(juliet);
     juliet.send(`<a xmlns="${sm}" h="${first}"/><a xmlns="${sm}" h="0"/>`);
+    await world.settle();
+    for (const timer of timersOf('short-count')) world.fire(timer);
     expect(await heardBy(juliet)).toEqual(first === 1 ? [] : [expect.stringMatching(/^iq get/)]);
     juliet.send('<iq type="result" id="server-1" to="localhost"/></stream:stream>');
     await heardBy(juliet);
